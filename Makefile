@@ -1,6 +1,6 @@
 # What a person types. Each target says what it needs, and installs it where it may.
 #
-#   make demo [FILE=film.mp4]   a film goes in, appears in the library and plays
+#   make demo [FILE=film.mp4]   a video goes in, appears in the library and plays
 #   make install [PREFIX=DIR]   the optimised programs and their man pages, into /usr/local
 #   make deb                    the Debian packages v-stack and v-stack-client, into target/debian
 #   make test                   everything CI runs
@@ -51,7 +51,10 @@ build: need
 test-build: need
 	@$(CARGO) build --workspace --exclude vs-sim --profile test --bins --tests
 
-demo: build
+# A mistyped FILE is refused before the build, which takes minutes.
+demo:
+	@[ -z "$(FILE)" ] || [ -f "$(FILE)" ] || { echo "there is no file $(FILE): correct FILE=, or leave it out for a generated clip" >&2; exit 2; }
+	@$(MAKE) --no-print-directory build
 	@.dev/demo.sh "$(FILE)"
 
 PREFIX ?= /usr/local
@@ -92,13 +95,13 @@ lint: need
 fix: need
 	@$(CARGO) fmt --all
 	@$(CARGO) clippy --workspace --all-targets --fix --allow-dirty --allow-staged
-	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vs-tests::repository::drift:: vs-tests::formats::
+	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd::gateway::routes:: vs-tests::repository::drift:: vs-tests::formats::
 
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after
 
 mixed: test-build
-	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh 1c6f023) && \
+	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
 	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS && $(CARGO) $(BLACK_BOX) --ignored compatibility::mixed_builds::
 
 model: need
@@ -108,7 +111,7 @@ sim: need
 	@$(CARGO) sim --minutes $(or $(MINUTES),10)
 
 mutants: need
-	@$(CARGO) sim --mutant all --seeds 0..3000
+	@.dev/mutants.sh sim --mutant all --seeds 0..3000
 
 coverage: need
 	@.dev/coverage.sh $(or $(SEEDS),0..200)

@@ -107,4 +107,5 @@ else
   run vsplay @last --headless --no-clock --report -
 fi
 
-say "Done. Next: vsd dev, vsctl --help, vsplay --help"
+say "Done. The programs are in $programs, and \`make install\` installs them."
+say "Next: vsd dev, vsctl --help, vsplay --help"

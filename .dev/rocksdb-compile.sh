@@ -86,6 +86,7 @@ fi
 
 jobs=$(nproc)
 say "compiling it once, on $jobs cores; $(finished_units) of $UNITS units are compiled"
+say "on two cores that takes 6 to 15 minutes. If you interrupt it, the same command goes on with the units that are missing"
 pending=()
 for list in "$units"/unit??; do
   [ -f "$list.done" ] || pending+=("$list")

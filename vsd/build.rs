@@ -1,4 +1,5 @@
-//! Lets `vsd` find a shared RocksDB library that is not in a system folder, such as the one that `.dev/env.sh` fetches.
+//! Lets `vsd` find a shared RocksDB library that is not in a system folder, such as the one that
+//! `.dev/env.sh` fetches.
 
 use std::env;
 
@@ -12,7 +13,8 @@ fn main() {
 
         if env::var("PROFILE").is_ok_and(|profile| profile == "release") {
             println!(
-                "cargo::warning=this vsd needs {folder} when it runs; `make release` builds one that does not"
+                "cargo::warning=this vsd needs {folder} when it runs; `make release` builds one \
+                 that does not"
             );
         }
     }

@@ -110,7 +110,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l description -d 'W
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l tag -d 'A tag; may be repeated' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l id-file -d 'Write the ids of the videos to this file' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l renditions -d 'auto, or sizes like 720p,360p' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l keep-original -d 'Keep the uploaded file as well' -r -f -a "true\t''
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l keep-original -d 'Keep the file downloadable' -r -f -a "true\t''
 false\t''"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l redundancy -d 'auto, replicate[:N] or erasure' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l include -d 'Only such files in folders; may be repeated' -r
@@ -120,6 +120,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s j -l jobs -d 'Fil
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l on-duplicate -d 'If the library has the same bytes' -r -f -a "skip\t'Return the existing video'
 new\t'Create another video'
 error\t'Refuse'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l wait -d 'The state to wait for' -r -f -a "stored\t'The uploaded file is stored on a quorum'
 ready\t'The video can be played'
@@ -748,7 +749,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "create" -d 'Copy all videos with their titles, tags, tracks and settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "restore" -d 'Upload the videos of a backup that the library lacks'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
@@ -774,7 +775,7 @@ json\t'An object a second'
 none\t''"
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l as-files -d 'Name files by title, for use without V-Stack; it is remembered'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l verify -d 'Read the files that are there, and replace damaged ones'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l prune -d 'Delete removed videos and replaced files; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l prune -d 'Delete what has left the library; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l stale -d 'Allow stale reads from the answering node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l json -d 'Same as -o json'
@@ -817,6 +818,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l account -d 'Also this account, although it was removed; may be repeated' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -849,7 +851,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "create" -d 'Copy all videos with their titles, tags, tracks and settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Upload the videos of a backup that the library lacks'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
@@ -1447,45 +1449,47 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the audit log, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "ls" -d 'List videos, newest first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "edit" -d 'Change a video\'s title, description or tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "restore" -d 'Take videos out of the trash'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "purge" -d 'Remove videos for good; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "viewers" -d 'Choose the accounts that see a video'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge viewers help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "ls" -d 'List videos, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "edit" -d 'Change a video\'s title, description or tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "restore" -d 'Take videos out of the trash'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "reprocess" -d 'Make the tracks of videos anew from their originals'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "viewers" -d 'Choose the accounts that see a video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "owner" -d 'Give a video to another account'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l filter -d 'List only videos for which all of these hold' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
@@ -1684,6 +1688,38 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from purge" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l no-wait -d 'Open the jobs, and do not wait for them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from reprocess" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -1717,13 +1753,46 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from viewers" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "edit" -d 'Change a video\'s title, description or tags'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Take videos out of the trash'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "reprocess" -d 'Make the tracks of videos anew from their originals'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "viewers" -d 'Choose the accounts that see a video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "owner" -d 'Give a video to another account'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -1792,6 +1861,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l language -d 'Of subtitles [default: by the file\'s name]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -2726,7 +2796,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "explain" -d 'Say which failures the voters survive, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "secure" -d 'Switch to TLS and accounts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "upgrade" -d 'Follow an upgrade, or end the way back'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "upgrade" -d 'Show the state of an upgrade, or make it final'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and not __fish_seen_subcommand_from status watch members transfer snapshot verify explain secure upgrade help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -3021,7 +3091,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "explain" -d 'Say which failures the voters survive, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "secure" -d 'Switch to TLS and accounts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "upgrade" -d 'Follow an upgrade, or end the way back'
+complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "upgrade" -d 'Show the state of an upgrade, or make it final'
 complete -c vsctl -n "__fish_vsctl_using_subcommand cluster; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand redundancy; and not __fish_seen_subcommand_from show set clear recommend efficiency help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -5462,7 +5532,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "consistency" -d 'A topic of `vsctl help`'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "options" -d 'A topic of `vsctl help`: the options of all commands'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "create" -d 'Copy all videos with their titles, tags, tracks and settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "restore" -d 'Upload the videos of a backup that the library lacks'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "ls" -d 'List links'
@@ -5482,7 +5552,9 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "restore" -d 'Take videos out of the trash'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "reprocess" -d 'Make the tracks of videos anew from their originals'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "viewers" -d 'Choose the accounts that see a video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "owner" -d 'Give a video to another account'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "ls" -d 'List the tracks of a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "add" -d 'Make renditions, or add subtitles or a poster'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "rm" -d 'Remove a track; asks first unless it is a rendition'
@@ -5514,7 +5586,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "verify" -d 'Compare the metadata of all members after the same entry'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "explain" -d 'Say which failures the voters survive, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "secure" -d 'Switch to TLS and accounts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "upgrade" -d 'Follow an upgrade, or end the way back'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from cluster" -f -a "upgrade" -d 'Show the state of an upgrade, or make it final'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from redundancy" -f -a "show" -d 'Show the current and target redundancy of videos, and why'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from redundancy" -f -a "set" -d 'Set the redundancy of videos, overriding the policy'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from redundancy" -f -a "clear" -d 'Remove the override; the policy decides again'

@@ -33,6 +33,7 @@ complete -c vsd -n "__fish_vsd_needs_command" -f -a "check-config" -d 'Check a c
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "healthcheck" -d 'Ask the node on this machine whether it is ready'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "admin-token" -d 'Print a new admin token; run it on the machine of a running node'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "new-key" -d 'Make a key for encryption at rest, or add the next one'
+complete -c vsd -n "__fish_vsd_needs_command" -f -a "lost-key" -d 'Let a stopped node go on after a key for encryption at rest was lost'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "fsck" -d 'Check the disks of a stopped node'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
 complete -c vsd -n "__fish_vsd_needs_command" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
@@ -94,6 +95,17 @@ complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l set -d 'Set any 
 complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l insecure -d 'Listen off loopback without TLS and accounts'
 complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand new-key" -s h -l help -d 'Print help'
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l config -d 'Configuration file' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l data-dir -d 'Where metadata and chunks are stored' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l listen -d 'Address and port to listen on' -r
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l advertise -d 'Address that other nodes use for this one' -r
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l zone -d 'Failure domain' -r
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l token-file -d 'File with a token of `vsctl node token`' -r -F
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l set -d 'Set any other key of the configuration' -r
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l dry-run -d 'Only say what would be set aside'
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l insecure -d 'Listen off loopback without TLS and accounts'
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l config -d 'Configuration file of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l data-dir -d 'Data directory of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand fsck" -l deep -d 'Read every chunk from the disk and check its CRC-32C and SHA-256'
@@ -151,19 +163,20 @@ complete -c vsd -n "__fish_vsd_using_subcommand recover" -l force-new-cluster -d
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -l dry-run -d 'Show what would be done and lost, and change nothing'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -s y -l yes -d 'Do not ask for confirmation'
 complete -c vsd -n "__fish_vsd_using_subcommand recover" -s h -l help -d 'Print help'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "init" -d 'Prepare a new node, once: the first of a library, or one that joins'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "serve" -d 'Run a node'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "dev" -d 'Run a throwaway local cluster; its data is deleted on exit'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "check-config" -d 'Check a configuration file'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "healthcheck" -d 'Ask the node on this machine whether it is ready'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "admin-token" -d 'Print a new admin token; run it on the machine of a running node'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "new-key" -d 'Make a key for encryption at rest, or add the next one'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "fsck" -d 'Check the disks of a stopped node'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "rejoin" -d 'Take a stopped node back that was removed or has lost its metadata'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "recover" -d 'Recover from one node after most voters were lost for good'
-complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key fsck inspect snapshot rejoin recover help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "init" -d 'Prepare a new node, once: the first of a library, or one that joins'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "serve" -d 'Run a node'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "dev" -d 'Run a throwaway local cluster; its data is deleted on exit'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "check-config" -d 'Check a configuration file'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "healthcheck" -d 'Ask the node on this machine whether it is ready'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "admin-token" -d 'Print a new admin token; run it on the machine of a running node'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "new-key" -d 'Make a key for encryption at rest, or add the next one'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "lost-key" -d 'Let a stopped node go on after a key for encryption at rest was lost'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "fsck" -d 'Check the disks of a stopped node'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "inspect" -d 'Inspect superblocks and chunks on disk; safe while the node runs'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "snapshot" -d 'Save the metadata of a stopped node to a file, or start a new cluster from one'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "rejoin" -d 'Take a stopped node back that was removed or has lost its metadata'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "recover" -d 'Recover from one node after most voters were lost for good'
+complete -c vsd -n "__fish_vsd_using_subcommand help; and not __fish_seen_subcommand_from init serve dev check-config healthcheck admin-token new-key lost-key fsck inspect snapshot rejoin recover help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from inspect" -f -a "superblock" -d 'Show what is in a superblock file'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from inspect" -f -a "chunk" -d 'Show every record of a chunk, and which one is live'
 complete -c vsd -n "__fish_vsd_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "save" -d 'Write the metadata of a stopped node into a new file'

@@ -3,8 +3,8 @@ complete -c vsplay -s Q -l quality -d 'Video track, as `vsctl show` names it' -r
 complete -c vsplay -l start -d 'Start position, as in 90s or 1:30' -r
 complete -c vsplay -l end -d 'End position' -r
 complete -c vsplay -l speed -d 'From 0.25 to 4' -r
-complete -c vsplay -l audio -d 'Audio track by language or name [default: the first]' -r
-complete -c vsplay -l subs -d 'Subtitles by language or name' -r
+complete -c vsplay -l audio -d 'Audio track by language or name [default: the file\'s]' -r
+complete -c vsplay -l subs -d 'Subtitles by language or name [default: forced ones]' -r
 complete -c vsplay -l video -d 'auto, kitty, sixel, octant, quadrant, half, ascii, off' -r -f -a "auto\t''
 kitty\t''
 sixel\t''

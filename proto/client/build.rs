@@ -1,9 +1,11 @@
-//! Tells the programs which commit they are built from. Without git, as in a source archive, they say that they do not know.
+//! Tells the programs which commit they are built from. Without git, as in a source archive, they
+//! say that they do not know.
 
 use std::process::Command;
 
 fn main() {
-    // Only what moves when a commit is made: watching all of .git would build everything anew at every `git status`.
+    // Only what moves when a commit is made: watching all of .git would build everything anew at
+    // every `git status`.
     println!("cargo::rerun-if-changed=../../.git/logs/HEAD");
     println!("cargo::rerun-if-changed=build.rs");
     let shown = Command::new("git").args(["log", "-1", "--format=%h %cs"]).output();

@@ -45,6 +45,11 @@ export async function clip(name, picture, sound, more = '') {
   return join(folder, name);
 }
 
+export async function remux(name, args) {
+  await run('ffmpeg', words(`-v error ${args} ${name}`));
+  return join(folder, name);
+}
+
 // The picture shows its second in ten bits. It is just wide enough to have a smaller rendition.
 export const clock = (name, seconds, more) => clip(name,
   `color=s=10x2:r=5:d=${seconds},format=gray,geq='255*mod(floor(T/2^X),2)',scale=720:32:flags=neighbor,setsar=1`,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FULL_ONLY, Node, clip, clock, folder } from './nodes.js';
+import { FULL_ONLY, Node, clip, clock, folder, remux } from './nodes.js';
 import { PLAYERS, openOutside, scenario, watch } from './players.js';
 
 const SYNC_MS = 40;
@@ -91,11 +91,24 @@ scenario('languages', { concurrency: 2 }, async (t) => {
   const id = await node.upload(await clock('languages.mkv', 100, `-f lavfi -i sine=880:r=16000:d=100 -i Hello.srt -i Hallo.srt
     -map 0 -map 1 -map 2 -map 3 -map 4 -metadata:s language=eng -metadata:s:a:1 language=ger -metadata:s:s:1 language=ger`));
 
+  const mixed = await node.upload(await remux('codecs.mkv', '-i languages.mkv -map 0 -c copy -c:a:1 libopus -ar:a:1 48000'));
+  await t.test('a language in another codec can be chosen', () => watch('hls.js', node, mixed, async (page) => {
+    await page.evaluate(() => (video.currentTime = 20));
+    await page.getByLabel('Subtitles').selectOption('German');
+    for (const [language, hertz] of [['German', 880], ['English', 440]]) {
+      await page.getByLabel('Audio').selectOption(language);
+      await page.evaluate((wanted) => probe.until(() => probe.hears(wanted)), hertz);
+      assert(await page.evaluate(() => video.currentTime >= 20), 'it goes on where it was');
+      await page.evaluate(() => probe.until(() => [...video.textTracks].some((track) => track.mode === 'showing')));
+    }
+    assert.equal(await page.getByLabel('Quality').count(), 0, 'its one quality is not offered once for each codec');
+  }));
+
   await withBothPlayers(t, 'sound and subtitles can be chosen', {}, (player) => watch(player, node, id, async (page) => {
     await page.evaluate(() => probe.until(() => probe.hears(440)));
     assert(await page.evaluate(() => [...video.textTracks].every((track) => track.mode !== 'showing')));
     if (player === 'hls.js') {
-      for (const menu of ['Sound', 'Subtitles']) await page.getByLabel(menu).selectOption('German');
+      for (const menu of ['Audio', 'Subtitles']) await page.getByLabel(menu).selectOption('German');
     } else {
       await page.evaluate(() => {
         dash.setCurrentTrack(dash.getTracksFor('audio').find((track) => track.lang === 'de'));

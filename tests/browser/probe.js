@@ -85,8 +85,9 @@ window.probe = {
 
 // catches the player of the page before it loads anything
 Object.defineProperty(HTMLVideoElement.prototype, 'hls', {
+  get: () => probe.hls,
   set(hls) {
-    Object.defineProperty(this, 'hls', { value: hls });
+    probe.hls = hls;
     hls.config.maxMaxBufferLength = probe.bufferSeconds;
     hls.on(Hls.Events.ERROR, (_, { fatal, details }) => fatal && probe.errors.push(details));
   },

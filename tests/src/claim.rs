@@ -1,6 +1,8 @@
-//! Ports and names that only one test uses at a time. Tests run in many processes at once, so a mutex would not do.
+//! Ports and names that only one test uses at a time. Tests run in many processes at once, so a
+//! mutex would not do.
 //!
-//! A claim is a socket in Linux's abstract namespace: it needs no file, and it ends with its process.
+//! A claim is a socket in Linux's abstract namespace: it needs no file, and it ends with its
+//! process.
 
 use std::{
     net::{Ipv4Addr, TcpListener},
@@ -9,13 +11,14 @@ use std::{
         linux::net::SocketAddrExt,
         unix::net::{SocketAddr, UnixDatagram},
     },
-    sync::{Mutex, PoisonError},
+    sync::Mutex,
 };
+use vs_core::sync::lock;
 
 use crate::wait::wait_for;
 
-/// These are below the ports that the kernel gives to outgoing connections, which could take the port of a node that is
-/// down, and below those of the stored clusters in `tests/fixtures`.
+/// These are below the ports that the kernel gives to outgoing connections, which could take the
+/// port of a node that is down, and below those of the stored clusters in `tests/fixtures`.
 const PORTS: Range<u16> = 10_000..17_000;
 
 /// The right to use something, until this is dropped.
@@ -44,8 +47,8 @@ pub fn free_port() -> u16 {
     free_ports(1)
 }
 
-/// The first of so many consecutive ports that are free on every address. No test gets them again while this process
-/// lives, so a node that is down for a moment keeps its port.
+/// The first of so many consecutive ports that are free on every address. No test gets them again
+/// while this process lives, so a node that is down for a moment keeps its port.
 #[must_use]
 pub fn free_ports(count: u16) -> u16 {
     static CLAIMS: Mutex<Vec<Claim>> = Mutex::new(Vec::new());
@@ -55,15 +58,15 @@ pub fn free_ports(count: u16) -> u16 {
         TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)).is_ok().then_some(claim)
     };
 
-    // Each process begins elsewhere. Otherwise a node would get the port of one that has just ended, and with it the
-    // late calls of that test's clients.
+    // Each process begins elsewhere. Otherwise a node would get the port of one that has just
+    // ended, and with it the late calls of that test's clients.
     let firsts = PORTS.start..PORTS.end - count;
     let own_offset = std::process::id() as usize * 97 % firsts.len();
 
     for first in firsts.clone().cycle().skip(own_offset).take(firsts.len()) {
         if let Some(claims) = (first..first + count).map(claim_if_free).collect::<Option<Vec<_>>>()
         {
-            CLAIMS.lock().unwrap_or_else(PoisonError::into_inner).extend(claims);
+            lock(&CLAIMS).extend(claims);
             return first;
         }
     }

@@ -1,4 +1,5 @@
-//! SHA-256 in hexadecimal. It is computed by ring, which is also quick on a processor without SHA instructions.
+//! SHA-256 in hexadecimal. It is computed by ring, which is also quick on a processor without SHA
+//! instructions.
 
 use std::{fs::File, io::Read, path::Path};
 

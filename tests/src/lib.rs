@@ -1,15 +1,18 @@
-//! Helpers for black-box tests, which run the three programs as a user does: with real processes, real files and a real
-//! ffmpeg.
+//! Helpers for black-box tests, which run the three programs as a user does: with real processes,
+//! real files and a real ffmpeg.
 //!
-//! A test starts a [`Node`] or a [`Cluster`], uses it with [`Tools`] and checks what a user sees: output, exit codes,
-//! files, `/proc`. Helpers make RPCs themselves only to poll a cluster cheaply, and in [`history`], which controls how
-//! calls are repeated. Only [`raft_trace`] reads internals that nodes log.
+//! A test starts a [`Node`] or a [`Cluster`], uses it with [`Tools`] and checks what a user sees:
+//! output, exit codes, files, `/proc`. Helpers make RPCs themselves only to poll a cluster cheaply,
+//! and in [`history`], which controls how calls are repeated. Only [`raft_trace`] reads internals
+//! that nodes log.
 //!
 //! - Tests change nothing outside a temporary folder, and end every process that they start.
-//! - A command that hangs fails the test after [`wait::TIMEOUT`]. Otherwise tests depend on time only where time is
-//!   promised.
-//! - Tests run in many processes at once, so ports and other things that they could share need a [`claim`].
-//! - A test that cannot run on this machine prints `skipped: ` and the reason, and returns. It is counted as skipped.
+//! - A command that hangs fails the test after [`wait::TIMEOUT`]. Otherwise tests depend on time
+//!   only where time is promised.
+//! - Tests run in many processes at once, so ports and other things that they could share need a
+//!   [`claim`].
+//! - A test that cannot run on this machine prints `skipped: ` and the reason, and returns. It is
+//!   counted as skipped.
 //! - Tests need nothing but ffmpeg: they generate their videos ([`media::Clip`]).
 
 pub mod claim;
@@ -35,8 +38,10 @@ pub mod storage;
 mod tools;
 pub mod wait;
 
-pub use crate::hash::{sha256, sha256_of};
-pub use crate::nodes::{Cluster, Dev, FirstStart, Mount, Node, Timing};
-pub use crate::program::Output;
-pub use crate::proxy::{Cut, Link, Proxy};
-pub use crate::tools::{Tools, Upload};
+pub use crate::{
+    hash::{sha256, sha256_of},
+    nodes::{Cluster, Dev, FirstStart, Mount, Node, Timing},
+    program::Output,
+    proxy::{Cut, Link, Proxy},
+    tools::{Tools, Upload},
+};

@@ -9,7 +9,8 @@ use crate::{
 /// The most memory that a node may hold, without child processes.
 pub const MEMORY_BYTES_MAX: u64 = 300 << 20;
 
-/// Uploads, downloads and plays a video of about so many bytes; the node's memory must stay below [`MEMORY_BYTES_MAX`].
+/// Uploads, downloads and plays a video of about so many bytes; the node's memory must stay below
+/// [`MEMORY_BYTES_MAX`].
 pub fn assert_memory_stays_low(node: &mut Node, clip: Clip, bytes: u64) {
     let file = repeated(clip, bytes, &node.work_dir());
     let size = std::fs::metadata(&file).expect("the file exists").len();

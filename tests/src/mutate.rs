@@ -1,5 +1,5 @@
-//! Mutations for fuzzing decoders: flipped bits, extreme integers, and parts that are moved, copied, removed or taken
-//! from other inputs.
+//! Mutations for fuzzing decoders: flipped bits, extreme integers, and parts that are moved,
+//! copied, removed or taken from other inputs.
 
 use crate::random::Rng;
 

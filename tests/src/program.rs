@@ -14,8 +14,7 @@ use std::{
 use nix::sys::signal::Signal;
 use serde_json::Value;
 
-use crate::process::signal;
-use crate::wait::TIMEOUT;
+use crate::{process::signal, wait::TIMEOUT};
 
 /// Time between two checks whether a process has ended.
 const POLL: Duration = Duration::from_millis(3);
@@ -43,8 +42,9 @@ pub fn build_dir() -> PathBuf {
 pub fn bare(program: impl AsRef<OsStr>) -> Command {
     let search_path = std::env::var_os("PATH").unwrap_or_default();
 
-    // With a changed environment, Rust starts a program that is given by its name with `fork`. That copies the whole
-    // test with its hundreds of threads, while a path is started with `posix_spawn`.
+    // With a changed environment, Rust starts a program that is given by its name with `fork`. That
+    // copies the whole test with its hundreds of threads, while a path is started with
+    // `posix_spawn`.
     let found = std::env::split_paths(&search_path)
         .map(|folder| folder.join(program.as_ref()))
         .find(|path| path.is_file());
@@ -183,7 +183,8 @@ impl Output {
         self
     }
 
-    /// What standard error has between this text and the next backtick or the end of the line: a command to follow.
+    /// What standard error has between this text and the next backtick or the end of the line: a
+    /// command to follow.
     #[must_use]
     #[track_caller]
     pub fn after(&self, text: &str) -> &str {
@@ -206,8 +207,8 @@ impl Output {
         self
     }
 
-    /// Requires a failure with this exit status and error code, printed as an error block: one line that says what
-    /// failed, indented lines that say why, at most one hint.
+    /// Requires a failure with this exit status and error code, printed as an error block: one line
+    /// that says what failed, indented lines that say why, at most one hint.
     #[track_caller]
     pub fn fails(&self, exit: i32, code: &str) -> &Self {
         let lines: Vec<_> = self.err.lines().collect();
@@ -277,7 +278,8 @@ pub fn keys(value: &Value) -> Vec<&str> {
         .collect()
 }
 
-/// Whether a terminal only displays a text: no control characters but line feeds, no changes of direction.
+/// Whether a terminal only displays a text: no control characters but line feeds, no changes of
+/// direction.
 #[must_use]
 pub fn is_safe_text(text: &str) -> bool {
     let changes_direction = |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');

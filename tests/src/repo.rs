@@ -8,7 +8,8 @@ use std::{
 /// The folder that the workspace's `Cargo.toml` is in.
 #[must_use]
 pub fn root() -> PathBuf {
-    // Checkouts may share a target folder, so the one that this was compiled in is only the second choice.
+    // Checkouts may share a target folder, so the one that this was compiled in is only the second
+    // choice.
     let own_folder =
         std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
     Path::new(&own_folder).parent().expect("the crate is a folder of the workspace").to_owned()
@@ -46,7 +47,8 @@ pub fn text(name: &str) -> Option<String> {
     String::from_utf8(std::fs::read(root().join(name)).ok()?).ok()
 }
 
-/// Paths, and beginnings of paths, of modules that only tests have: declared by `#[cfg(test)] mod name;`.
+/// Paths, and beginnings of paths, of modules that only tests have: declared by `#[cfg(test)] mod
+/// name;`.
 #[must_use]
 pub fn test_modules(sources: &[String]) -> Vec<String> {
     let mut found = Vec::new();
@@ -76,7 +78,8 @@ pub fn test_modules(sources: &[String]) -> Vec<String> {
     found
 }
 
-/// A source without its items under `#[cfg(test)]`; rustfmt puts an item's end at its beginning's indentation.
+/// A source without its items under `#[cfg(test)]`; rustfmt puts an item's end at its beginning's
+/// indentation.
 #[must_use]
 pub fn without_tests(text: &str) -> String {
     let (mut kept, mut closing): (Vec<&str>, Option<String>) = (Vec::new(), None);

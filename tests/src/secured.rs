@@ -147,7 +147,8 @@ impl Issued {
     }
 }
 
-/// A plain port on loopback whose connections go on to a node in TLS. It adds no token and has no certificate.
+/// A plain port on loopback whose connections go on to a node in TLS. It adds no token and has no
+/// certificate.
 #[derive(Debug)]
 pub struct Tunnel {
     addr: String,

@@ -61,7 +61,8 @@ impl Tools {
         Self { wrapper: &["nice", "-n", "19"], ..self.clone() }
     }
 
-    /// The same user, who cannot read a file against its permissions even when the tests run as root.
+    /// The same user, who cannot read a file against its permissions even when the tests run as
+    /// root.
     #[must_use]
     pub fn bound_by_permissions(&self) -> Self {
         if !nix::unistd::geteuid().is_root() {
@@ -93,8 +94,8 @@ impl Tools {
         self.with_env(command)
     }
 
-    /// A shell command in a terminal of its own. Standard input is typed, and standard output is what the terminal
-    /// shows.
+    /// A shell command in a terminal of its own. Standard input is typed, and standard output is
+    /// what the terminal shows.
     #[must_use]
     pub fn terminal(&self, line: &str) -> Command {
         let mut command = self.with_env(program::bare("script"));
@@ -120,7 +121,8 @@ impl Tools {
         program::run(self.command("vsctl").args(args))
     }
 
-    /// Runs a line as a person types it: with the programs in `PATH`, and no endpoint in the environment.
+    /// Runs a line as a person types it: with the programs in `PATH`, and no endpoint in the
+    /// environment.
     pub fn shell(&self, line: &str) -> Output {
         program::run(&mut self.shell_command(line))
     }
@@ -246,7 +248,8 @@ impl Tools {
     }
 }
 
-/// Repeats a command while there is no quorum: on a busy machine a bare majority may be without a leader for a while.
+/// Repeats a command while there is no quorum: on a busy machine a bare majority may be without a
+/// leader for a while.
 #[track_caller]
 pub(crate) fn retry_unavailable(run: impl Fn() -> Output) -> Output {
     wait_for("the cluster to be available", || {

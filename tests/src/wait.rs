@@ -47,7 +47,8 @@ pub fn wait_for_none<T: Debug>(mut list: impl FnMut() -> Vec<T>) {
     }
 }
 
-/// What has not happened for a while is seldom about to, and each check takes processor time from the nodes.
+/// What has not happened for a while is seldom about to, and each check takes processor time from
+/// the nodes.
 fn pause(waiting_since: Instant) {
     thread::sleep((waiting_since.elapsed() / 4).clamp(POLL, POLL_MAX));
 }

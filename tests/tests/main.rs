@@ -1,5 +1,5 @@
-//! The black-box tests, with a module for each subject. They are one program, since every further one takes seconds to
-//! link after each change.
+//! The black-box tests, with a module for each subject. They are one program, since every further
+//! one takes seconds to link after each change.
 
 mod compatibility;
 mod consensus;
@@ -15,4 +15,6 @@ mod playback;
 mod redundancy;
 mod repository;
 mod security;
+mod space;
 mod storage;
+mod tracks;

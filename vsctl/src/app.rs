@@ -25,6 +25,7 @@ use crate::output::{progress::ProgressReporter, style::Style};
 /// Time limit of one call in a command without a deadline.
 const CALL_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// The options and connections of one run of `vsctl`.
 #[derive(Debug)]
 pub(crate) struct App {
     pub(crate) connection: ClientConfig,
@@ -43,7 +44,8 @@ pub(crate) struct App {
 }
 
 impl App {
-    /// `is_unbounded` says that the command has no deadline unless one is given, because it lasts as long as its data does.
+    /// `is_unbounded` says that the command has no deadline unless one is given, because it lasts
+    /// as long as its data does.
     pub(crate) fn new(
         connection: ClientConfig,
         global: &GlobalArgs,
@@ -54,10 +56,9 @@ impl App {
             |id: &str| cli::origin_of(matches, id, Some(&format!("VSCTL_{}", id.to_uppercase())));
         let context = connection.context_name();
         let config = &connection.config;
-        let given = resolve_output_format(
-            global.output.zip(origin("output")),
-            global.json.then(|| origin("json")).flatten(),
-        )?;
+
+        let json = if global.json { origin("json") } else { None };
+        let given = resolve_output_format(global.output.zip(origin("output")), json)?;
         let output = config.resolve(given, context, |s| s.output, OutputFormat::Table);
         let progress = config.resolve(
             global.progress.zip(origin("progress")),
@@ -69,6 +70,7 @@ impl App {
             config.resolve(Some(global.bytes).zip(origin("bytes")), context, |s| s.bytes, false);
         let exact_times =
             config.resolve(Some(global.utc).zip(origin("utc")), context, |s| s.utc, false);
+
         let style = Style {
             format: if global.quiet { OutputFormat::Name } else { output.value },
             columns: global.columns.clone(),
@@ -79,6 +81,7 @@ impl App {
             quiet: global.quiet,
             now_ms: now_ms(),
         };
+
         let cluster = connection.failover_client();
         let has_deadline = !is_unbounded
             || matches!(connection.timeout.origin, Origin::Flag(_) | Origin::Environment(_));
@@ -99,7 +102,8 @@ impl App {
         })
     }
 
-    /// The same options for work in the background: with connections of its own to these nodes, without a deadline, and quiet.
+    /// The same options for work in the background: with connections of its own to these nodes,
+    /// without a deadline, and quiet.
     pub(crate) fn for_background(&self, endpoints: &[String]) -> Self {
         let cluster = FailoverClient::new(endpoints.to_vec());
         let mut connection = self.connection.clone();
@@ -132,6 +136,7 @@ impl App {
             .map_or(CALL_TIMEOUT, |deadline| deadline.saturating_duration_since(Instant::now()))
     }
 
+    /// The client that moves on to another node when one does not answer.
     pub(crate) fn cluster(&self) -> &FailoverClient {
         &self.cluster
     }
@@ -177,7 +182,7 @@ impl App {
             .map_err(with_stale_hint)
     }
 
-    /// The same for a call that may keep a node busy for long.
+    /// Like [`Self::query`], for a call that may keep a node busy for a long time.
     pub(crate) async fn query_long_running<
         Q: Clone,
         T,
@@ -193,7 +198,8 @@ impl App {
         answer.map(|answer| answer.value).map_err(with_stale_hint)
     }
 
-    /// Makes a change, which is applied once (CON-3). A dry run changes nothing and needs no session.
+    /// Makes a change, which is applied once (CON-3). A dry run changes nothing and needs no
+    /// session.
     pub(crate) async fn mutate<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
         &self,
         name: &'static str,
@@ -208,7 +214,7 @@ impl App {
         answer.map(|answer| answer.value).map_err(with_stale_hint)
     }
 
-    /// The same for a call that may keep a node busy for long.
+    /// Like [`Self::mutate`], for a call that may keep a node busy for a long time.
     pub(crate) async fn mutate_long_running<
         Q: Clone,
         T,
@@ -228,7 +234,8 @@ impl App {
         answer.map(|answer| answer.value).map_err(with_stale_hint)
     }
 
-    /// The same, asking `first` before other nodes. Also returns the connection to the node that answered.
+    /// Makes a change, asking `first` before other nodes. Also returns the connection to the node
+    /// that answered.
     pub(crate) async fn mutate_via<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
         &self,
         name: &'static str,
@@ -244,6 +251,7 @@ impl App {
         self.client_session.close().await;
     }
 
+    /// The consistency that reads ask for, as its wire value.
     pub(crate) fn consistency(&self) -> i32 {
         let stale = self.connection.stale.value;
         if stale { v1::Consistency::Stale.into() } else { v1::Consistency::Linearizable.into() }
@@ -272,7 +280,7 @@ impl App {
         self.status_with(self.consistency()).await
     }
 
-    /// The same without asking a quorum, for what does not change, such as the id of the cluster.
+    /// The status without asking a quorum, for what does not change, such as the id of the cluster.
     pub(crate) async fn stale_status(&self) -> Result<v1::StatusResponse, Failure> {
         self.status_with(v1::Consistency::Stale.into()).await
     }
@@ -314,7 +322,8 @@ impl App {
         }
     }
 
-    /// How many items to list without `--limit`: a page where the reader sees that there are more, otherwise all.
+    /// How many items to list. Without `--limit` that is one page if the reader can see that there
+    /// are more, and otherwise all.
     pub(crate) fn list_limit(&self, limit: Option<u32>) -> u32 {
         const PAGE_ITEMS: u32 = 100;
         limit.unwrap_or(if self.style.is_document() || io::stdout().is_terminal() {
@@ -349,6 +358,7 @@ impl App {
         if self.yes {
             return Ok(());
         }
+
         let refused =
             |what: &str| Failure::new(ErrorCode::NotConfirmed, what).because("nothing was changed");
         if !self.can_prompt {
@@ -356,9 +366,10 @@ impl App {
                 refused("not confirmed, and there is no terminal to ask on").because(question);
             return Err(failure.hint("add `--yes` to do it without being asked"));
         }
+
         let _ = write!(io::stderr(), "{question} [y/N] ");
         let _ = io::stderr().flush();
-        // on a thread of its own, so that Ctrl-C still works
+        // The answer is read on its own thread, so that Ctrl-C still works. A failed read means no.
         let read = tokio::task::spawn_blocking(|| {
             let mut answer = String::new();
             let _ = io::stdin().lock().read_line(&mut answer);
@@ -372,11 +383,13 @@ impl App {
         }
     }
 
-    /// Sets the message to print if the command is interrupted from now on, and returns the one before.
+    /// Sets the message to print if the command is interrupted from now on, and returns the one
+    /// before.
     pub(crate) fn set_interrupt_message(&self, text: Option<String>) -> Option<String> {
         std::mem::replace(&mut *self.interrupt_message.lock().ok()?, text)
     }
 
+    /// Prints the message of [`Self::set_interrupt_message`], if there is one.
     pub(crate) fn print_interrupt_message(&self) {
         let message = self.interrupt_message.lock().ok().and_then(|mut message| message.take());
         if let Some(text) = message {
@@ -426,10 +439,12 @@ fn with_stale_hint(failure: Failure) -> Failure {
     failure
 }
 
+/// The wall clock, in milliseconds since the Unix epoch.
 pub(crate) fn now_ms() -> u64 {
     u64::try_from(jiff::Timestamp::now().as_millisecond()).unwrap_or(0)
 }
 
+/// A duration in whole milliseconds.
 pub(crate) fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
@@ -438,13 +453,15 @@ pub(crate) fn millis(duration: Duration) -> u64 {
 #[derive(Args, Clone, Debug)]
 pub(crate) struct GlobalArgs {
     /// How to write results
-    #[arg(short, long, global = true, value_name = "FORMAT", value_enum, help_heading = GLOBAL_HEADING)]
+    #[arg(short, long, global = true, value_name = "FORMAT", value_enum)]
+    #[arg(help_heading = GLOBAL_HEADING)]
     pub(crate) output: Option<OutputFormat>,
     /// Same as -o json
     #[arg(long, global = true, help_heading = GLOBAL_HEADING)]
     pub(crate) json: bool,
     /// Show these columns or keys only
-    #[arg(long, global = true, value_name = "A,B,…", value_delimiter = ',', help_heading = GLOBAL_HEADING)]
+    #[arg(long, global = true, value_name = "A,B,…", value_delimiter = ',')]
+    #[arg(help_heading = GLOBAL_HEADING)]
     pub(crate) columns: Vec<String>,
     /// Leave out the header line
     #[arg(long, global = true, help_heading = GLOBAL_HEADING)]
@@ -487,7 +504,8 @@ pub(crate) const GLOBAL_ENV_VARS: &[(&str, &str)] = &[
     ("progress", "VSCTL_PROGRESS"),
 ];
 
-/// The result of a command for several things: all done, none, or some, which is an error of its own.
+/// Reports the failures of a command that handles several things, and returns its exit status. If
+/// only some succeeded, that is the error `Partial`.
 pub(crate) fn exit_for_batch(
     mut failures: Vec<Failure>,
     done: usize,
@@ -500,12 +518,14 @@ pub(crate) fn exit_for_batch(
     if total == 1 {
         return Err(failures.remove(0).into());
     }
+
     for failure in &failures {
         cli::print_failure(failure, app.connection.color.value);
     }
     if done == 0 {
         return Ok(failures[0].code.exit_status());
     }
+
     Err(Failure::new(
         ErrorCode::Partial,
         format!("{} of {total} failed, {done} done", failures.len()),

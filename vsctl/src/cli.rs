@@ -6,6 +6,7 @@ use vs_core::error::Exit;
 
 use crate::{
     app::{App, GLOBAL_ENV_VARS, GlobalArgs},
+    bench,
     commands::{
         about,
         access::{audit, login, share, token, user},
@@ -16,8 +17,8 @@ use crate::{
         video,
     },
     help::{HELP_COLUMNS, options_page},
+    lab::command as lab,
     output,
-    testing::{bench, lab},
 };
 
 const AFTER_HELP: &str = "\
@@ -27,8 +28,8 @@ Examples:
 
 /// Manage a V-Stack cluster and its videos
 #[derive(Debug, Parser)]
-#[command(name = "vsctl", version = flags::version(), after_help = AFTER_HELP, max_term_width = HELP_COLUMNS)]
-#[command(arg_required_else_help = true)]
+#[command(name = "vsctl", version = flags::version(), after_help = AFTER_HELP)]
+#[command(max_term_width = HELP_COLUMNS, arg_required_else_help = true)]
 pub(crate) struct Cli {
     #[command(flatten)]
     pub(crate) common: CommonArgs,
@@ -54,7 +55,8 @@ pub(crate) enum Commands {
     #[command(alias = "list")]
     Ls(ls::LsArgs),
     /// Find videos by title, description, tags or file name
-    #[command(alias = "search", after_help = ls::FIND_AFTER_HELP, mut_arg("words", |words| words.required(true)))]
+    #[command(alias = "search", after_help = ls::FIND_AFTER_HELP)]
+    #[command(mut_arg("words", |words| words.required(true)))]
     Find(ls::LsArgs),
     #[command(aliases = ["get", "describe"])]
     Show(show::ShowArgs),
@@ -128,14 +130,15 @@ pub(crate) enum Commands {
 }
 
 impl Commands {
-    /// Whether the command lasts as long as its data or its user wants, and so has no default deadline.
+    /// Whether the command lasts as long as its data or its user wants, and so has no default
+    /// deadline.
     pub(crate) fn is_long_running(&self) -> bool {
         match self {
             Self::Upload(_)
             | Self::Download(_)
             | Self::Session(session::SessionCommand::Resume(_)) => true,
             Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
-            // they may wait for a person
+            // These may wait for a person.
             Self::Login(_) | Self::User(_) | Self::Cluster(cluster::ClusterCommand::Secure(_)) => {
                 true
             }
@@ -156,25 +159,27 @@ impl Commands {
             Self::Ls(args) | Self::Find(args) | Self::Video(video::VideoCommand::Ls(args)) => {
                 args.watch
             }
+            Self::Video(command) => command.waits(),
             _ => false,
         }
     }
 
     /// Whether the command works with an invalid configuration file, for example to repair it.
     pub(crate) fn runs_without_config(&self) -> bool {
-        let repairs =
+        let repairs_config =
             matches!(self, Self::Config(config::ConfigCommand::Path(_)) | Self::Context(_));
-        repairs
-            || matches!(
-                self,
-                Self::Completions(_)
-                    | Self::Man(_)
-                    | Self::Version(_)
-                    | Self::Consistency
-                    | Self::Options
-            )
+        let is_documentation = matches!(
+            self,
+            Self::Completions(_)
+                | Self::Man(_)
+                | Self::Version(_)
+                | Self::Consistency
+                | Self::Options
+        );
+        repairs_config || is_documentation
     }
 
+    /// Passes the command to the module that implements it.
     pub(crate) async fn run(self, app: &App) -> anyhow::Result<Exit> {
         match self {
             Self::Upload(args) => upload::run(*args, app).await,

@@ -1,8 +1,9 @@
 //! Dynamic completion: what the shell offers after a tab.
 //!
 //! Invariants:
-//! - An answer within [`BUDGET`], or none: a shell that hangs is worse than one that does not complete.
-//! - Nothing is ever written: not when no daemon answers, not when the configuration is wrong.
+//! - An answer within [`BUDGET`], or none: a shell that hangs is worse than one that does not
+//!   complete.
+//! - No error is ever printed, whether no daemon answers or the configuration is wrong.
 
 use std::{
     ffi::{OsStr, OsString},
@@ -18,12 +19,12 @@ use vs_client::{
         flags::{CommonArgs, Program},
     },
     connect::Client,
-    json::video::{STATUSES, session_state_name},
 };
 use vs_core::{
     id::{JobId, NodeId},
     text::sanitize,
 };
+use vs_json::video::{STATUSES, session_state_name};
 use vs_wire::v1::{self, VideoStatus};
 
 /// A list should appear within 300 ms of the key, and starting the process takes the rest.
@@ -70,7 +71,7 @@ pub(crate) fn nodes(current: &OsStr) -> Vec<CompletionCandidate> {
     complete_nodes(current, |node| (NodeId(node.id).to_string(), node.addr))
 }
 
-/// The same, for a value behind each.
+/// Ids of nodes followed by `=`, for arguments of the form `NODE=VALUE`.
 pub(crate) fn nodes_to_set(current: &OsStr) -> Vec<CompletionCandidate> {
     complete_nodes(current, |node| (format!("{}=", NodeId(node.id)), node.addr))
 }
@@ -108,7 +109,7 @@ pub(crate) fn jobs(current: &OsStr) -> Vec<CompletionCandidate> {
     query_with_timeout(ask).map(|found| candidates(current, found)).unwrap_or_default()
 }
 
-/// By id, or by title when what is typed begins one.
+/// Completes the id of a video, or its title if that starts with what was typed.
 fn complete_videos(current: &OsStr, statuses: Vec<i32>) -> Vec<CompletionCandidate> {
     let ask = async |client: Client| {
         let request = v1::ListVideosRequest {
@@ -142,6 +143,7 @@ fn candidates(
     out
 }
 
+/// Connects and asks. `None` if anything fails, or takes longer than [`BUDGET`].
 fn query_with_timeout<T>(ask: impl AsyncFnOnce(Client) -> Option<T>) -> Option<T> {
     let connection = connection()?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
@@ -149,6 +151,7 @@ fn query_with_timeout<T>(ask: impl AsyncFnOnce(Client) -> Option<T>) -> Option<T
         let client = Client::connect(&connection.endpoints.value, BUDGET).await.ok()?;
         ask(client).await
     };
+
     let answered = runtime.block_on(async { tokio::time::timeout(BUDGET, answer).await });
     runtime.shutdown_background();
     answered.ok()?
@@ -176,7 +179,7 @@ fn connection() -> Option<ClientConfig> {
         .ok()
 }
 
-/// The program's name and the words about where to ask; all others mean nothing to [`Typed`].
+/// Keeps only the words that say where to ask, since [`PartialCommandLine`] knows no others.
 fn endpoint_args(words: impl Iterator<Item = OsString>) -> Vec<OsString> {
     let mut kept = vec![OsString::from("vsctl")];
     let mut takes_value = false;

@@ -70,9 +70,11 @@ Exit codes: 0 ok, 1 failed, 2 usage, 3 configuration, 4 not allowed,
 10 timed out, 11 no space, 12 not confirmed, 13 not supported.
 ";
 
-/// Replaces the help of `vsctl` by an overview, and takes the global options out of the help of all other commands.
+/// Replaces the help of `vsctl` by an overview, and takes the global options out of the help of all
+/// other commands.
 pub(crate) fn with_short_help(vsctl: Command) -> Command {
-    let (overview, options) = (overview(&vsctl), options_page(&vsctl));
+    let overview = overview(&vsctl);
+    let options = options_page(&vsctl);
     vsctl
         .override_help(overview)
         .mut_args(|arg| if arg.is_global_set() { arg.hide(true) } else { arg })
@@ -80,7 +82,7 @@ pub(crate) fn with_short_help(vsctl: Command) -> Command {
         .mut_subcommand(OPTIONS, |command| command.override_help(options))
 }
 
-/// The command that people mean by a word that is none.
+/// The command to suggest for a word that other tools use.
 pub(crate) fn command_for(word: &str) -> Option<&'static str> {
     SYNONYMS.iter().find(|(words, _)| words.contains(&word)).map(|(_, command)| *command)
 }
@@ -91,6 +93,7 @@ fn overview(vsctl: &Command) -> StyledStr {
         "{}\n{heading}Usage:{heading:#} vsctl COMMAND [ARGUMENTS] [OPTIONS]\n\n",
         vsctl.get_about().unwrap_or_default()
     );
+
     for (group, names) in GROUPS {
         text.push_str(&format!("{heading}{group}:{heading:#}\n"));
         for name in *names {
@@ -99,10 +102,9 @@ fn overview(vsctl: &Command) -> StyledStr {
             text.push_str(&format!("  {name:<12} {}\n", about.unwrap_or_default()));
         }
     }
-    text.push_str(&format!(
-        "{heading}More:{heading:#} {}\n",
-        Vec::from_iter(MORE.iter().map(|line| line.join(" "))).join("\n      ")
-    ));
+
+    let more: Vec<_> = MORE.iter().map(|line| line.join(" ")).collect();
+    text.push_str(&format!("{heading}More:{heading:#} {}\n", more.join("\n      ")));
     text.push_str(&format!("{}\n{SEE_TOPICS}\n", vsctl.get_after_help().unwrap_or_default()));
     text.into()
 }
@@ -123,7 +125,8 @@ pub(crate) fn options_page(vsctl: &Command) -> StyledStr {
         .render_help()
 }
 
-/// `--help` is as short as `-h`; `vsctl help COMMAND` also explains the values of options.
+/// Adds a pointer to the global options to the help of a command and its subcommands. `--help` is
+/// as short as `-h`, and `vsctl help COMMAND` also explains the values of options.
 fn point_to_options(command: Command) -> Command {
     let notes = command.get_after_help().map(|text| format!("{}\n\n{SEE_OPTIONS}", text.ansi()));
     let help =

@@ -1,20 +1,22 @@
 //! The command-line client for operators.
 //!
 //! Invariants:
-//! - A command returns an exit code or a [`Failure`](vs_core::error::Failure). Only [`main`] prints failures.
+//! - A command returns an exit code or a [`Failure`](vs_core::error::Failure). Only [`main`] prints
+//!   failures.
 //! - JSON is a stable contract. All other formats are made from the same rows.
 //! - Commands that destroy data ask first, and `--dry-run` changes nothing.
 
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a test that cannot go on should say where"))]
 
 mod app;
+mod bench;
 pub mod cli;
 mod commands;
 mod completion;
 mod help;
+mod lab;
 mod output;
 mod tables;
-mod testing;
 
 use std::{process::ExitCode, time::Duration};
 
@@ -40,6 +42,7 @@ const PIN_TIMEOUT: Duration = Duration::from_secs(2);
 #[must_use]
 pub fn main() -> ExitCode {
     clap_complete::CompleteEnv::with_factory(command).complete();
+
     let matches = match parse_suggesting(with_short_help(command()), command_for) {
         Ok(matches) => matches,
         Err(status) => return status,
@@ -48,6 +51,7 @@ pub fn main() -> ExitCode {
         Ok(cli) => cli,
         Err(error) => return report_error(&error.into(), ColorWhen::Auto),
     };
+
     let connection = match cli.common.resolve(&matches, Program::Vsctl) {
         Ok(connection) => connection,
         Err(_) if cli.command.runs_without_config() => ClientConfig::from_defaults(&cli.common),
@@ -55,7 +59,8 @@ pub fn main() -> ExitCode {
     };
     let color = connection.color.value;
     log_to_stderr(connection.verbose, color);
-    // these have to reach a cluster that is not the known one
+
+    // These two commands must be able to reach a cluster other than the one that the context names.
     if !matches!(cli.command, Commands::Context(_) | Commands::Login(_)) {
         connection.bind_process();
     }
@@ -63,6 +68,7 @@ pub fn main() -> ExitCode {
         Ok(app) => app,
         Err(failure) => return report_error(&failure.into(), color),
     };
+
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(WORKER_THREADS)
         .enable_all()
@@ -77,8 +83,9 @@ pub fn main() -> ExitCode {
         app.close().await;
         result
     });
-    // does not wait for a thread that may be blocked in reading standard input
+    // This does not wait for a thread that may be blocked reading standard input.
     runtime.shutdown_background();
+
     match result {
         Ok(exit) => exit_code(exit),
         Err(error) => report_error(&error, color),
@@ -104,7 +111,8 @@ async fn run(app: &App, command: Commands) -> anyhow::Result<Exit> {
             Ok(exit)
         }
         () = deadline => {
-            // calls have the same deadline, and their errors say more
+            // Calls have the same deadline and their errors say more, so they get a moment to fail
+            // first.
             tokio::time::sleep(Duration::from_millis(50)).await;
             let limit = vs_core::unit::human_duration(app.connection.timeout.value);
             let failure = Failure::new(ErrorCode::Timeout, format!("timed out after {limit}"));
@@ -118,7 +126,7 @@ fn log_to_stderr(verbose: u8, color: ColorWhen) {
         0 => return,
         1 => "vsctl=info,vs_client=info",
         2 => "vsctl=debug,vs_client=debug",
-        // it would log the bytes of headers, and tokens with them
+        // `h2::hpack` would log the bytes of headers, which include tokens.
         _ => "trace,h2::hpack=off",
     };
     let _ = tracing_subscriber::fmt()

@@ -10,21 +10,19 @@ use crate::{
     commands::{
         admin_token,
         config_flags::{ConfigFlags, host_port},
-        fsck, healthcheck, init, inspect, new_key, recover, serve, snapshot,
+        fsck, healthcheck, init, inspect, lost_key, new_key, recover, serve, snapshot,
     },
     config::{Config, ConfigSources, environment},
+    dev,
     join::first_start::StartMode,
     system::{exit_now, print},
-    testing::dev,
 };
 
 /// The V-Stack daemon: keeps and serves a video library.
 #[derive(Debug, Parser)]
 #[command(name = "vsd", version = version(), max_term_width = 80, arg_required_else_help = true)]
-#[command(
-    after_help = "Examples:\n  vsd dev                  a throwaway library to try things out\n  \
-                  vsd init && vsd serve    a library to keep"
-)]
+#[command(after_help = "Examples:\n  vsd dev                  a throwaway library to try things \
+                        out\n  vsd init && vsd serve    a library to keep")]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -33,70 +31,71 @@ struct Cli {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Prepare a new node, once: the first of a library, or one that joins.
-    #[command(after_help = "Examples:\n  vsd init --data-dir /srv/v\n  \
-                            vsd init --config /etc/vsd.toml --user vsd --join 10.0.0.11:7400")]
+    #[command(after_help = "Examples:\n  vsd init --data-dir /srv/v\n  vsd init --config \
+                            /etc/vsd.toml --user vsd --join 10.0.0.11:7400")]
     Init(init::InitArgs),
     /// Run a node.
-    #[command(after_help = "Examples:\n  vsd serve --data-dir /srv/v\n  \
-                            vsd serve --join 10.0.0.11:7400 --data-dir /srv/v\n  \
-                            vsd serve --config /etc/vsd.toml --set log.format=json")]
+    #[command(after_help = "Examples:\n  vsd serve --data-dir /srv/v\n  vsd serve --join \
+                            10.0.0.11:7400 --data-dir /srv/v\n  vsd serve --config /etc/vsd.toml \
+                            --set log.format=json")]
     Serve(ServeArgs),
     /// Run a throwaway local cluster; its data is deleted on exit.
     #[command(after_help = "Examples:\n  vsd dev\n  vsd dev --dir /tmp/v --keep --port 7410")]
     Dev(dev::DevArgs),
     /// Check a configuration file.
-    #[command(
-        after_help = "Examples:\n  vsd check-config /etc/vsd.toml\n  vsd check-config --print-effective"
-    )]
+    #[command(after_help = "Examples:\n  vsd check-config /etc/vsd.toml\n  vsd check-config \
+                            --print-effective")]
     CheckConfig(CheckArgs),
     /// Ask the node on this machine whether it is ready.
-    #[command(
-        after_help = "Exits with 1 when it is not.\n\nExamples:\n  vsd healthcheck\n  vsd healthcheck --config /etc/vsd.toml"
-    )]
+    #[command(after_help = "Exits with 1 when it is not.\n\nExamples:\n  vsd healthcheck\n  vsd \
+                            healthcheck --config /etc/vsd.toml")]
     Healthcheck(ConfigFlags),
     /// Print a new admin token; run it on the machine of a running node.
-    #[command(
-        after_help = "Examples:\n  vsd admin-token | vsctl login 127.0.0.1:7400\n  vsd admin-token --config /etc/vsd.toml"
-    )]
+    #[command(after_help = "Examples:\n  vsd admin-token | vsctl login 127.0.0.1:7400\n  vsd \
+                            admin-token --config /etc/vsd.toml")]
     AdminToken(ConfigFlags),
     /// Make a key for encryption at rest, or add the next one.
-    #[command(
-        after_help = "Examples:\n  vsd new-key /etc/vsd.key\n  vsd new-key v.key && vsd serve --set storage.key_file=v.key"
-    )]
+    #[command(after_help = "Examples:\n  vsd new-key /etc/vsd.key\n  vsd new-key v.key && vsd \
+                            serve --set storage.key_file=v.key")]
     NewKey {
         /// The file of storage.key_file
         file: PathBuf,
     },
+    /// Let a stopped node go on after a key for encryption at rest was lost.
+    #[command(after_help = "It sets aside the directories that need the key, and deletes \
+                            nothing. The\nother nodes then write their chunks \
+                            again.\n\nExamples:\n  vsd lost-key --config /etc/vsd.toml \
+                            --dry-run\n  vsd lost-key --config /etc/vsd.toml")]
+    LostKey(lost_key::LostKeyArgs),
     /// Check the disks of a stopped node.
-    #[command(after_help = "Exits with 1 when something needs attention.\n\n\
-                            Examples:\n  vsd fsck --data-dir /srv/v\n  vsd fsck --deep --fix --config /etc/vsd.toml")]
+    #[command(after_help = "Exits with 1 when something needs attention.\n\nExamples:\n  vsd \
+                            fsck --data-dir /srv/v\n  vsd fsck --deep --fix --config \
+                            /etc/vsd.toml")]
     Fsck(fsck::FsckArgs),
     /// Inspect superblocks and chunks on disk; safe while the node runs.
     #[command(
         subcommand,
-        after_help = "Examples:\n  vsd inspect superblock 7 --data-dir /srv/v\n  \
-                      vsd inspect chunk 3f2a9c01 --data-dir /srv/v"
+        after_help = "Examples:\n  vsd inspect superblock 7 --data-dir /srv/v\n  vsd inspect \
+                      chunk 3f2a9c01 --data-dir /srv/v"
     )]
     Inspect(inspect::InspectCommand),
     /// Save the metadata of a stopped node to a file, or start a new cluster from one.
     #[command(
         subcommand,
-        after_help = "Examples:\n  vsd snapshot save /backup/v.snapshot --data-dir /srv/v\n  \
-                      vsd snapshot load /backup/v.snapshot --data-dir /srv/new"
+        after_help = "Examples:\n  vsd snapshot save /backup/v.snapshot --data-dir /srv/v\n  vsd \
+                      snapshot load /backup/v.snapshot --data-dir /srv/new"
     )]
     Snapshot(snapshot::SnapshotCommand),
     /// Take a stopped node back that was removed or has lost its metadata.
-    #[command(after_help = "It gets a new id and keeps its chunks.\n\n\
-                            Examples:\n  vsd rejoin --config /etc/vsd.toml\n  \
-                            vsd rejoin 10.0.0.11:7400 --data-dir /srv/v")]
+    #[command(after_help = "It gets a new id and keeps its chunks.\n\nExamples:\n  vsd rejoin \
+                            --config /etc/vsd.toml\n  vsd rejoin 10.0.0.11:7400 --data-dir /srv/v")]
     Rejoin(init::RejoinArgs),
     /// Recover from one node after most voters were lost for good.
-    #[command(
-        after_help = "Changes that only the lost nodes had are lost. Start nodes that come back with\n\
-                            `vsd serve --join ADDR`: they keep their chunks.\n\n\
-                            Examples:\n  vsd recover --force-new-cluster --dry-run --data-dir /srv/v\n  \
-                            vsd recover --force-new-cluster --data-dir /srv/v"
-    )]
+    #[command(after_help = "Changes that only the lost nodes had are lost. Start nodes that come \
+                            back with\n`vsd serve --join ADDR`: they keep their \
+                            chunks.\n\nExamples:\n  vsd recover --force-new-cluster --dry-run \
+                            --data-dir /srv/v\n  vsd recover --force-new-cluster --data-dir \
+                            /srv/v")]
     Recover(recover::RecoverArgs),
 }
 
@@ -111,7 +110,13 @@ struct ServeArgs {
     #[arg(long, requires = "bootstrap")]
     new: bool,
     /// Join the cluster of these nodes with an empty data directory
-    #[arg(long, value_name = "ADDR", value_delimiter = ',', conflicts_with = "bootstrap", value_parser = host_port)]
+    #[arg(
+        long,
+        value_name = "ADDR",
+        value_delimiter = ',',
+        conflicts_with = "bootstrap",
+        value_parser = host_port
+    )]
     join: Vec<String>,
     /// Accept faults from labs; the address of the `vsd dev` that started this node
     #[arg(long, value_name = "ADDR", hide = true)]
@@ -130,10 +135,12 @@ struct CheckArgs {
 
 impl ServeArgs {
     fn start_mode(&self) -> StartMode {
-        match () {
-            () if self.bootstrap => StartMode::Bootstrap { is_old_given_up: self.new },
-            () if !self.join.is_empty() => StartMode::Join(self.join.clone()),
-            () => StartMode::Existing,
+        if self.bootstrap {
+            StartMode::Bootstrap { is_old_given_up: self.new }
+        } else if !self.join.is_empty() {
+            StartMode::Join(self.join.clone())
+        } else {
+            StartMode::Existing
         }
     }
 }
@@ -155,6 +162,7 @@ pub fn main() -> ExitCode {
         Ok(cli) => cli,
         Err(error) => error.exit(),
     };
+
     let ended = match cli.command {
         Command::Serve(args) => args
             .flags
@@ -167,11 +175,13 @@ pub fn main() -> ExitCode {
         Command::Healthcheck(flags) => healthcheck::main(&flags),
         Command::AdminToken(flags) => admin_token::run(&flags).map(|()| Exit::Ok),
         Command::NewKey { file } => new_key::main(&file).map(|()| Exit::Ok),
+        Command::LostKey(args) => lost_key::main(&args).map(|()| Exit::Ok),
         Command::Fsck(args) => fsck::main(&args),
         Command::Inspect(command) => inspect::main(&command).map(|()| Exit::Ok),
         Command::Snapshot(command) => snapshot::main(&command).map(|()| Exit::Ok),
         Command::Recover(args) => recover::main(&args).map(|()| Exit::Ok),
     };
+
     exit_now(ended.unwrap_or_else(|failure| {
         print_failure(&failure, ColorWhen::Auto);
         failure.code.exit_status()
@@ -185,6 +195,7 @@ fn check_config(args: &CheckArgs) -> Result<(), Failure> {
         overrides: Vec::new(),
     };
     let config = Config::load(&sources)?;
+
     let answer = match &args.file {
         _ if args.print_effective => config.to_string(),
         Some(file) => format!("{} is valid\n", file.display()),

@@ -1,20 +1,28 @@
 //! The V-Stack daemon: one process that runs any set of roles over one data directory and one port.
 //!
 //! Invariants:
-//! - Roles call one another through `vs-client`, also on the same node, so one node and many take the same path.
+//! - gRPC (`grpc`), the HTTP API and the pages (`gateway`) are adapters over the same services:
+//!   `library`, `upload`, `access`, `admin` and `operations`. The caller is an argument of those.
 //! - The port opens only when the node can serve chunks, and closes first when it stops.
 //! - `vsd-core` decides; here are clocks, disks and sockets.
 
 mod access;
-mod api;
-mod caller;
+mod admin;
+mod call;
 pub mod cli;
 mod cluster;
 mod commands;
 pub mod config;
+mod dev;
+mod encode;
+mod faults;
+mod ffmpeg;
 mod gateway;
 mod gc;
+mod grpc;
+mod http;
 mod join;
+mod library;
 mod logging;
 mod maintenance;
 mod meta;
@@ -22,6 +30,7 @@ mod metrics;
 mod operations;
 mod port;
 mod raft;
+mod recorded;
 mod repair;
 mod rpc;
 mod steps;
@@ -34,7 +43,7 @@ mod upload;
 // a build with planted bugs must not store anybody's videos
 const _: () = assert!(
     !vs_core::mutant::CAN_INJECT,
-    "vsd is not built with mutants: only `cargo sim` has them"
+    "vsd is not built with mutants: only `.dev/mutants.sh` has them"
 );
 /// What `benches/` use of the inside.
 #[doc(hidden)]

@@ -1,10 +1,11 @@
-//! The log: to standard error, and its last lines in memory for `vsctl logs`. A warning that repeats is logged once a minute.
+//! The log: to standard error, and its last lines in memory for `vsctl logs`. A warning that
+//! repeats is logged once a minute.
 
 use std::{
     collections::{HashMap, VecDeque},
     fmt,
     io::IsTerminal,
-    sync::{LazyLock, Mutex, MutexGuard, PoisonError},
+    sync::{LazyLock, Mutex, MutexGuard},
     time::{Duration, Instant},
 };
 
@@ -14,7 +15,10 @@ use tracing_subscriber::{
     layer::{Context, SubscriberExt},
     util::SubscriberInitExt,
 };
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    sync::lock,
+};
 use vs_wire::v1;
 
 use crate::{
@@ -37,15 +41,18 @@ struct Recent {
 
 fn recent() -> MutexGuard<'static, Recent> {
     static RECENT: LazyLock<Mutex<Recent>> = LazyLock::new(Mutex::default);
-    RECENT.lock().unwrap_or_else(PoisonError::into_inner)
+    lock(&RECENT)
 }
 
+/// Installs the logger of the process. It may be called only once.
 pub(crate) fn init_logging(config: &LogConfig) -> Result<(), Failure> {
-    // openraft logs every message that a dead node does not take; h2 logs the bytes of headers, and tokens with them
+    // openraft logs every message that a dead node does not take; h2 logs the bytes of headers, and
+    // tokens with them
     let filter = EnvFilter::try_new(format!("openraft=off,{},h2::hpack=off", config.level))
         .map_err(|error| {
             Failure::new(ErrorCode::Config, "log.level is not valid").because(error)
         })?;
+
     let stderr = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
     let stderr = match config.format {
         LogFormat::Json => stderr.json().flatten_event(true).boxed(),
@@ -55,7 +62,8 @@ pub(crate) fn init_logging(config: &LogConfig) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The first lines behind `after`, or else the last ones.
+/// Up to `limit` log lines: the first ones after the sequence number `after`, or else the last
+/// ones.
 pub(crate) fn recent_lines(after: Option<u64>, limit: usize) -> Vec<v1::Line> {
     let lines = &recent().lines;
     let first = after.map_or(lines.len().saturating_sub(limit), |after| {
@@ -64,6 +72,7 @@ pub(crate) fn recent_lines(after: Option<u64>, limit: usize) -> Vec<v1::Line> {
     lines.range(first..).take(limit).cloned().collect()
 }
 
+/// Adds the number of suppressed warnings to `to`.
 pub(crate) fn metrics(to: &mut Metrics) {
     to.total(
         "log_repeats_total",
@@ -72,6 +81,7 @@ pub(crate) fn metrics(to: &mut Metrics) {
     );
 }
 
+/// Keeps the last lines in memory, and suppresses repeated warnings.
 struct Recorder;
 
 impl<S: Subscriber> Layer<S> for Recorder {
@@ -82,6 +92,8 @@ impl<S: Subscriber> Layer<S> for Recorder {
             kind: level.as_str().to_lowercase(),
             ..Default::default()
         };
+
+        // Repeats are recognized by the text of all fields, without the digits in a cause.
         let mut key = String::new();
         event.record(&mut |field: &Field, value: &dyn fmt::Debug| {
             let text = format!("{value:?}").trim_matches('"').to_owned();
@@ -92,6 +104,7 @@ impl<S: Subscriber> Layer<S> for Recorder {
             line.fields.insert(field.name().to_owned(), text);
         });
         line.message = line.fields.remove("message").unwrap_or_default();
+
         // a change of state is no repeat: without it, the last line would tell the opposite
         let may_repeat = level <= Level::WARN && !line.fields.contains_key("was");
         recent().add(line, may_repeat.then_some(key), Instant::now())
@@ -107,8 +120,11 @@ impl Recent {
                 self.repeats += 1;
                 return false;
             }
-            self.warned_at.extend(Some((key, now)).filter(|_| self.warned_at.len() < LINES_MAX));
+            if self.warned_at.len() < LINES_MAX {
+                self.warned_at.insert(key, now);
+            }
         }
+
         // numbers go on rising after a restart, so that a follower misses no line
         let seq = self.lines.back().map_or(line.at_ms * 1_000, |last| last.seq + 1);
         if self.lines.len() == LINES_MAX {

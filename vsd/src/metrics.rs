@@ -1,4 +1,5 @@
-//! The figures of one scrape. Each part of the node adds what it has counted, and `prometheus-client` writes them.
+//! The figures of one scrape. Each part of the node adds what it has counted, and
+//! `prometheus-client` writes them.
 
 use std::{collections::BTreeMap, fmt, time::Duration};
 
@@ -12,6 +13,7 @@ use vs_core::id::DirId;
 
 pub(crate) type Labels = Vec<(&'static str, String)>;
 
+/// One value of a metric.
 #[derive(Debug)]
 pub(crate) enum Value {
     /// Of a counter if its name ends in `_total`, or else of a gauge.
@@ -20,6 +22,7 @@ pub(crate) enum Value {
     Histogram(Histogram),
 }
 
+/// A histogram of durations in seconds.
 #[derive(Clone, Debug)]
 pub(crate) struct Histogram {
     pub(crate) sum: f64,
@@ -41,16 +44,17 @@ impl Histogram {
         }
     }
 
+    /// Counts a duration in its bucket.
     pub(crate) fn add(&mut self, took: Duration) {
-        self.sum += took.as_secs_f64();
-        self.buckets
-            .iter_mut()
-            .filter(|(bound, _)| took.as_secs_f64() <= *bound)
-            .take(1)
-            .for_each(|(_, count)| *count += 1);
+        let seconds = took.as_secs_f64();
+        self.sum += seconds;
+        if let Some((_, count)) = self.buckets.iter_mut().find(|(bound, _)| seconds <= *bound) {
+            *count += 1;
+        }
     }
 }
 
+/// The metrics of one scrape, by name.
 #[derive(Debug, Default)]
 pub(crate) struct Metrics(BTreeMap<String, Family>);
 
@@ -61,7 +65,8 @@ struct Family {
 }
 
 impl Metrics {
-    /// Names are without `vsd_`.
+    /// Adds one value. `name` is without the prefix `vsd_`, and the first `help` for a name is
+    /// kept.
     pub(crate) fn push(&mut self, name: &str, help: &'static str, labels: Labels, value: Value) {
         self.0
             .entry(name.to_owned())
@@ -70,10 +75,12 @@ impl Metrics {
             .push((labels, value));
     }
 
+    /// Adds a value without labels.
     pub(crate) fn total(&mut self, name: &str, help: &'static str, value: u64) {
         self.push(name, help, Labels::new(), Value::Whole(value));
     }
 
+    /// Adds one value for each value of `label`.
     pub(crate) fn by(
         &mut self,
         label: &'static str,
@@ -86,6 +93,7 @@ impl Metrics {
         }
     }
 
+    /// Adds one value for each chunk directory, as `dir_{name}`.
     pub(crate) fn per_dir(
         &mut self,
         name: &str,
@@ -95,16 +103,19 @@ impl Metrics {
         self.by("dir", &format!("dir_{name}"), help, values.map(|(dir, value)| (dir.0, value)));
     }
 
+    /// The metrics that `part` adds.
     pub(crate) fn of(part: impl FnOnce(&mut Self)) -> Self {
         let mut metrics = Self::default();
         part(&mut metrics);
         metrics
     }
 
-    /// As OpenMetrics.
+    /// Encodes the metrics as OpenMetrics text.
     pub(crate) fn encode(self) -> String {
-        let (mut registry, mut encoded) = (Registry::with_prefix("vsd"), String::new());
+        let mut registry = Registry::with_prefix("vsd");
         registry.register_collector(Box::new(self));
+
+        let mut encoded = String::new();
         text::encode(&mut encoded, &registry).expect("writing to memory does not fail");
         encoded
     }
@@ -121,6 +132,7 @@ impl Collector for Metrics {
             };
             let mut family =
                 encoder.encode_descriptor(counter.unwrap_or(name), help, None, kind)?;
+
             for (labels, value) in values {
                 let write = |to: &mut MetricEncoder| match value {
                     Value::Whole(count) if counter.is_some() => {
@@ -139,10 +151,10 @@ impl Collector for Metrics {
                         ),
                 };
                 if labels.is_empty() {
-                    write(&mut family)
+                    write(&mut family)?;
                 } else {
-                    write(&mut family.encode_family(labels)?)
-                }?;
+                    write(&mut family.encode_family(labels)?)?;
+                }
             }
         }
         Ok(())

@@ -1,4 +1,5 @@
-//! What every gRPC service needs: on whose behalf a call is made, pages of a list, and failures as statuses.
+//! What every gRPC service needs: on whose behalf a call is made, pages of a list, and failures as
+//! statuses.
 
 use std::str::FromStr;
 
@@ -7,31 +8,40 @@ use vs_core::{
     error::{ErrorCode, Failure},
     limit::PAGE_ITEMS_MAX,
 };
+use vs_wire::v1;
 use vs_wire::{CallId, status_from_failure};
 use vsd_core::meta::{
-    TableError, View,
-    table::{self, AccountRecord, AssetRecord, ClientId},
+    View,
+    table::{self, AccountRecord, AssetRecord, ClientId, ClusterTime},
 };
+use vsd_core::upload::sidecar::Sidecar;
 
-use crate::meta::CommandOrigin;
+use crate::{call::Call, meta::CommandOrigin, system::wall_ms};
 
 /// Items on a page when the client does not say.
 const PAGE_ITEMS_DEFAULT: u32 = 100;
 
-/// On whose behalf a call changes something (CON-3).
-pub(crate) fn command_origin<T>(request: &Request<T>) -> Result<CommandOrigin, Status> {
+/// The call that the gate has admitted, with its place in the client's session, and its message.
+pub(crate) fn split<T>(request: Request<T>) -> Result<(Call, T), Status> {
     let id = CallId::from_metadata(request.metadata())
         .map_err(|why| status_from_failure(&Failure::new(ErrorCode::Invalid, why.to_string())))?;
-    Ok(id.map_or(CommandOrigin::Anonymous, |id| CommandOrigin::Client(ClientId(id.client), id.seq)))
+
+    let (_, mut extensions, message) = request.into_parts();
+    let mut call: Call = extensions.remove().unwrap_or_default();
+    if let Some(id) = id {
+        call.origin = CommandOrigin::Client(ClientId(id.client), id.seq);
+    }
+    Ok((call, message))
 }
 
-/// The response to an earlier attempt of the same call: names in the request may mean something else by now.
+/// The response to an earlier attempt of the same call: names in the request may mean something
+/// else by now.
 pub(crate) fn previous_response(
     view: &View<'_>,
-    origin: CommandOrigin,
+    call: &Call,
 ) -> Result<Option<table::Response>, Failure> {
-    let CommandOrigin::Client(client, seq) = origin else { return Ok(None) };
-    let session = view.client(client).map_err(internal_error)?;
+    let CommandOrigin::Client(client, seq) = call.origin else { return Ok(None) };
+    let session = view.client(client)?;
     Ok(session.filter(|session| session.seq == seq).and_then(|session| session.response))
 }
 
@@ -40,19 +50,23 @@ pub(crate) fn reply<T>(result: Result<T, Failure>) -> Result<Response<T>, Status
     result.map(Response::new).map_err(status)
 }
 
+/// What a gRPC method returns.
 pub(crate) type Reply<T> = Result<Response<T>, Status>;
 
+/// Awaits an operation, and converts its result with [`reply`].
 pub(crate) async fn answer<T>(result: impl Future<Output = Result<T, Failure>>) -> Reply<T> {
     reply(result.await)
 }
 
+/// The account with this name, or the error that there is none.
 pub(crate) fn find_account(view: &View<'_>, name: &str) -> Result<AccountRecord, Failure> {
-    let found = view.account_named(name).map_err(internal_error)?;
+    let found = view.account_named(name)?;
     found.ok_or_else(|| {
         Failure::new(ErrorCode::NotFound, format!("no account `{name}`")).hint("vsctl user ls")
     })
 }
 
+/// A failure as a gRPC status. Internal errors are logged here.
 pub(crate) fn status(failure: Failure) -> Status {
     if failure.code == ErrorCode::Internal {
         tracing::error!(%failure, "a call failed");
@@ -60,8 +74,10 @@ pub(crate) fn status(failure: Failure) -> Status {
     status_from_failure(&failure)
 }
 
-pub(crate) fn internal_error(error: TableError) -> Failure {
-    Failure::new(ErrorCode::Internal, error.to_string())
+/// When cluster time reaches `at`, by the wall clock.
+pub(crate) fn to_wall_ms(view: &View<'_>, at: ClusterTime) -> Result<u64, Failure> {
+    let now = view.cluster_time()?;
+    Ok(wall_ms().saturating_add(at.0.saturating_sub(now.0)))
 }
 
 /// The number of items a page may have.
@@ -85,9 +101,15 @@ pub(crate) fn page_start<T: FromStr>(token: &str) -> Result<Option<T>, Failure> 
         .map_err(|_| Failure::new(ErrorCode::Invalid, "the page token is not valid"))
 }
 
-/// How long a video is: as long as its longest video or audio track, or as its source says while there are none.
+/// How long a video is: as long as its longest video or audio track, or as its source says while
+/// there are none.
 pub(crate) fn duration_ms(asset: &AssetRecord) -> u64 {
     let played = asset.tracks.iter().filter(|track| track.kind.is_audio_or_video());
     let longest = played.map(|track| track.duration_us).max();
     longest.or(asset.source.as_ref().map(|source| source.duration_us)).unwrap_or(0) / 1000
+}
+
+/// Subtitles or a poster from a client.
+pub(crate) fn sidecar_from_wire(v1::Sidecar { data, language, details }: v1::Sidecar) -> Sidecar {
+    Sidecar { data: data.into(), language, details: details.unwrap_or_default().into() }
 }

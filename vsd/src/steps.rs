@@ -3,12 +3,13 @@
 use std::{
     fmt::Debug,
     sync::{
-        Mutex, PoisonError,
+        Mutex,
         atomic::{AtomicU64, Ordering::Relaxed},
     },
     time::UNIX_EPOCH,
 };
 
+use vs_core::sync::lock;
 use vs_wire::v1::Step;
 
 const STEPS_MAX: usize = 10_000;
@@ -21,17 +22,19 @@ fn now_us() -> u64 {
     UNIX_EPOCH.elapsed().map_or(0, |since| since.as_micros().try_into().unwrap_or(0))
 }
 
-/// Returns the steps so far.
+/// Records steps for the next `for_ms` milliseconds, or stops if that is 0. Returns the steps that
+/// were recorded so far.
 pub(crate) fn restart(for_ms: u32) -> Vec<Step> {
     UNTIL_US.store(if for_ms == 0 { 0 } else { now_us() + u64::from(for_ms) * 1_000 }, Relaxed);
-    std::mem::take(&mut STEPS.lock().unwrap_or_else(PoisonError::into_inner))
+    std::mem::take(&mut lock(&STEPS))
 }
 
+/// Records a step. `step` is called only while recording is on.
 pub(crate) fn record(kind: &str, step: impl FnOnce() -> Step) {
     let until_us = UNTIL_US.load(Relaxed);
     if until_us > 0 && now_us() < until_us {
         let step = Step { at_us: now_us(), kind: kind.to_owned(), ..step() };
-        let mut steps = STEPS.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut steps = lock(&STEPS);
         if steps.len() < STEPS_MAX {
             steps.push(step);
         }

@@ -19,7 +19,8 @@ use nix::sys::{
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 
-/// Tells systemd a state, `READY=1` or `STOPPING=1` (sd_notify(3)); without systemd it does nothing.
+/// Tells systemd a state, `READY=1` or `STOPPING=1` (sd_notify(3)); without systemd it does
+/// nothing.
 pub(crate) fn sd_notify(state: &str) {
     let Some(path) = std::env::var_os("NOTIFY_SOCKET") else { return };
     let path = path.to_string_lossy().into_owned();
@@ -34,7 +35,8 @@ pub(crate) fn sd_notify(state: &str) {
     }
 }
 
-/// Keeps systemd from ending a start that takes long: a node may wait for its cluster, or scan large disks.
+/// Keeps systemd from ending a start that takes long: a node may wait for its cluster, or scan
+/// large disks.
 pub(crate) async fn extend_start_timeout() {
     const INTERVAL: Duration = Duration::from_secs(5);
     const EXTENSION: Duration = Duration::from_secs(90);
@@ -44,7 +46,8 @@ pub(crate) async fn extend_start_timeout() {
     }
 }
 
-/// Ends the process without the destructors of C++: RocksDB aborts if they run while another thread closes a database.
+/// Ends the process without the destructors of C++: RocksDB aborts if they run while another thread
+/// closes a database.
 pub(crate) fn exit_now(exit: Exit) -> ! {
     let _ = std::io::stdout().flush();
     signal_hook::low_level::exit((exit as u8).into())
@@ -55,7 +58,7 @@ pub(crate) fn free_bytes(path: &Path) -> Option<u64> {
     statvfs(path).ok().map(|stat| stat.blocks_available() * stat.fragment_size())
 }
 
-/// Writes data. A pipe that was closed early is not an error.
+/// Writes to standard output. A pipe that was closed early is not an error.
 pub(crate) fn print(text: &str) -> Result<(), Failure> {
     let mut stdout = std::io::stdout().lock();
     match stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush()) {
@@ -68,7 +71,8 @@ pub(crate) fn print(text: &str) -> Result<(), Failure> {
     }
 }
 
-/// A descriptor stays open for each superblock: the usual 1,024 would end at a terabyte.
+/// Raises the limit of open files to the hard limit. A descriptor stays open for each superblock,
+/// so the usual 1,024 would run out at a terabyte.
 pub(crate) fn raise_fd_limit() {
     let raised = getrlimit(Resource::RLIMIT_NOFILE)
         .and_then(|(_, most)| setrlimit(Resource::RLIMIT_NOFILE, most, most));
@@ -77,6 +81,7 @@ pub(crate) fn raise_fd_limit() {
     }
 }
 
+/// The exit status of a process that this signal stopped.
 pub(crate) fn exit_for_signal(signal: Signal) -> Exit {
     if signal == Signal::SIGTERM { Exit::Terminated } else { Exit::Interrupted }
 }
@@ -112,6 +117,7 @@ pub(crate) fn as_millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
+/// The name of this machine; empty if it cannot be read.
 pub(crate) fn host_name() -> String {
     nix::unistd::gethostname().unwrap_or_default().to_string_lossy().into_owned()
 }

@@ -82,12 +82,12 @@ pub(crate) struct Args {
     /// Start at the beginning, not where the video was left
     #[arg(long)]
     no_resume: bool,
-    /// Audio track by language or name [default: the first]
+    /// Audio track by language or name [default: the file's]
     #[arg(long, value_name = "LANG|off")]
     audio: Option<String>,
-    /// Subtitles by language or name
-    #[arg(long, value_name = "LANG|off", default_value = "off")]
-    subs: String,
+    /// Subtitles by language or name [default: forced ones]
+    #[arg(long, value_name = "LANG|off")]
+    subs: Option<String>,
     /// auto, kitty, sixel, octant, quadrant, half, ascii, off
     #[arg(long, value_name = "HOW", value_enum, default_value = "auto")]
     #[arg(hide_possible_values = true, hide_default_value = true)]
@@ -106,8 +106,8 @@ pub(crate) struct Args {
 
     /// Write the played track to a file
     ///
-    /// That is the video track, or the audio track if there is no video. Into a directory, one file per track is
-    /// written.
+    /// That is the video track, or the audio track if there is no video. Into a directory, one file
+    /// per track is written.
     #[arg(short = 'O', long = "output", value_name = "FILE|-", help_heading = OUTPUT)]
     output: Option<PathBuf>,
     /// Write a report as JSON at the end
@@ -130,34 +130,43 @@ pub(crate) struct Args {
     no_clock: bool,
 
     /// Chunks fetched at a time
-    #[arg(long, value_name = "N", default_value = "4", value_parser = concurrency, help_heading = BUFFER)]
+    #[arg(long, value_name = "N", default_value = "4", value_parser = concurrency)]
+    #[arg(help_heading = BUFFER)]
     concurrency: usize,
     /// Seconds to fetch ahead
-    #[arg(long, value_name = "TIME", default_value = "30", value_parser = seconds, help_heading = BUFFER)]
+    #[arg(long, value_name = "TIME", default_value = "30", value_parser = seconds)]
+    #[arg(help_heading = BUFFER)]
     target_buffer: Duration,
     /// Leave slow nodes sooner below this
-    #[arg(long, value_name = "TIME", default_value = "15", value_parser = seconds, help_heading = BUFFER)]
+    #[arg(long, value_name = "TIME", default_value = "15", value_parser = seconds)]
+    #[arg(help_heading = BUFFER)]
     low_water: Duration,
     /// Buffer that always starts playback
-    #[arg(long, value_name = "TIME", default_value = "10", value_parser = seconds, help_heading = BUFFER)]
+    #[arg(long, value_name = "TIME", default_value = "10", value_parser = seconds)]
+    #[arg(help_heading = BUFFER)]
     start_buffer: Duration,
     /// Memory for chunks; up to 2 GiB more go to TMPDIR or /var/tmp
-    #[arg(long, value_name = "SIZE", default_value = "500MiB", value_parser = memory, help_heading = BUFFER)]
+    #[arg(long, value_name = "SIZE", default_value = "500MiB", value_parser = memory)]
+    #[arg(help_heading = BUFFER)]
     mem: u64,
     /// How often nodes are pinged
-    #[arg(long, value_name = "TIME", default_value = "3s", value_parser = interval, help_heading = BUFFER)]
+    #[arg(long, value_name = "TIME", default_value = "3s", value_parser = interval)]
+    #[arg(help_heading = BUFFER)]
     ping_interval: Duration,
     /// How nodes are chosen
-    #[arg(long, value_name = "NAME", default_value = "smart", value_parser = scheduler(), help_heading = BUFFER)]
+    #[arg(long, value_name = "NAME", default_value = "smart", value_parser = scheduler())]
+    #[arg(help_heading = BUFFER)]
     scheduler: Scheduler,
     /// Whether the smart scheduler asks a second node for a late chunk
-    #[arg(long, value_name = "WHEN", default_value = "auto", value_parser = ["auto", "off"], help_heading = BUFFER)]
+    #[arg(long, value_name = "WHEN", default_value = "auto", value_parser = ["auto", "off"])]
+    #[arg(help_heading = BUFFER)]
     hedge: String,
     /// Prefer the nodes of this zone while they are fast enough
     #[arg(long, value_name = "ZONE", help_heading = BUFFER)]
     zone: Option<String>,
     /// Price of a GiB from a node or zone: the cheapest that is fast enough is used
-    #[arg(long, value_name = "NAME=PRICE", value_delimiter = ',', value_parser = cost, help_heading = BUFFER)]
+    #[arg(long, value_name = "NAME=PRICE", value_delimiter = ',', value_parser = cost)]
+    #[arg(help_heading = BUFFER)]
     cost: Vec<(String, f64)>,
     /// Slow down the links to N of every three nodes (default 1), as `vsctl lab netem` lists
     #[arg(long, value_name = "PROFILE[:N]", value_parser = netem, help_heading = BUFFER)]
@@ -188,18 +197,23 @@ pub fn command() -> Command {
 }
 
 impl Args {
-    /// Checks the combination of options.
+    /// Checks that the options fit together, and fills in the defaults that depend on other
+    /// options.
     pub(crate) fn into_options(self, timeout: Duration) -> Result<Options, Failure> {
         let player = self.player.unwrap_or(if self.headless {
             PlayerKind::None
         } else {
             PlayerKind::Builtin
         });
+        let shows_forced = self.output.is_none() && !self.no_clock && player != PlayerKind::Ffplay;
         let is_fixed = self.output.is_some() || self.no_clock || player.program().is_some();
-        let saves_position = self.resume || (!self.headless && self.output.is_none());
+        let is_watched_in_terminal = !self.headless && self.output.is_none();
+        let saves_position = self.resume || is_watched_in_terminal;
+
         self.check_combinations(player)?;
         self.check_ranges()?;
         self.check_stdout()?;
+
         let settings = PlayerSettings {
             concurrency: self.concurrency,
             target_buffer: self.target_buffer,
@@ -219,6 +233,7 @@ impl Args {
             zone: self.zone,
             costs_per_gib: self.cost,
         };
+
         Ok(Options {
             videos: self.id,
             folder: self.folder,
@@ -230,10 +245,11 @@ impl Args {
             netem: self.netem.map(|scenario| scenario.links(0)),
             tracks: TrackSelection {
                 is_fixed,
+                shows_forced,
                 quality: Some(self.quality).filter(|name| name != "auto"),
                 video: self.video != VideoMode::Off,
                 audio: self.audio,
-                subs: Some(self.subs).filter(|name| name != "off"),
+                subs: self.subs,
             },
             settings,
             output: self.output,
@@ -246,6 +262,7 @@ impl Args {
     fn check_combinations(&self, player: PlayerKind) -> Result<(), Failure> {
         let is_list = self.id.len() > 1 || self.folder.is_some();
         let prefers_nodes = self.zone.is_some() || !self.cost.is_empty();
+
         let conflicts = [
             (is_list && self.output.is_some(), "--output takes one video"),
             (
@@ -257,22 +274,29 @@ impl Args {
                 "--no-clock has neither --player nor --speed",
             ),
             (
-                player == PlayerKind::Ffplay && (self.speed != 1.0 || self.subs != "off"),
+                player == PlayerKind::Ffplay
+                    && (self.speed != 1.0
+                        || self.subs.as_deref().is_some_and(|name| name != "off")),
                 "--speed and --subs need --player mpv or builtin",
             ),
         ];
-        let conflict = conflicts.into_iter().find(|(applies, _)| *applies);
-        conflict.map_or(Ok(()), |(_, what)| {
-            Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help-all`"))
-        })
+
+        match conflicts.into_iter().find(|(applies, _)| *applies) {
+            Some((_, what)) => {
+                Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help-all`"))
+            }
+            None => Ok(()),
+        }
     }
 
     fn check_ranges(&self) -> Result<(), Failure> {
         let invalid =
             |what: String| Err(Failure::new(ErrorCode::Invalid, what).hint("see `vsplay --help`"));
+
         if self.end.is_some_and(|end| end <= self.start.unwrap_or_default()) {
             return invalid("--end is not after --start".to_owned());
         }
+
         for (name, value) in
             [("--low-water", self.low_water), ("--start-buffer", self.start_buffer)]
         {
@@ -297,6 +321,7 @@ impl Args {
         let to_stdout =
             |(_, path): &&(&str, &Option<PathBuf>)| path.as_deref().is_some_and(is_stdout);
         let names: Vec<_> = flags.iter().filter(to_stdout).map(|(name, _)| *name).collect();
+
         match names.as_slice() {
             [first, second, ..] => Err(Failure::new(
                 ErrorCode::Invalid,
@@ -316,6 +341,7 @@ fn position(text: &str) -> Result<Duration, String> {
     if !text.contains(':') {
         return seconds(text);
     }
+
     let malformed = || format!("`{text}` is not a time; write it like `90s` or `1:30`");
     let fields: Vec<_> = text.split(':').collect();
     let (last, whole) = fields.split_last().ok_or_else(malformed)?;
@@ -324,6 +350,7 @@ fn position(text: &str) -> Result<Duration, String> {
     {
         return Err(malformed());
     }
+
     let mut minutes = 0u64;
     for field in whole {
         let field: u64 = field.parse().map_err(|_| malformed())?;
@@ -332,9 +359,10 @@ fn position(text: &str) -> Result<Duration, String> {
             .and_then(|minutes| minutes.checked_add(field))
             .ok_or_else(malformed)?;
     }
-    let whole = minutes.checked_mul(60).map(Duration::from_secs).ok_or_else(malformed)?;
+
+    let whole_minutes = minutes.checked_mul(60).map(Duration::from_secs).ok_or_else(malformed)?;
     let rest = parse_duration(&format!("{last}s")).map_err(|_| malformed())?;
-    whole.checked_add(rest).ok_or_else(malformed)
+    whole_minutes.checked_add(rest).ok_or_else(malformed)
 }
 
 /// Parses a duration. A bare number means seconds, as in `--target-buffer 30`.
@@ -378,6 +406,7 @@ fn scheduler() -> impl TypedValueParser<Value = Scheduler> {
     })
 }
 
+/// Parses `NAME=PRICE`. The price is finite and not negative.
 fn cost(text: &str) -> Result<(String, f64), &'static str> {
     let cost =
         text.split_once('=').and_then(|(name, price)| Some((name.to_owned(), price.parse().ok()?)));
@@ -385,6 +414,7 @@ fn cost(text: &str) -> Result<(String, f64), &'static str> {
         .ok_or("write it like n3=0.09 or cloud=0.09")
 }
 
+/// Parses `PROFILE[:N]`, where N is the number of affected nodes.
 fn netem(text: &str) -> Result<Scenario, &'static str> {
     let (name, affected) = text.split_once(':').unwrap_or((text, "1"));
     let affected = affected
@@ -392,10 +422,8 @@ fn netem(text: &str) -> Result<Scenario, &'static str> {
         .ok()
         .filter(|affected| (1..=NODES).contains(affected))
         .ok_or("N is 1, 2 or 3")?;
-    Ok(Scenario::Profile(
-        Profile::named(name).ok_or("`vsctl lab netem` lists the profiles")?,
-        affected,
-    ))
+    let profile = Profile::named(name).ok_or("`vsctl lab netem` lists the profiles")?;
+    Ok(Scenario::Profile(profile, affected))
 }
 
 fn memory(text: &str) -> Result<u64, String> {

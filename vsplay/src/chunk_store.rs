@@ -1,4 +1,5 @@
-//! The verified chunks that the player holds: in memory up to `--mem`, and beyond that in a file without a name.
+//! The verified chunks that the player holds: in memory up to `--mem`, and beyond that in an
+//! unnamed temporary file.
 
 use std::{
     collections::HashMap,
@@ -6,29 +7,26 @@ use std::{
     fs::File,
     io,
     os::unix::fs::FileExt,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex},
 };
 
 use bytes::Bytes;
-use vs_core::{hash::Hash, limit::CHUNK_BYTES_MAX};
+use vs_core::{hash::Hash, limit::CHUNK_BYTES_MAX, sync::lock};
 use vsplay_core::event::BufferKey;
 
+/// How much the buffer may hold on disk, in addition to `--mem`.
 pub(crate) const SPILL_BYTES_MAX: u64 = 2 << 30;
-/// `/tmp` is often memory.
+/// Used unless `TMPDIR` is set. `/tmp` would not help, because it is often in memory.
 const SPILL_DIR: &str = "/var/tmp";
 
-/// No lock of the player guards an invariant that a panic could break.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-/// Cheap to clone.
+/// The bytes of one chunk, wherever they are kept. Cheap to clone.
 #[derive(Clone, Debug)]
 pub(crate) enum Chunk {
     Memory(Bytes),
     Spilled(Arc<SpilledChunk>),
 }
 
+/// A chunk in the spill file. Dropping it frees its slot.
 #[derive(Debug)]
 pub(crate) struct SpilledChunk {
     file: Arc<SpillFile>,
@@ -37,7 +35,7 @@ pub(crate) struct SpilledChunk {
     hash: Hash,
 }
 
-/// Slots of [`CHUNK_BYTES_MAX`].
+/// A temporary file that is divided into slots of [`CHUNK_BYTES_MAX`].
 #[derive(Debug)]
 struct SpillFile {
     file: File,
@@ -51,7 +49,7 @@ impl Drop for SpilledChunk {
 }
 
 impl Chunk {
-    /// What comes from the disk is verified again (INT-1).
+    /// Returns the bytes. Those that come from the disk are verified again (INT-1).
     pub(crate) fn read(&self) -> io::Result<Bytes> {
         match self {
             Self::Memory(bytes) => Ok(bytes.clone()),
@@ -68,10 +66,11 @@ impl Chunk {
     }
 }
 
+/// The chunks of one playback, under the keys that the core gives them.
 #[derive(Debug)]
 pub(crate) struct ChunkStore {
     chunks: HashMap<BufferKey, Chunk>,
-    /// None if nothing is spilled.
+    /// Chunks beyond this limit are spilled to disk. With none, all stay in memory.
     memory_bytes_max: Option<u64>,
     file: Option<Arc<SpillFile>>,
 }
@@ -89,7 +88,7 @@ impl ChunkStore {
         self.chunks.remove(&key);
     }
 
-    /// Bytes in memory, and on disk.
+    /// The bytes held in memory, and those held on disk.
     pub(crate) fn bytes(&self) -> (u64, u64) {
         self.chunks.values().fold((0, 0), |(memory, disk), chunk| match chunk {
             Chunk::Memory(bytes) => (memory + bytes.len() as u64, disk),
@@ -97,7 +96,8 @@ impl ChunkStore {
         })
     }
 
-    /// After an error the chunk is in memory, and so are all later ones.
+    /// Adds a chunk, and spills it if the memory is full. If that fails, this chunk and all later
+    /// ones stay in memory.
     pub(crate) fn insert(&mut self, key: BufferKey, bytes: &Bytes) -> io::Result<()> {
         self.chunks.insert(key, Chunk::Memory(bytes.clone()));
         if self.memory_bytes_max.is_some_and(|max| self.bytes().0 > max) {
@@ -111,16 +111,19 @@ impl ChunkStore {
         let file = match &self.file {
             Some(file) => file.clone(),
             None => {
-                let file =
-                    tempfile::tempfile_in(env::var_os("TMPDIR").unwrap_or(SPILL_DIR.into()))?;
-                self.file
-                    .insert(Arc::new(SpillFile { file, free_offsets: Mutex::default() }))
-                    .clone()
+                let folder = env::var_os("TMPDIR").unwrap_or(SPILL_DIR.into());
+                let file = tempfile::tempfile_in(folder)?;
+                let file = Arc::new(SpillFile { file, free_offsets: Mutex::default() });
+                self.file = Some(file.clone());
+                file
             }
         };
+
+        // Reuse a free slot, or else add one at the end of the file.
         let end = file.file.metadata()?.len().next_multiple_of(CHUNK_BYTES_MAX as u64);
         let offset = lock(&file.free_offsets).pop().unwrap_or(end);
         file.file.write_all_at(bytes, offset)?;
+
         Ok(Chunk::Spilled(Arc::new(SpilledChunk {
             file,
             offset,

@@ -1,13 +1,16 @@
-//! The player. `vsplay-core` decides; `playback` does the I/O, with or without the dashboard in `ui`.
+//! The player. `vsplay-core` decides; `playback` does the I/O, with or without the dashboard in
+//! `ui`.
 //!
 //! Invariants:
 //! - No byte reaches a file, a hash or the decoder before it is verified (INT-1).
-//! - Media is untrusted: only the ffmpeg child process decodes it, and it reads nothing but its pipe.
+//! - Media is untrusted: only the ffmpeg child process decodes it, and it reads nothing but its
+//!   pipe.
 //! - The terminal is restored however the program ends.
 
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a test that cannot go on should say where"))]
 
 pub mod args;
+mod audio;
 mod chunk_store;
 mod decode;
 mod external;
@@ -15,7 +18,6 @@ mod ffplay;
 mod options;
 mod playback;
 mod session;
-mod sound;
 mod terminal;
 mod tracks;
 mod ui;
@@ -29,6 +31,7 @@ use vs_core::error::{ErrorCode, Exit, Failure};
 
 use crate::args::{Args, command};
 
+/// Threads of the async runtime.
 const WORKERS: usize = 2;
 
 /// Runs the command line of this process.
@@ -40,6 +43,7 @@ pub fn main() -> ExitCode {
         Ok(matches) => matches,
         Err(status) => return status,
     };
+
     let mut color = ColorWhen::default();
     match run_command(&matches, &mut color, began) {
         Ok(exit) => cli::exit_code(exit),
@@ -62,15 +66,20 @@ fn run_command(
     let connection = args.common.resolve(matches, Program::Vsplay)?;
     *color = connection.color.value;
     connection.bind_process();
+
     let options = args.into_options(connection.timeout.value)?;
     if options.headless {
         log_to_stderr(connection.verbose, *color);
     }
-    let runtime =
-        tokio::runtime::Builder::new_multi_thread().worker_threads(WORKERS).enable_all().build();
-    let runtime = runtime.map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
+
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(WORKERS)
+        .enable_all()
+        .build()
+        .map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
     let result = runtime.block_on(Box::pin(session::run(options, &connection, began)));
-    // A thread may be blocked on the terminal for ever.
+
+    // A thread may be blocked on the terminal forever, so the shutdown must not wait for it.
     runtime.shutdown_background();
     result
 }
@@ -80,9 +89,11 @@ fn log_to_stderr(verbose: u8, color: ColorWhen) {
         0 => return,
         1 => "vsplay=info,vs_client=info",
         2 => "vsplay=debug,vs_client=debug",
-        // it would log the bytes of headers, and tokens with them
+        // `h2::hpack` would log the bytes of headers, including tokens.
         _ => "trace,h2::hpack=off",
     };
+
+    // This fails only if a logger is already installed.
     let _ = tracing_subscriber::fmt()
         .with_writer(std::io::stderr)
         .with_ansi(color.applies_to(&std::io::stderr()))

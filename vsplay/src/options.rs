@@ -1,4 +1,4 @@
-//! What the command line asks for, checked.
+//! The command line after it has been checked, as the rest of the player uses it.
 
 use std::{net::SocketAddr, path::PathBuf};
 
@@ -18,6 +18,7 @@ pub(crate) enum VideoMode {
     Off,
 }
 
+/// What presents the picture and the audio.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum PlayerKind {
     Builtin,
@@ -27,6 +28,7 @@ pub(crate) enum PlayerKind {
 }
 
 impl PlayerKind {
+    /// The name of the external program, if this is one.
     pub(crate) fn program(self) -> Option<&'static str> {
         match self {
             Self::Mpv => Some("mpv"),
@@ -42,10 +44,14 @@ pub(crate) struct TrackSelection {
     /// Name of the video track; none for the first.
     pub(crate) quality: Option<String>,
     pub(crate) video: bool,
-    /// Language or name, or `off`; none for the first.
+    /// Language or name, or `off`; none for the default of the file.
     pub(crate) audio: Option<String>,
+    /// The same; none for the forced subtitles of the audio's language.
     pub(crate) subs: Option<String>,
-    /// They go to a file or another program, and cannot change on the way.
+    /// Whether the player can show subtitles that nobody has asked for.
+    pub(crate) shows_forced: bool,
+    /// The tracks cannot change during playback: they go to a file or to another program, or are
+    /// played without a clock.
     pub(crate) is_fixed: bool,
 }
 
@@ -57,6 +63,7 @@ pub(crate) struct Options {
     pub(crate) folder: Option<String>,
     pub(crate) mode: VideoMode,
     pub(crate) player: PlayerKind,
+    /// Start at the saved position, if there is one.
     pub(crate) resumes: bool,
     pub(crate) saves_position: bool,
     pub(crate) serve: Option<SocketAddr>,

@@ -3,11 +3,16 @@
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{Track, TrackKind},
-    media::rendition::Rendition,
+    media::{
+        language::LanguageTag,
+        menu::{audio_rank, best_in_language, forced_subtitles, labels},
+        rendition::Rendition,
+    },
 };
 
 use crate::options::TrackSelection;
 
+/// The tracks of a video that a playback uses.
 #[derive(Debug)]
 pub(crate) struct Tracks {
     /// The first one is what `--output FILE` writes.
@@ -16,13 +21,17 @@ pub(crate) struct Tracks {
     pub(crate) alternatives: Vec<Track>,
 }
 
+/// Picks at most one video, one audio and one subtitle track, and lists those that the playback may
+/// switch to.
 pub(crate) fn select_tracks(
     tracks: &[Track],
     selection: &TrackSelection,
 ) -> Result<Tracks, Failure> {
     let video = if selection.video { selection.quality.as_deref() } else { Some("off") };
-    let subs = selection.subs.as_deref().or(Some("off"));
-    let (mut selected, mut alternatives) = (Vec::new(), Vec::new());
+    let subs = selection.subs.as_deref().or(Some("off").filter(|_| !selection.shows_forced));
+
+    let mut selected = Vec::new();
+    let mut alternatives = Vec::new();
     for (kind, name) in [
         (TrackKind::Video, video),
         (TrackKind::Audio, selection.audio.as_deref()),
@@ -31,11 +40,14 @@ pub(crate) fn select_tracks(
         let chosen = match name {
             Some("off") => None,
             Some(name) => Some(&tracks[find_track(tracks, kind, name)?]),
-            None => tracks.iter().find(|track| track.kind == kind),
+            None => default_track(tracks, kind, &selected),
         };
         selected.extend(chosen.cloned());
-        if !selection.is_fixed && (kind != TrackKind::Video || chosen.is_some()) {
-            // the AAC copy of a sound track is for browsers
+
+        // Audio and subtitles can be turned on during playback, but video cannot.
+        let is_video_off = kind == TrackKind::Video && chosen.is_none();
+        if !selection.is_fixed && !is_video_off {
+            // The AAC rendition of an audio track is only for browsers.
             let is_other = |track: &&Track| {
                 track.kind == kind
                     && Some(*track) != chosen
@@ -44,6 +56,7 @@ pub(crate) fn select_tracks(
             alternatives.extend(tracks.iter().filter(is_other).cloned());
         }
     }
+
     if selected.is_empty() {
         return Err(Failure::new(ErrorCode::Invalid, "nothing to play")
             .because("both video and audio are off"));
@@ -51,22 +64,45 @@ pub(crate) fn select_tracks(
     Ok(Tracks { selected, alternatives })
 }
 
-/// The index of the first track of a kind with this name or language.
+/// The track of a kind that plays unless the user names one. `selected` has the audio by then.
+fn default_track<'a>(
+    tracks: &'a [Track],
+    kind: TrackKind,
+    selected: &[Track],
+) -> Option<&'a Track> {
+    let mut of_kind = tracks.iter().filter(|track| track.kind == kind);
+    match kind {
+        TrackKind::Audio => of_kind.min_by_key(|track| audio_rank(track)),
+        TrackKind::Subtitle => {
+            let audio = selected.iter().find(|track| track.kind == TrackKind::Audio);
+            forced_subtitles(tracks, audio).map(|at| &tracks[at])
+        }
+        _ => of_kind.next(),
+    }
+}
+
+/// The index of the track of a kind with this name, or of the best one in this language.
 pub(crate) fn find_track(tracks: &[Track], kind: TrackKind, name: &str) -> Result<usize, Failure> {
-    let matches = |track: &Track| {
-        track.kind == kind && (track.name == name || track.language.as_deref() == Some(name))
+    let find = |matches: &dyn Fn(&Track) -> bool| {
+        tracks.iter().position(|track| track.kind == kind && matches(track))
     };
-    if let Some(index) = tracks.iter().position(matches) {
+    let found = find(&|track| track.name == name)
+        .or_else(|| best_in_language(tracks, kind, &LanguageTag::parse(name)?))
+        // A file may have a code that is no known language.
+        .or_else(|| find(&|track| track.language.as_deref() == Some(name)));
+    if let Some(index) = found {
         return Ok(index);
     }
+
+    // The error lists the tracks that the user could have named.
     let tracks: Vec<_> = tracks.iter().filter(|track| track.kind == kind).collect();
     let kind = kind.as_str();
     let mut failure = Failure::new(ErrorCode::NotFound, format!("no {kind} track `{name}`"));
-    let line = |track: &&Track| match &track.language {
-        Some(language) => format!("{}  {}  {language}", track.name, track.codec),
+    let line = |(track, label): (&&Track, String)| match &track.language {
+        Some(language) => format!("{}  {}  {language}  {label}", track.name, track.codec),
         None => format!("{}  {}", track.name, track.codec),
     };
-    failure.why.extend(tracks.iter().map(line));
+    failure.why.extend(tracks.iter().zip(labels(tracks.iter().copied())).map(line));
     if tracks.is_empty() {
         failure.why.push(format!("the video has no {kind} track"));
     }
@@ -103,6 +139,7 @@ mod tests {
                 audio: text(audio),
                 subs: text(subs),
                 is_fixed: false,
+                shows_forced: true,
             })
         };
         let ok = |names: &[&str]| Ok(names.iter().map(|name| (*name).to_owned()).collect());

@@ -1,4 +1,5 @@
-//! Client library for `vsd`: connections, retries, reading videos, and what the command lines share.
+//! Client library for `vsd`: connections, retries, reading videos, and what the command lines
+//! share.
 //!
 //! Invariants:
 //! - A chunk is returned only if its bytes match the hash that was asked for (INT-1).
@@ -7,6 +8,6 @@
 
 pub mod cli;
 pub mod connect;
-pub mod json;
+pub mod faulty_link;
+
 pub mod read;
-pub mod testing;

@@ -6,8 +6,10 @@ use std::{fmt, str::FromStr};
 
 use crate::{id::NodeId, text::counted};
 
+/// Defines [`ErrorCode`]. A line is `Name = number, exit status, whether a retry may succeed;`.
 macro_rules! codes {
     ($($(#[$doc:meta])* $name:ident = $number:literal, $exit:ident, $retry:literal;)*) => {
+        /// The kind of a [`Failure`].
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
         pub enum ErrorCode { $($(#[$doc])* $name,)* }
 
@@ -21,6 +23,7 @@ macro_rules! codes {
                 match self { $(Self::$name => concat!("VS-E", $number),)* }
             }
 
+            /// The status with which a program ends after this error.
             #[must_use]
             pub fn exit_status(self) -> Exit {
                 match self { $(Self::$name => Exit::$exit,)* }
@@ -139,12 +142,14 @@ impl Failure {
         Self { code, what: what.into(), why: Vec::new(), hint: None }
     }
 
+    /// Adds a line to the reasons.
     #[must_use]
     pub fn because(mut self, why: impl fmt::Display) -> Self {
         self.why.push(why.to_string());
         self
     }
 
+    /// Sets the hint, in place of any earlier one.
     #[must_use]
     pub fn hint(mut self, hint: impl Into<String>) -> Self {
         self.hint = Some(hint.into());

@@ -5,13 +5,13 @@
 //! Invariants:
 //! - Location `i` of a group is the `i`-th node of its key's slot. It holds member
 //!   [`member_at`](ChunkGroup::member_at)`(i)`.
-//! - Stripe `k` of a manifest part has the data chunks `3k..3k+3` in play order (the last stripe may have fewer) and
-//!   the parity `part.parity[k]`. No stripe crosses a part.
+//! - A derived chunk is in no group, so repair, moves and garbage collection never see it.
+//! - Stripe `k` of a manifest part has the data chunks `3k..3k+3` in play order (the last stripe
+//!   may have fewer) and the parity `part.parity[k]`. No stripe crosses a part.
 
 use crate::{
     hash::Hash,
     id::{AssetId, NodeId},
-    injected,
     layout::{Layout, Scheme, stripe_key},
     limit::STRIPE_DATA,
     manifest::{ChunkRef, Part, StripeParity},
@@ -83,23 +83,22 @@ impl ChunkGroup {
             .map(|(location, node)| (node, &self.members[self.member_at(location)]))
     }
 
-    /// On how many distinct nodes members must be durable before the group counts as stored (DUR-1), in a layout with
-    /// this number of nodes.
+    /// On how many distinct nodes members must be durable before the group counts as stored
+    /// (DUR-1), in a layout with this number of nodes.
     #[must_use]
     pub fn write_quorum(&self, layout_nodes: usize) -> usize {
-        let quorum = if self.is_stripe() {
-            self.data_count + 1
-        } else {
-            self.width.min(layout_nodes) / 2 + 1
-        };
-        if injected!(QuorumMiscounted) { quorum - 1 } else { quorum }
+        if self.is_stripe() { self.data_count + 1 } else { self.width.min(layout_nodes) / 2 + 1 }
     }
 }
 
 impl Part {
-    /// The groups of this part in play order. A stripe without parity is left out; such a part is never committed.
+    /// The groups of this part in play order. A stripe without parity is left out; such a part is
+    /// never committed.
     pub fn groups(&self, asset: AssetId, scheme: Scheme) -> impl Iterator<Item = ChunkGroup> + '_ {
-        let chunks = move || self.segments.iter().flat_map(|segment| &segment.chunks).copied();
+        let stored = if self.is_derived() { &[][..] } else { &self.segments };
+        let chunks = move || stored.iter().flat_map(|segment| &segment.chunks).copied();
+
+        // The two schemes give iterators of different types. Exactly one of the pair is present.
         let (replicated, coded) = match scheme {
             Scheme::Replicate(copies) => {
                 (Some(chunks().map(move |chunk| ChunkGroup::replicated(chunk, copies))), None)
@@ -116,8 +115,8 @@ impl Part {
         replicated.into_iter().flatten().chain(coded.into_iter().flatten())
     }
 
-    /// The group of a chunk of this part, and its member number there. A chunk without a stripe is a group of its own,
-    /// because a node may have it all the same.
+    /// The group of a chunk of this part, and its member number there. A chunk without a stripe is
+    /// a group of its own, because a node may have it all the same.
     #[must_use]
     pub fn group_of(
         &self,
@@ -136,10 +135,14 @@ impl Part {
     fn stripe_of(&self, asset: AssetId, chunk: &ChunkRef) -> Option<(ChunkGroup, usize)> {
         let is_parity =
             |stripe: &StripeParity| stripe.chunks.iter().any(|parity| parity.hash == chunk.hash);
-        let mut data = self.segments.iter().flat_map(|segment| &segment.chunks);
-        let of_data = data.position(|data| data.hash == chunk.hash).map(|at| at / STRIPE_DATA);
-        let group =
-            self.stripe_at(asset, of_data.or_else(|| self.parity.iter().position(is_parity))?)?;
+        let mut data = self.chunks();
+        let data_position = data.position(|data| data.hash == chunk.hash);
+        let at = match data_position {
+            Some(position) => position / STRIPE_DATA,
+            None => self.parity.iter().position(is_parity)?,
+        };
+
+        let group = self.stripe_at(asset, at)?;
         let member = group.members.iter().position(|member| member.hash == chunk.hash)?;
         Some((group, member))
     }
@@ -147,7 +150,7 @@ impl Part {
     /// Stripe `at` of this part, counted from 0.
     #[must_use]
     pub fn stripe_at(&self, asset: AssetId, at: usize) -> Option<ChunkGroup> {
-        let data = self.segments.iter().flat_map(|segment| &segment.chunks);
+        let data = self.chunks();
         let data = data.skip(at.checked_mul(STRIPE_DATA)?).take(STRIPE_DATA).copied().collect();
         self.stripe(asset, data, self.parity.get(at)?)
     }
@@ -190,6 +193,7 @@ mod tests {
             segments: segments.iter().map(segment).collect(),
             parity: parity.collect(),
             misplaced: vec![],
+            recipes: None,
         }
     }
 

@@ -37,7 +37,7 @@ impl Hash {
     }
 }
 
-/// Hashes data that arrives in pieces.
+/// Hashes data incrementally.
 #[derive(Clone)]
 pub struct Hasher(Backend);
 
@@ -60,6 +60,7 @@ impl Default for Hasher {
 }
 
 impl Hasher {
+    /// Appends bytes to the data.
     pub fn update(&mut self, bytes: &[u8]) {
         match &mut self.0 {
             Backend::Sha2(state) => state.update(bytes),
@@ -67,6 +68,7 @@ impl Hasher {
         }
     }
 
+    /// The hash of all data.
     #[must_use]
     pub fn finish(self) -> Hash {
         let mut hash = [0; 32];
@@ -96,6 +98,7 @@ impl fmt::Debug for Hash {
     }
 }
 
+/// A text is not a hash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("not a SHA-256 of 64 hexadecimal digits")]
 pub struct InvalidHash;
@@ -107,9 +110,11 @@ impl FromStr for Hash {
         if s.len() != 64 || !s.is_ascii() {
             return Err(InvalidHash);
         }
+
         let mut out = [0; 32];
         for (byte, digits) in out.iter_mut().zip(s.as_bytes().chunks_exact(2)) {
             let digits = str::from_utf8(digits).map_err(|_| InvalidHash)?;
+            // `from_str_radix` would accept a sign.
             if digits.starts_with('+') {
                 return Err(InvalidHash);
             }

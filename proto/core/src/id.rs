@@ -1,14 +1,14 @@
 //! Typed ids.
 //!
-//! Numbers are allocated by the Raft log and never reused. UUIDs are chosen by the client, so that a request can be
-//! retried.
+//! Numbers are allocated by the Raft log and never reused. UUIDs are chosen by the client, so that
+//! a request can be retried.
 
 use std::{fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// The lowest bit of the incarnation in a number.
+/// The lowest bit of the incarnation in a number. The incarnation counts the cluster's recoveries.
 pub const INCARNATION_BIT: u32 = 48;
 
 /// `7`, or `2r1` for the second number after the first recovery.
@@ -19,19 +19,20 @@ fn write_number(number: u64, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     }
 }
 
-/// Reads that form, and any number in full.
+/// Reads what [`write_number`] writes, and also any plain number.
 fn parse_number(text: &str) -> Option<u64> {
     let Some((nth, incarnation)) = text.split_once('r') else { return text.parse().ok() };
     let offset =
         nth.parse::<u64>().ok()?.checked_sub(1).filter(|offset| offset >> INCARNATION_BIT == 0)?;
     let incarnation = incarnation.parse::<u16>().ok().filter(|incarnation| *incarnation > 0)?;
-    Some(u64::from(incarnation) << INCARNATION_BIT | offset)
+    Some((u64::from(incarnation) << INCARNATION_BIT) | offset)
 }
 
 macro_rules! number_id {
     ($(#[$doc:meta])* $name:ident, $prefix:literal) => {
         $(#[$doc])*
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+        #[derive(Serialize, Deserialize)]
         #[serde(transparent)]
         pub struct $name(pub u64);
 
@@ -142,7 +143,7 @@ number_id!(
     "n"
 );
 number_id!(
-    /// A data directory of a node. A wiped disk gets a new id.
+    /// A chunk directory of a node. A wiped disk gets a new id.
     DirId,
     "d"
 );
@@ -167,6 +168,7 @@ number_id!(
     "b"
 );
 
+/// A text is not an id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("not a valid id")]
 pub struct InvalidId;

@@ -2,8 +2,8 @@
 //!
 //! Invariants:
 //! - The slot table is data: every release computes the same locations from it.
-//! - Every slot lists distinct nodes of this layout, in a fixed order; member `i` of a stripe is on the slot's `i`-th
-//!   node.
+//! - Every slot lists distinct nodes of this layout, in a fixed order; member `i` of a stripe is on
+//!   the slot's `i`-th node.
 //! - A layout with nodes has a node in every slot.
 
 use serde::{Deserialize, Serialize};
@@ -102,14 +102,17 @@ impl std::fmt::Display for Scheme {
 }
 
 impl Layout {
-    /// The same slots in a later epoch, with `successor` in the place of `node`; none if `node` is not listed.
+    /// The same slots in a later epoch, with `successor` in the place of `node`; none if `node` is
+    /// not listed.
     #[must_use]
     pub fn with_successor(mut self, epoch: Epoch, node: NodeId, successor: NodeId) -> Option<Self> {
         let at = u16::try_from(self.nodes.iter().position(|listed| listed.id == node)?).ok()?;
-        // the successor has the highest id, and nodes are listed in the order of their ids
+
+        // The successor has the highest id and nodes are listed by id, so it goes to the end.
         let listed = self.nodes.remove(at.into());
         let last = u16::try_from(self.nodes.len()).ok()?;
         self.nodes.push(LayoutNode { id: successor, ..listed });
+
         for position in self.slots.iter_mut().flatten().filter(|position| **position >= at) {
             *position = if *position == at { last } else { *position - 1 };
         }
@@ -165,27 +168,37 @@ impl Layout {
                 why: "the number of slots is not a power of two",
             });
         }
+
         for (slot, list) in self.slots.iter().enumerate() {
-            let distinct = (1..list.len()).all(|i| !list[..i].contains(&list[i]));
-            let why = match () {
-                () if list.len() > SLOT_NODES_MAX => "too many nodes",
-                () if list.len() != self.slots[0].len() => "another number of nodes than slot 0",
-                () if list.is_empty() && !self.nodes.is_empty() => "no node",
-                () if list.iter().any(|&at| usize::from(at) >= self.nodes.len()) => {
-                    "a node the layout does not have"
-                }
-                () if !distinct => "a node twice",
-                () => continue,
-            };
-            return Err(InvalidLayout { slot, why });
+            if let Some(why) = self.slot_fault(list) {
+                return Err(InvalidLayout { slot, why });
+            }
         }
         Ok(())
+    }
+
+    /// What is wrong with the list of one slot, if anything.
+    fn slot_fault(&self, list: &[u16]) -> Option<&'static str> {
+        if list.len() > SLOT_NODES_MAX {
+            Some("too many nodes")
+        } else if list.len() != self.slots[0].len() {
+            Some("another number of nodes than slot 0")
+        } else if list.is_empty() && !self.nodes.is_empty() {
+            Some("no node")
+        } else if list.iter().any(|&at| usize::from(at) >= self.nodes.len()) {
+            Some("a node the layout does not have")
+        } else if (1..list.len()).any(|i| list[..i].contains(&list[i])) {
+            Some("a node twice")
+        } else {
+            None
+        }
     }
 
     /// The slot of a key: its leading bits.
     #[must_use]
     pub fn slot(&self, key: &Hash) -> usize {
         let bits = self.slots.len().trailing_zeros();
+        // With one slot the shift would be 64, which overflows. The remainder then gives 0.
         usize::try_from(key.leading_u64() >> (64 - bits).min(63)).unwrap_or(0) % self.slots.len()
     }
 

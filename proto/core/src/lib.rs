@@ -1,10 +1,13 @@
-//! What all programs of V-Stack share, as pure code: ids, limits, units, errors, layouts, manifests, stripes and reads.
+//! What all programs of V-Stack share, as pure code: ids, limits, units, errors, layouts,
+//! manifests, stripes and reads.
 //!
 //! Invariants:
 //! - No I/O, clock, randomness or threads: everything that varies is an argument.
-//! - Every later release reads what is encoded here. New fields have a default, and no field changes its meaning.
+//! - Every later release reads what is encoded here. New fields have a default, and no field
+//!   changes its meaning.
 
 pub mod codec;
+pub mod derived;
 pub mod error;
 pub mod group;
 pub mod hash;
@@ -15,10 +18,13 @@ pub mod manifest;
 pub mod media;
 pub mod mutant;
 pub mod placement;
+pub mod random;
 pub mod read;
 pub mod score;
 pub mod state;
 pub mod stripe;
+pub mod subtitles;
+pub mod sync;
 pub mod text;
 pub mod token;
 pub mod unit;

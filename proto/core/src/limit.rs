@@ -2,8 +2,15 @@
 
 /// Largest chunk, in bytes. A chunk is the unit of placement, of verification and of retry.
 pub const CHUNK_BYTES_MAX: usize = 2 << 20;
+/// Longest recipe of a derived chunk, in bytes.
+pub const RECIPE_BYTES_MAX: usize = 2 * CHUNK_BYTES_MAX;
+
 /// Largest encoded manifest part, in bytes: a larger Raft entry could delay heartbeats.
 pub const PART_BYTES_MAX: usize = 256 << 10;
+/// A part ends with the segment that reaches this many chunks. A chunk takes some 75 bytes with its
+/// segment, and as many for each misplaced replica.
+pub const PART_CHUNKS_MAX: usize = 512;
+
 /// Target length of a segment. Segments start at keyframes, so the real length varies.
 pub const SEGMENT_SECONDS: u64 = 10;
 /// A video stream without a keyframe for this long is transcoded.
@@ -41,9 +48,15 @@ pub const INIT_BYTES_MAX: usize = 64 << 10;
 pub const DISK_FULL_PERCENT: u8 = 95;
 /// Entries on one page of any list.
 pub const PAGE_ITEMS_MAX: u32 = 1_000;
-/// Piece of an upload sent in one message, in bytes.
+/// Most bytes of an upload in one message.
 pub const APPEND_BYTES_MAX: usize = 1 << 20;
 /// Default port of `vsd`.
 pub const DEFAULT_PORT: u16 = 7400;
-/// Metadata commands of this and later versions wait until the cluster has their version, so that there is a way back until then.
+/// Metadata commands of this and later versions wait until the cluster has their version, so that
+/// the old release can be installed again until then.
 pub const FIRST_HELD_VERSION: u32 = 8;
+
+/// Most chapters of a video. Further ones are left out.
+pub const CHAPTERS_MAX: usize = 500;
+/// Longest title of a track or a chapter, in characters. A longer one is cut off.
+pub const CAPTION_CHARS_MAX: usize = 120;

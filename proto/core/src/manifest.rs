@@ -1,13 +1,15 @@
 //! The manifest: the tracks, segments and chunks of an asset.
 //!
-//! It has a head with the tracks, and for each track parts of at most [`PART_BYTES_MAX`] that are committed during the
-//! upload. A part is immutable and named by the SHA-256 of its encoded form ([`crate::codec`]), so it can be cached and
-//! verified anywhere.
+//! It has a head with the tracks, and for each track parts of at most [`PART_BYTES_MAX`] that are
+//! committed during the upload. A part is immutable and named by the SHA-256 of its encoded form
+//! ([`crate::codec`]), so it can be cached and verified anywhere.
 //!
 //! Invariants:
 //! - Parts of a track are numbered from 0 without a gap, and so are its segments across parts.
 //! - The bytes of a track are its init segment followed by its segments' chunks in order.
 //! - No chunk is longer than [`CHUNK_BYTES_MAX`].
+//! - The chunks of a [derived](crate::derived) original are listed like any others, and are stored
+//!   nowhere.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,16 +18,24 @@ use crate::{
     hash::{ChunkHash, Hash},
     id::{AssetId, Ballot, Epoch, NodeId, Version},
     layout::Scheme,
-    limit::{CHUNK_BYTES_MAX, PART_BYTES_MAX},
-    media::picture::Picture,
+    limit::{CHUNK_BYTES_MAX, PART_BYTES_MAX, RECIPE_BYTES_MAX},
+    media::{
+        details::{TrackDetails, TrackFlag},
+        language::LanguageTag,
+        picture::Picture,
+    },
 };
 
 /// Name of the track with the uploaded file.
 pub const ORIGINAL_TRACK: &str = "original";
-/// How the note of a stream begins that has become no track.
+/// Name of the hidden track with the recipes of a derived original.
+pub const REST_TRACK: &str = "rest";
+/// The beginning of the note on a stream for which no track was made.
 pub const LEFT_OUT: &str = "kept in the original only";
+/// Name of the track with the poster image.
 pub const POSTER_TRACK: &str = "poster";
 
+/// What a track contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TrackKind {
@@ -35,6 +45,9 @@ pub enum TrackKind {
     Subtitle,
     /// One image.
     Poster,
+    /// It is stored only because a derived original is rebuilt from it: the recipes, or a source
+    /// that a user has removed.
+    Hidden,
 }
 
 impl TrackKind {
@@ -46,6 +59,7 @@ impl TrackKind {
             Self::Audio => "audio",
             Self::Subtitle => "subtitle",
             Self::Poster => POSTER_TRACK,
+            Self::Hidden => "hidden",
         }
     }
 
@@ -78,6 +92,7 @@ pub struct Segment {
 }
 
 impl Segment {
+    /// The length of all its chunks.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.chunks.iter().map(|chunk| u64::from(chunk.bytes)).sum()
@@ -103,6 +118,23 @@ pub struct MisplacedReplica {
     pub handoff: Option<NodeId>,
 }
 
+/// Where the recipes of a derived part are in the track [`REST_TRACK`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PartRecipes {
+    /// Where the first one begins. The others follow without a gap.
+    pub offset: u64,
+    /// The length of the recipe of each chunk, in order.
+    pub lengths: Vec<u32>,
+}
+
+impl PartRecipes {
+    /// Where the last one ends.
+    #[must_use]
+    pub fn end(&self) -> u64 {
+        self.lengths.iter().fold(self.offset, |end, length| end.saturating_add((*length).into()))
+    }
+}
+
 /// A run of segments of one track.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Part {
@@ -117,9 +149,23 @@ pub struct Part {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[serde(rename = "displaced")]
     pub misplaced: Vec<MisplacedReplica>,
+    /// Present if its chunks are derived instead of stored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recipes: Option<PartRecipes>,
 }
 
 impl Part {
+    /// Its data chunks in play order.
+    pub fn chunks(&self) -> impl Iterator<Item = &ChunkRef> {
+        self.segments.iter().flat_map(|segment| &segment.chunks)
+    }
+
+    /// Whether its chunks are rebuilt from other tracks, so that no node stores them.
+    #[must_use]
+    pub fn is_derived(&self) -> bool {
+        self.recipes.is_some()
+    }
+
     /// The encoded part and its hash.
     #[must_use]
     pub fn encode(&self) -> (Vec<u8>, Hash) {
@@ -139,26 +185,42 @@ impl Part {
                 bytes.len()
             )));
         }
+
         let part: Self = codec::decode(bytes)?;
+
         let chunks = part
             .segments
             .iter()
             .flat_map(|s| &s.chunks)
             .chain(part.parity.iter().flat_map(|p| &p.chunks));
-        let is_valid = |c: &ChunkRef| {
-            c.bytes > 0 && usize::try_from(c.bytes).is_ok_and(|n| n <= CHUNK_BYTES_MAX)
+        let has_valid_length = |chunk: &ChunkRef| {
+            chunk.bytes > 0 && usize::try_from(chunk.bytes).is_ok_and(|n| n <= CHUNK_BYTES_MAX)
         };
-        if !chunks.into_iter().all(is_valid) {
+        if !chunks.into_iter().all(has_valid_length) {
             return Err(DecodeError::Damaged("invalid chunk length".to_owned()));
         }
-        if part
-            .segments
-            .iter()
-            .any(|s| s.chunks.is_empty() || s.start_us.checked_add(s.duration_us).is_none())
-        {
+
+        let is_impossible = |segment: &Segment| {
+            segment.chunks.is_empty() || segment.start_us.checked_add(segment.duration_us).is_none()
+        };
+        if part.segments.iter().any(is_impossible) {
             return Err(DecodeError::Damaged("an impossible segment".to_owned()));
         }
+        if !part.has_valid_recipes() {
+            return Err(DecodeError::Damaged("its recipes do not fit its chunks".to_owned()));
+        }
         Ok(part)
+    }
+
+    /// A derived part has a recipe for each chunk, and nothing that describes stored chunks.
+    fn has_valid_recipes(&self) -> bool {
+        let Some(recipes) = &self.recipes else { return true };
+        let has_valid_length = |length: &u32| (1..=RECIPE_BYTES_MAX).contains(&(*length as usize));
+
+        recipes.lengths.len() == self.chunks().count()
+            && recipes.lengths.iter().all(has_valid_length)
+            && self.parity.is_empty()
+            && self.misplaced.is_empty()
     }
 }
 
@@ -170,6 +232,13 @@ pub struct PartRef {
     pub bytes: u32,
     pub first_segment: u32,
     pub segments: u32,
+}
+
+/// A track that a derived original copies bytes from.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SourceRef {
+    pub name: String,
+    pub sha256: Hash,
 }
 
 /// A CMAF stream of an asset, or the uploaded file.
@@ -215,6 +284,12 @@ pub struct Track {
     pub ballot: Ballot,
     #[serde(default)]
     pub parts: Vec<PartRef>,
+    /// The tracks that a derived original is rebuilt from, as its recipes number them. Empty if the
+    /// track is stored.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sources: Vec<SourceRef>,
+    #[serde(default, skip_serializing_if = "TrackDetails::is_empty")]
+    pub details: TrackDetails,
 }
 
 impl Track {
@@ -241,15 +316,35 @@ impl Track {
             sha256: Hash([0; 32]),
             ballot: Ballot(0),
             parts: Vec::new(),
+            sources: Vec::new(),
+            details: TrackDetails::default(),
         }
     }
 
-    /// How it is seen. `width` and `height` are what the file's probe said.
+    /// Its language with script and region, if it has one that is known.
+    #[must_use]
+    pub fn language_tag(&self) -> Option<LanguageTag> {
+        LanguageTag::parse(self.details.language_tag.as_ref().or(self.language.as_ref())?)
+    }
+
+    #[must_use]
+    pub fn has_flag(&self, flag: TrackFlag) -> bool {
+        self.details.flags.contains(&flag)
+    }
+
+    /// Whether it is rebuilt from other tracks, and takes no space itself.
+    #[must_use]
+    pub fn is_derived(&self) -> bool {
+        !self.sources.is_empty()
+    }
+
+    /// The picture as it is displayed. The fields `width` and `height` are what the probe of the
+    /// file reported, which may be without rotation and pixel aspect ratio.
     #[must_use]
     pub fn picture(&self) -> Picture {
         let probed = Picture { width: self.width, height: self.height, hdr: None };
         let seen = Picture::from_init(&self.init).unwrap_or(probed);
-        // scalers leave pixels that are almost square: 640x360 is not called 641x360
+        // Scalers leave pixels that are almost square, and 640x360 should not become 641x360.
         let is_close = seen.width.abs_diff(self.width) <= self.width / 100
             && seen.height.abs_diff(self.height) <= 1;
         if is_close { Picture { hdr: seen.hdr, ..probed } } else { seen }
@@ -299,6 +394,7 @@ mod tests {
             segments: vec![Segment { start_us: 0, duration_us: 1, chunks }],
             parity: vec![],
             misplaced: vec![],
+            recipes: None,
         }
     }
 

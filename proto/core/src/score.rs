@@ -1,7 +1,7 @@
 //! The score by which a player ranks nodes.
 //!
-//! score = (bandwidth × reliability) / (1 + latency × 0.1), in Mbit/s, 0..=1 and milliseconds. Measurements are
-//! exponentially weighted: new = old + alpha × (sample − old).
+//! score = (bandwidth × reliability) / (1 + latency × 0.1), in Mbit/s, 0..=1 and milliseconds.
+//! Measurements are exponentially weighted: new = old + alpha × (sample − old).
 
 /// Weight of a new sample.
 pub const EWMA_ALPHA: f64 = 0.3;
@@ -24,7 +24,7 @@ impl NodeScore {
         Self { bandwidth_mbps: PRIOR_MBPS, reliability: 1.0, latency_ms: connect_ms.max(0.0) }
     }
 
-    /// A transfer succeeded.
+    /// Records a transfer that succeeded.
     pub fn record_transfer(&mut self, bytes: u64, elapsed_ms: f64) {
         #[allow(clippy::cast_precision_loss, reason = "a chunk is far below 2^52 bytes")]
         let megabits = bytes as f64 * 8e-6;
@@ -32,12 +32,12 @@ impl NodeScore {
         update_ewma(&mut self.reliability, 1.0);
     }
 
-    /// A ping returned, or the first byte of a response arrived.
+    /// Records the time until a ping returned, or until the first byte of a response arrived.
     pub fn record_latency(&mut self, latency_ms: f64) {
         update_ewma(&mut self.latency_ms, latency_ms.max(0.0));
     }
 
-    /// A request failed, timed out or returned a corrupt copy.
+    /// Records a request that failed, timed out or returned a corrupt copy.
     pub fn record_failure(&mut self) {
         update_ewma(&mut self.reliability, 0.0);
     }

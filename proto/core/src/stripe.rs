@@ -1,11 +1,12 @@
 //! Reed-Solomon coding of stripes: parity from data, and lost members from enough others.
 //!
-//! A member is a linear combination of any `data` others. The library only computes the coefficients, by coding unit
-//! vectors. The bytes are then combined in place, block by block: nothing is copied or padded, each block stays in the
-//! cache, and only the wanted members are computed.
+//! A member is a linear combination of any `data` others. The library only computes the
+//! coefficients, by coding unit vectors. The bytes are then combined in place, block by block:
+//! nothing is copied or padded, each block stays in the cache, and only the wanted members are
+//! computed.
 //!
-//! The first parity is the sum (XOR) of the data. So each data member, too, is the sum of the first parity and the
-//! others, without any multiplication.
+//! The first parity is the sum (XOR) of the data. So each data member, too, is the sum of the first
+//! parity and the others, without any multiplication.
 //!
 //! Invariants:
 //! - Members count as padded with zeros to the longest. Padding is never stored or sent.
@@ -13,10 +14,10 @@
 //!
 //! # Vector instructions
 //!
-//! On x86-64 the library's C code is always compiled for Haswell and would crash on an older processor. Only
-//! [`galois_8::mul_slice`] and [`galois_8::mul_slice_xor`] call it. So the coefficients use a field without these, and
-//! the processor is checked before bytes are combined; an older one uses a lookup table. On other architectures the
-//! library needs no special processor.
+//! On x86-64 the library's C code is always compiled for Haswell and would crash on an older
+//! processor. Only [`galois_8::mul_slice`] and [`galois_8::mul_slice_xor`] call it. So the
+//! coefficients use a field without these, and the processor is checked before bytes are combined;
+//! an older one uses a lookup table. On other architectures the library needs no special processor.
 
 use std::sync::OnceLock;
 
@@ -28,7 +29,8 @@ use crate::{
     limit::{CHUNK_BYTES_MAX, STRIPE_DATA, STRIPE_PARITY},
 };
 
-/// Bytes of each member that are combined at a time: so few that the processor prefetches all members side by side.
+/// Bytes of each member that are combined at a time: so few that the processor prefetches all
+/// members side by side.
 const BLOCK_BYTES: usize = 1 << 10;
 
 // With this variable the C code may need a processor that cannot be checked at run time.
@@ -69,6 +71,7 @@ pub fn encode_into<B: AsRef<[u8]>>(data: &[B], parity: &mut [Vec<u8>]) -> Result
     if parity.len() != STRIPE_PARITY {
         return Err(StripeError::Malformed(WRONG_NUMBER));
     }
+
     let inputs: Vec<_> = data.iter().map(AsRef::as_ref).collect();
     let from: Vec<_> = (0..data.len()).collect();
     let wanted: Vec<_> = (data.len()..data.len() + STRIPE_PARITY).collect();
@@ -77,8 +80,8 @@ pub fn encode_into<B: AsRef<[u8]>>(data: &[B], parity: &mut [Vec<u8>]) -> Result
     Ok(())
 }
 
-/// Rebuilds the `wanted` members of a stripe from at least `data` others. `lengths` has the lengths of all members:
-/// data first, then parity.
+/// Rebuilds the `wanted` members of a stripe from at least `data` others. `lengths` has the lengths
+/// of all members: data first, then parity.
 ///
 /// Wrong input gives a wrong result: the caller must verify the hash (INT-1).
 ///
@@ -119,22 +122,25 @@ pub fn rebuild_into<B: AsRef<[u8]>>(
     {
         return Err(StripeError::Malformed("a member that cannot exist"));
     }
-    let there =
+
+    let present =
         members.iter().enumerate().filter_map(|(at, member)| Some((at, member.as_ref()?.as_ref())));
-    let (from, inputs): (Vec<_>, Vec<_>) = there.take(data).unzip();
+    let (from, inputs): (Vec<_>, Vec<_>) = present.take(data).unzip();
     if from.len() < data {
         return Err(StripeError::TooFew { have: from.len(), need: data });
     }
     if from.iter().zip(&inputs).any(|(at, input)| input.len() != lengths[*at]) {
         return Err(StripeError::Malformed("a member with a wrong length"));
     }
+
     let lengths: Vec<_> = wanted.iter().map(|at| lengths[*at]).collect();
     combine(&inputs, &combinations(data, &from, wanted)?, &lengths, results);
     Ok(())
 }
 
 impl ChunkGroup {
-    /// Returns the `wanted` members and rebuilds them if necessary. Their hashes are verified (INT-1).
+    /// Returns the `wanted` members and rebuilds them if necessary. Their hashes are verified
+    /// (INT-1).
     ///
     /// # Errors
     /// When there are too few members, or a result does not match its hash.
@@ -144,20 +150,20 @@ impl ChunkGroup {
         wanted: &[usize],
     ) -> Result<Vec<Vec<u8>>, StripeError> {
         let lengths: Vec<_> = self.members.iter().map(|member| member.bytes).collect();
+        // If all wanted members are given, they are only verified.
         let given =
             wanted.iter().map(|member| Some(members.get(*member)?.as_ref()?.as_ref().to_vec()));
         let rebuilt = match given.collect() {
             Some(given) => given,
             None => rebuild(members, &lengths, self.data_count, wanted)?,
         };
-        match wanted
-            .iter()
-            .zip(&rebuilt)
-            .find(|(member, bytes)| Hash::of(bytes) != self.members[**member].hash)
-        {
-            Some((member, _)) => Err(StripeError::HashMismatch(*member)),
-            None => Ok(rebuilt),
+
+        for (member, bytes) in wanted.iter().zip(&rebuilt) {
+            if Hash::of(bytes) != self.members[*member].hash {
+                return Err(StripeError::HashMismatch(*member));
+            }
         }
+        Ok(rebuilt)
     }
 }
 
@@ -182,28 +188,37 @@ fn combinations(
     from: &[usize],
     wanted: &[usize],
 ) -> Result<Vec<LinearCombination>, StripeError> {
-    let is_sum = coefficients(data, &(0..data).collect::<Vec<_>>(), &[data])?
-        .concat()
-        .iter()
-        .all(|factor| *factor == 1);
-    let sum = |nth: usize| {
-        let term = |at: usize| {
-            let input = from.iter().position(|have| *have == at).map(Term::Input);
-            input.or_else(|| wanted[..nth].iter().position(|have| *have == at).map(Term::Result))
+    let all_data: Vec<_> = (0..data).collect();
+    let first_parity = coefficients(data, &all_data, &[data])?.concat();
+    let first_parity_is_sum = first_parity.iter().all(|factor| *factor == 1);
+
+    let mut combinations = Vec::new();
+    for (nth, factors) in coefficients(data, from, wanted)?.into_iter().enumerate() {
+        // A sum needs no multiplication, so it is preferred.
+        let terms = if first_parity_is_sum {
+            sum_terms(data, from, &wanted[..nth], wanted[nth])
+        } else {
+            None
         };
-        let others = (0..=data).filter(|at| *at != wanted[nth]);
-        others
-            .map(term)
-            .collect::<Option<_>>()
-            .filter(|_| is_sum && wanted[nth] <= data)
-            .map(LinearCombination::Sum)
+        combinations.push(match terms {
+            Some(terms) => LinearCombination::Sum(terms),
+            None => LinearCombination::Products(factors),
+        });
+    }
+    Ok(combinations)
+}
+
+/// Among the data and the first parity, each member is the sum of all others. Returns those others
+/// if each is an input (`from`) or an `earlier` result.
+fn sum_terms(data: usize, from: &[usize], earlier: &[usize], member: usize) -> Option<Vec<Term>> {
+    if member > data {
+        return None;
+    }
+    let term = |at: usize| {
+        let input = from.iter().position(|have| *have == at).map(Term::Input);
+        input.or_else(|| earlier.iter().position(|have| *have == at).map(Term::Result))
     };
-    let factors = coefficients(data, from, wanted)?;
-    Ok(factors
-        .into_iter()
-        .enumerate()
-        .map(|(nth, factors)| sum(nth).unwrap_or(LinearCombination::Products(factors)))
-        .collect())
+    (0..=data).filter(|at| *at != member).map(term).collect()
 }
 
 /// For each `wanted` member, the factors of the members `from`: `data` of them, in order.
@@ -220,6 +235,8 @@ fn coefficients(
         .get_or_init(|| ReedSolomon::new(data, STRIPE_PARITY).ok())
         .as_ref()
         .ok_or(NO_CODEC)?;
+
+    // With unit vectors as the given members, each rebuilt member is the list of its factors.
     let mut members = vec![None; data + STRIPE_PARITY];
     for (i, at) in from.iter().enumerate() {
         let mut unit = vec![0; data];
@@ -246,6 +263,7 @@ fn combine(
         }
         result.resize(*length, 0);
     }
+
     let kernel = Kernel::detect();
     let longest = lengths.iter().copied().max().unwrap_or(0);
     for from in (0..longest).step_by(BLOCK_BYTES) {
@@ -278,7 +296,8 @@ fn combine(
     }
 }
 
-/// `out` = the sum of all terms, which may be shorter. The usual case of three whole ones is faster.
+/// `out` = the sum of all terms, which may be shorter. The usual case of three whole ones is
+/// faster.
 fn sum(terms: &[&[u8]], out: &mut [u8]) {
     match terms {
         [a, b, c] if terms.iter().all(|term| term.len() == out.len()) => {
@@ -356,9 +375,9 @@ impl Kernel {
 /// The products of a factor and every byte.
 fn products(factor: u8) -> [u8; 256] {
     let mut products = [0; 256];
-    (0..=u8::MAX)
-        .zip(&mut products)
-        .for_each(|(byte, product)| *product = galois_8::mul(factor, byte));
+    for (byte, product) in (0..=u8::MAX).zip(&mut products) {
+        *product = galois_8::mul(factor, byte);
+    }
     products
 }
 

@@ -5,7 +5,8 @@ use std::path::Path;
 use caseless::Caseless;
 use unicode_normalization::UnicodeNormalization;
 
-/// The form in which names are compared: case-folded and in NFC. It is never stored, since it grows with Unicode.
+/// The form in which names are compared: case-folded and in NFC. It is never stored, since it grows
+/// with Unicode.
 #[must_use]
 pub fn fold(text: &str) -> String {
     if text.is_ascii() {
@@ -37,7 +38,15 @@ pub fn sanitize(text: &str) -> String {
 
 /// Bidirectional controls (Unicode UAX #9), line separators and the byte order mark.
 fn is_directional(char: char) -> bool {
-    matches!(char, '\u{200e}' | '\u{200f}' | '\u{061c}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
+    matches!(
+        char,
+        '\u{200e}'
+            | '\u{200f}'
+            | '\u{061c}'
+            | '\u{2028}'..='\u{202e}'
+            | '\u{2066}'..='\u{2069}'
+            | '\u{feff}'
+    )
 }
 
 /// Quotes a word for a shell, if it needs quotes.

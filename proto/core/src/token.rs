@@ -1,5 +1,5 @@
-//! Tokens as people hold them. One names its cluster and that cluster's certificate authority, so a client can check the
-//! server before it sends the secret.
+//! Tokens as people hold them. One names its cluster and that cluster's certificate authority, so a
+//! client can check the server before it sends the secret.
 //!
 //! `vs1_`, then these bytes as base64url:
 //!
@@ -8,7 +8,9 @@
 //! | 0 | 16 | id of the cluster |
 //! | 16 | 32 | SHA-256 of the authority's certificate |
 //! | 48 | 32 | secret, random |
-//! | 80 | 4 | first bytes of the SHA-256 of the bytes before: tells a damaged token from a wrong one |
+//! | 80 | 4 | first bytes of the SHA-256 of the bytes before |
+//!
+//! The last field tells a damaged token from a wrong one.
 
 use std::{fmt, str::FromStr};
 
@@ -24,23 +26,25 @@ use crate::{
 const PREFIX: &str = "vs1_";
 const CHECK_BYTES: usize = 4;
 
-/// It has no `Display`, and `Debug` hides it, so that it gets into no log by accident.
+/// The random part of a token. It has no `Display`, and `Debug` hides it, so that it gets into no
+/// log by accident.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Secret(pub [u8; 32]);
 
 impl Secret {
-    /// All that a cluster knows of it.
+    /// The hash, which is all that a cluster stores of a secret.
     #[must_use]
     pub fn hash(&self) -> Hash {
         Hash::of(&self.0)
     }
 
-    /// As a link or a cookie has it.
+    /// The secret as base64url, the form that links and cookies carry.
     #[must_use]
     pub fn reveal(&self) -> String {
         URL_SAFE_NO_PAD.encode(self.0)
     }
 
+    /// Reads what [`reveal`](Self::reveal) writes.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         URL_SAFE_NO_PAD.decode(text).ok()?.try_into().ok().map(Self)
@@ -53,6 +57,7 @@ impl fmt::Debug for Secret {
     }
 }
 
+/// A secret, with the cluster and the certificate authority that it belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Token {
     pub cluster: ClusterId,
@@ -61,6 +66,7 @@ pub struct Token {
 }
 
 impl Token {
+    /// The token as text, secret included.
     #[must_use]
     pub fn reveal(&self) -> String {
         let mut bytes =
@@ -100,20 +106,24 @@ impl FromStr for Token {
     }
 }
 
-/// The text without the tokens in it, for what repeats a user's input.
+/// Hides the tokens in a text, for messages that repeat a user's input.
 #[must_use]
 pub fn redact(text: &str) -> String {
+    // The first 64 characters encode the cluster and the authority, which are no secret.
     const SECRET_FROM_CHARS: usize = 64;
     let mut parts = text.split(PREFIX);
-    let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |text, part| {
+    let mut redacted = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        redacted.push_str(PREFIX);
         let rest = part.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || "-_".contains(c));
         if part.len() - rest.len() > SECRET_FROM_CHARS {
-            format!("{text}{PREFIX}…{rest}")
+            redacted.push('…');
+            redacted.push_str(rest);
         } else {
-            format!("{text}{PREFIX}{part}")
+            redacted.push_str(part);
         }
-    })
+    }
+    redacted
 }
 
 #[cfg(test)]

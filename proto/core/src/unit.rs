@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+/// A text is not a valid size, duration or rate.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{text}` is not a {kind}; write it like {example}")]
 pub struct InvalidQuantity {
@@ -36,14 +37,19 @@ const DURATIONS_US: &[(&str, u64)] = &[
     ("d", 86_400_000_000),
 ];
 
+/// Parses a number and one of `units`, and returns the number times that unit's scale, rounded
+/// down.
 fn scaled(text: &str, units: &[(&str, u64)]) -> Option<u64> {
     let text = text.trim();
     let digits = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
-    let (number, unit) = (&text[..digits], text[digits..].trim());
+    let number = &text[..digits];
+    let unit = text[digits..].trim();
     let scale = units.iter().find(|(name, _)| *name == unit)?.1;
     if let Ok(whole) = number.parse::<u64>() {
         return whole.checked_mul(scale);
     }
+
+    // A fraction is computed with integers, so that the result is exact.
     let (whole, fraction) = number.split_once('.')?;
     if whole.is_empty() || fraction.is_empty() || fraction.len() > 9 {
         return None;

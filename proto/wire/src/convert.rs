@@ -1,10 +1,14 @@
-//! Messages to types, checked; types to messages.
+//! Converts between messages and the types of `vs-core`. Incoming messages are checked.
 
 use vs_core::{
     hash::Hash,
     id::{Ballot, Epoch, NodeId},
     layout::{DesiredState, Layout, LayoutNode, Scheme},
-    manifest::{PartRef, Track, TrackKind},
+    manifest::{PartRef, SourceRef, Track, TrackKind},
+    media::{
+        details::{Chapter, TrackDetails, TrackFlag},
+        language::LanguageTag,
+    },
 };
 
 use crate::v1;
@@ -24,9 +28,9 @@ fn invalid(what: impl Into<String>) -> InvalidMessage {
 pub enum ChunkCheckResult {
     Missing = 0,
     Stored = 1,
-    /// It is to be put again.
+    /// The chunk has to be written again.
     Damaged = 2,
-    /// It cannot be told now.
+    /// The node cannot tell at the moment.
     Unreadable = 3,
 }
 
@@ -37,7 +41,7 @@ impl From<ChunkCheckResult> for u8 {
 }
 
 impl From<u8> for ChunkCheckResult {
-    /// What a later release may say is not known.
+    /// An unknown code, from a later release, is read as `Unreadable`.
     fn from(code: u8) -> Self {
         let all = [Self::Missing, Self::Stored, Self::Damaged];
         all.into_iter().find(|checked| u8::from(*checked) == code).unwrap_or(Self::Unreadable)
@@ -55,6 +59,7 @@ pub fn hash_from_wire(bytes: &[u8]) -> Result<Hash, InvalidMessage> {
         .map_err(|_| invalid(format!("a hash of {} bytes instead of 32", bytes.len())))
 }
 
+/// A redundancy scheme as a message.
 #[must_use]
 pub fn scheme_to_wire(scheme: Scheme) -> v1::Scheme {
     let kind = match scheme {
@@ -66,6 +71,8 @@ pub fn scheme_to_wire(scheme: Scheme) -> v1::Scheme {
     v1::Scheme { kind: Some(kind) }
 }
 
+/// Reads a redundancy scheme.
+///
 /// # Errors
 /// When the scheme is absent or its numbers are impossible.
 pub fn scheme_from_wire(scheme: Option<v1::Scheme>) -> Result<Scheme, InvalidMessage> {
@@ -112,6 +119,8 @@ impl TryFrom<v1::Layout> for Layout {
             })
         };
         let nodes = layout.nodes.into_iter().map(node).collect::<Result<_, InvalidMessage>>()?;
+
+        // The message has the lists of all slots one after the other.
         let position =
             |at: u32| u16::try_from(at).map_err(|_| invalid("a slot names an impossible node"));
         let flat = layout.slots.into_iter().map(position).collect::<Result<Vec<_>, _>>()?;
@@ -141,6 +150,10 @@ fn desired_state_from_name(name: &str) -> Result<DesiredState, InvalidMessage> {
 #[must_use]
 pub fn track_info(track: &Track) -> v1::TrackInfo {
     let picture = track.picture();
+    let source = |source: &SourceRef| v1::SourceTrack {
+        name: source.name.clone(),
+        sha256: source.sha256.0.to_vec(),
+    };
     v1::TrackInfo {
         name: track.name.clone(),
         kind: track.kind.as_str().to_owned(),
@@ -159,6 +172,35 @@ pub fn track_info(track: &Track) -> v1::TrackInfo {
         segments: track.segments,
         chunks: track.chunks,
         sha256: track.sha256.0.to_vec(),
+        sources: track.sources.iter().map(source).collect(),
+        details: Some(v1::TrackDetails {
+            language_tag: track.language_tag().map(|tag| tag.to_string()).unwrap_or_default(),
+            ..(&track.details).into()
+        }),
+    }
+}
+
+impl From<&TrackDetails> for v1::TrackDetails {
+    fn from(details: &TrackDetails) -> Self {
+        Self {
+            title: details.title.clone().unwrap_or_default(),
+            language_tag: details.language_tag.clone().unwrap_or_default(),
+            flags: details.flags.iter().map(|flag| flag.as_str().to_owned()).collect(),
+        }
+    }
+}
+
+impl From<v1::TrackDetails> for TrackDetails {
+    /// Shortens the title, and leaves out a language or a flag that is not known.
+    fn from(details: v1::TrackDetails) -> Self {
+        let flags = details.flags.iter().filter_map(|name| TrackFlag::from_name(name)).collect();
+        Self::new(&details.title, LanguageTag::parse(&details.language_tag).as_ref(), flags)
+    }
+}
+
+impl From<&Chapter> for v1::Chapter {
+    fn from(chapter: &Chapter) -> Self {
+        Self { title: chapter.title.clone(), start_ms: chapter.start_us / 1000 }
     }
 }
 
@@ -190,10 +232,12 @@ impl TryFrom<v1::ManifestTrack> for Track {
             TrackKind::Audio,
             TrackKind::Subtitle,
             TrackKind::Poster,
+            TrackKind::Hidden,
         ]
         .into_iter()
         .find(|kind| kind.as_str() == info.kind)
         .ok_or_else(|| invalid(format!("unknown kind of track `{}`", info.kind)))?;
+
         let part = |part: v1::PartRef| {
             Ok(PartRef {
                 hash: hash_from_wire(&part.hash)?,
@@ -201,6 +245,10 @@ impl TryFrom<v1::ManifestTrack> for Track {
                 first_segment: part.first_segment,
                 segments: part.segments,
             })
+        };
+
+        let source = |source: v1::SourceTrack| {
+            Ok(SourceRef { name: source.name, sha256: hash_from_wire(&source.sha256)? })
         };
         let text = |text: String| Some(text).filter(|text| !text.is_empty());
         Ok(Self {
@@ -218,17 +266,19 @@ impl TryFrom<v1::ManifestTrack> for Track {
             bytes: info.bytes,
             segments: info.segments,
             chunks: info.chunks,
-            // not told: nothing is read by it
+            // The message does not have this, and readers do not need it.
             parity_bytes: 0,
             init: track.init,
             sha256: hash_from_wire(&info.sha256)?,
             ballot: Ballot(track.ballot),
             parts: track.parts.into_iter().map(part).collect::<Result<_, InvalidMessage>>()?,
+            sources: info.sources.into_iter().map(source).collect::<Result<_, InvalidMessage>>()?,
+            details: info.details.unwrap_or_default().into(),
         })
     }
 }
 
-/// `K` or `K=V`.
+/// Parses `KEY` or `KEY=VALUE`.
 #[must_use]
 pub fn parse_tag(text: &str) -> v1::Tag {
     let (key, value) = text.split_once('=').unwrap_or((text, ""));
@@ -236,7 +286,7 @@ pub fn parse_tag(text: &str) -> v1::Tag {
 }
 
 impl v1::VideoStatus {
-    /// As people and JSON have it.
+    /// The name in tables and in JSON.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -251,9 +301,11 @@ impl v1::VideoStatus {
 }
 
 impl v1::Video {
-    /// The status of a damaged video that is otherwise ready. On the wire it stays ready, since parts of it still play.
+    /// The status of a damaged video that is otherwise ready. On the wire it stays ready, since
+    /// parts of it still play.
     pub const DAMAGED: &str = "damaged";
 
+    /// The name of its status, or [`DAMAGED`](Self::DAMAGED).
     #[must_use]
     pub fn status_name(&self) -> &'static str {
         if self.damaged && self.status() == v1::VideoStatus::Ready {

@@ -1,8 +1,11 @@
-//! The gRPC contract: code generated from `proto/vs/v1` and the checked way between its messages and `vs-core`'s types.
+//! The gRPC contract: code generated from `proto/vs/v1`, and checked conversions between its
+//! messages and the types of `vs-core`.
 //!
 //! Invariants:
-//! - What comes from the wire is checked once, here: a hash has 32 bytes, a layout lists only its own nodes, an enum is known.
-//! - Every failed call carries its [`Failure`](vs_core::error::Failure) in one trailer, so no text is parsed anywhere.
+//! - What comes from the wire is checked once, here: a hash has 32 bytes, a layout lists only its
+//!   own nodes, an enum is known.
+//! - Every failed call carries its [`Failure`](vs_core::error::Failure) in one trailer, so no text
+//!   is parsed anywhere.
 
 #[allow(
     clippy::all,
@@ -19,23 +22,29 @@ pub mod v1 {
 
 mod convert;
 mod session;
+mod states;
 mod status;
 
-pub use crate::convert::{
-    ChunkCheckResult, InvalidMessage, hash_from_wire, parse_tag, scheme_from_wire, scheme_to_wire,
-    track_info,
-};
-pub use crate::session::{CLIENT_KEY, CallId, SEQ_KEY};
-pub use crate::status::{
-    FAILURE_TRAILER, failure_from_status, failure_from_wire, failure_to_wire, is_from_node,
-    leader_from_status, status_from_failure,
+pub use crate::{
+    convert::{
+        ChunkCheckResult, InvalidMessage, hash_from_wire, parse_tag, scheme_from_wire,
+        scheme_to_wire, track_info,
+    },
+    session::{CLIENT_KEY, CallId, SEQ_KEY},
+    states::{JobStatus, MemberStatus, WorkStatus},
+    status::{
+        FAILURE_TRAILER, failure_from_status, failure_from_wire, failure_to_wire, is_from_node,
+        leader_from_status, status_from_failure,
+    },
 };
 
 /// The compiled `.proto` files, for the reflection service.
 pub const FILE_DESCRIPTOR_SET: &[u8] = include_bytes!("generated/vs.v1.bin");
 
-/// Largest message either side accepts, in bytes: an upload piece or a manifest with room to spare.
+/// Largest message either side accepts, in bytes. One message of an upload, or a manifest, fits
+/// with room to spare.
 pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
 
-/// Metadata of a call: the id of the cluster that it is meant for. Nodes of other clusters refuse it.
+/// Metadata of a call: the id of the cluster that it is meant for. Nodes of other clusters refuse
+/// it.
 pub const CLUSTER_KEY: &str = "vs-cluster";

@@ -18,6 +18,7 @@ pub struct CallId {
 }
 
 impl CallId {
+    /// Adds the id to the metadata of a request.
     pub fn write_to(self, metadata: &mut MetadataMap) {
         if let Ok(client) = MetadataValue::try_from(self.client.to_string()) {
             metadata.insert(CLIENT_KEY, client);
@@ -25,21 +26,26 @@ impl CallId {
         }
     }
 
-    /// The stamp of a request; none when it carries neither half of one.
+    /// The call id of a request; none if it has neither [`CLIENT_KEY`] nor [`SEQ_KEY`].
     ///
     /// # Errors
-    /// When it carries half a stamp, or one that is not a UUID and a number from 1.
+    /// When it has only one of them, or they are not a UUID and a number from 1.
     pub fn from_metadata(metadata: &MetadataMap) -> Result<Option<Self>, InvalidMessage> {
+        // A value that is not ASCII counts as empty, and is refused below.
         let text = |key| metadata.get(key).map(|value| value.to_str().unwrap_or_default());
-        let (client, seq) = match (text(CLIENT_KEY), text(SEQ_KEY)) {
-            (None, None) => return Ok(None),
-            (client, seq) => {
-                (client.unwrap_or_default().parse().ok(), seq.unwrap_or_default().parse().ok())
+        let client = text(CLIENT_KEY);
+        let seq = text(SEQ_KEY);
+        if client.is_none() && seq.is_none() {
+            return Ok(None);
+        }
+
+        let client = client.and_then(|text| text.parse::<Uuid>().ok());
+        let seq = seq.and_then(|text| text.parse::<u64>().ok());
+        match (client, seq) {
+            (Some(client), Some(seq)) if seq > 0 && seq < u64::MAX => {
+                Ok(Some(Self { client, seq }))
             }
-        };
-        match client.zip(seq.filter(|seq| *seq > 0 && *seq < u64::MAX)) {
-            Some((client, seq)) => Ok(Some(Self { client, seq })),
-            None => Err(InvalidMessage(format!(
+            _ => Err(InvalidMessage(format!(
                 "{CLIENT_KEY} must be a UUID and {SEQ_KEY} a number from 1"
             ))),
         }

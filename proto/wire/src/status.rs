@@ -38,7 +38,7 @@ fn grpc_code(code: ErrorCode) -> Grpc {
     }
 }
 
-/// For the answer of a failed call.
+/// The status with which a node answers a failed call. Its trailer has the whole failure.
 #[must_use]
 pub fn status_from_failure(failure: &Failure) -> Status {
     let mut status = Status::new(grpc_code(failure.code), failure.what.clone());
@@ -47,7 +47,8 @@ pub fn status_from_failure(failure: &Failure) -> Status {
     status
 }
 
-/// Whether a node answered the call. A status without our trailer came from the transport, or from a stranger.
+/// Whether a node answered the call. A status without our trailer came from the transport, or from
+/// another kind of server.
 #[must_use]
 pub fn is_from_node(status: &Status) -> bool {
     from_trailer(status).is_some()
@@ -64,12 +65,14 @@ fn from_trailer(status: &Status) -> Option<v1::Failure> {
     v1::Failure::decode(bytes).ok()
 }
 
-/// What a failed call means. A status without our trailer came from the transport or from a stranger.
+/// The failure of a call. A status without our trailer came from the transport or from another kind
+/// of server, and is mapped by its gRPC code.
 #[must_use]
 pub fn failure_from_status(status: &Status) -> Failure {
     if let Some(failure) = from_trailer(status) {
         return failure_from_wire(failure);
     }
+
     let code = match status.code() {
         Grpc::Unavailable | Grpc::Cancelled | Grpc::Unknown => ErrorCode::Unreachable,
         Grpc::DeadlineExceeded => ErrorCode::Timeout,
@@ -77,7 +80,7 @@ pub fn failure_from_status(status: &Status) -> Failure {
         Grpc::NotFound => ErrorCode::NotFound,
         Grpc::InvalidArgument | Grpc::OutOfRange => ErrorCode::Invalid,
         Grpc::ResourceExhausted => ErrorCode::Busy,
-        // What answers is no gRPC server of ours: another program on that port, mostly.
+        // The peer is not one of our gRPC servers. Usually another program has that port.
         _ if status.message().starts_with("h2 protocol error") => {
             return Failure::new(ErrorCode::Unreachable, "the server at this address is not a vsd")
                 .because(status.message())
@@ -90,6 +93,7 @@ pub fn failure_from_status(status: &Status) -> Failure {
     Failure::new(code, status.message())
 }
 
+/// A failure as a message.
 #[must_use]
 pub fn failure_to_wire(failure: &Failure) -> v1::Failure {
     v1::Failure {
@@ -102,7 +106,7 @@ pub fn failure_to_wire(failure: &Failure) -> v1::Failure {
     }
 }
 
-/// An unknown code, from a newer release, is read as an internal one; its text still tells.
+/// Reads a failure. An unknown code, from a newer release, becomes `Internal` and keeps its text.
 #[must_use]
 pub fn failure_from_wire(failure: v1::Failure) -> Failure {
     Failure {

@@ -1,13 +1,14 @@
-//! The generated code is committed, so that a build needs no protobuf compiler. This test makes it anew and fails when it differs.
-//! `make fix` (which sets `VS_FIX=1`) writes it instead.
+//! The generated code is committed, so that a build needs no protobuf compiler. This test makes it
+//! anew and fails when it differs. `make fix` (which sets `VS_FIX=1`) writes it instead.
 
 use std::{fs, path::Path};
 
 #[test]
 fn generated_code_is_current() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let protos = ["access", "admin", "common", "fault", "meta", "operations", "peer", "upload"]
-        .map(|name| format!("vs/v1/{name}.proto"));
+    let protos =
+        ["access", "admin", "backup", "common", "fault", "meta", "operations", "peer", "upload"]
+            .map(|name| format!("vs/v1/{name}.proto"));
     let descriptors =
         protox::compile(&protos, [root.join("..")]).expect("the .proto files compile");
     let fresh = tempfile::tempdir().expect("a scratch folder");
@@ -26,10 +27,12 @@ fn generated_code_is_current() {
     for name in ["vs.v1.rs", "vs.v1.bin"] {
         let made = fs::read(fresh.path().join(name)).expect("the generator wrote it");
         let kept = root.join("src/generated").join(name);
-        if std::env::var_os("VS_FIX").is_some() {
-            fs::write(&kept, made).expect("written");
-        } else {
-            assert!(fs::read(&kept).ok() == Some(made), "{name} is stale: run `make fix`");
+
+        // A file that is written anew has everything above this crate compiled again.
+        if fs::read(&kept).is_ok_and(|kept| kept == made) {
+            continue;
         }
+        assert!(std::env::var_os("VS_FIX").is_some(), "{name} is stale: run `make fix`");
+        fs::write(&kept, made).expect("written");
     }
 }

@@ -58,24 +58,36 @@ struct Package {
 }
 
 pub(crate) fn build(root: &Path, with_simulator: bool) -> Result<Built> {
-    let metadata = cargo(root, &["metadata", "--no-deps", "--format-version=1"])?;
-    let workspace: Workspace =
-        serde_json::from_str(&metadata).context("cannot read the output of cargo metadata")?;
+    let workspace = describe_workspace(root, &[])?;
+    let selection = ["--workspace", "--exclude", SIMULATOR, "--profile=test", "--bins"];
+    let mut programs = build_tests(root, &workspace, &selection)?;
 
-    let mut programs = build_tests(
-        root,
-        &workspace,
-        &["--workspace", "--exclude", SIMULATOR, "--profile=test", "--bins"],
-    )?;
     if with_simulator {
-        programs.extend(build_tests(
-            root,
-            &workspace,
-            &["--package", SIMULATOR, "--profile=sim", "--features=mutants"],
-        )?);
+        programs.extend(build_simulator(root, &workspace.target_directory)?);
     }
-
     Ok(Built { programs, target_dir: workspace.target_directory })
+}
+
+fn describe_workspace(root: &Path, flags: &[&str]) -> Result<Workspace> {
+    let metadata =
+        cargo(root, &[&["metadata", "--no-deps", "--format-version=1"], flags].concat())?;
+    serde_json::from_str(&metadata).context("cannot read the output of cargo metadata")
+}
+
+/// The simulator is built from a copy of the sources that has the injected bugs. They are all off
+/// unless a test turns one on, so this one build serves all of its tests.
+fn build_simulator(root: &Path, target_dir: &Path) -> Result<Vec<TestProgram>> {
+    let mut script = Command::new(root.join(".dev/mutants.sh"));
+    script.arg("copy").env("CARGO_TARGET_DIR", target_dir).stderr(Stdio::inherit());
+    let copied = script.output().context("cannot start .dev/mutants.sh")?;
+    ensure!(copied.status.success(), "a patch no longer applies: see tests/mutants/README.md");
+
+    let manifest = format!("--manifest-path={}", String::from_utf8(copied.stdout)?.trim_end());
+    let target = format!("--target-dir={}", target_dir.display());
+    let copy = describe_workspace(root, &[&manifest])?;
+    let selection =
+        [&*manifest, &target, "--package", SIMULATOR, "--profile=sim", "--features=mutants"];
+    build_tests(root, &copy, &selection)
 }
 
 fn build_tests(root: &Path, workspace: &Workspace, selection: &[&str]) -> Result<Vec<TestProgram>> {
@@ -114,7 +126,8 @@ fn cargo(root: &Path, args: &[&str]) -> Result<String> {
     let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     command.args(args).current_dir(root).stderr(Stdio::inherit());
 
-    // `cargo run` has described this crate in variables. Some build scripts watch them, and would run again.
+    // `cargo run` has described this crate in variables. Some build scripts watch them, and would
+    // run again.
     for (name, _) in env::vars_os() {
         if name.to_str().is_some_and(|name| {
             name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_")

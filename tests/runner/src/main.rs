@@ -1,4 +1,5 @@
-//! Builds the tests of the workspace and runs them from one pool, each in a process of its own, the longest first.
+//! Builds the tests of the workspace and runs them from one pool, each in a process of its own, the
+//! longest first.
 
 mod build;
 mod catalog;
@@ -101,7 +102,8 @@ fn select(mut tests: Vec<Test>, args: &Args, schedule: &Schedule) -> Result<Vec<
     Ok(tests)
 }
 
-/// This is read at run time, because a target folder, and this program in it, may be shared by several checkouts.
+/// This is read at run time, because a target folder, and this program in it, may be shared by
+/// several checkouts.
 fn repository_root() -> Result<PathBuf> {
     let own_folder = env::var_os("CARGO_MANIFEST_DIR")
         .context("cargo has not started this program; run `make test`")?;

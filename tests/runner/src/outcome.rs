@@ -19,7 +19,8 @@ pub(crate) struct Outcome {
 }
 
 impl Outcome {
-    /// A process passes only if it says so and also exits with 0: one that ends early has tested nothing.
+    /// A process passes only if it says so and also exits with 0: one that ends early has tested
+    /// nothing.
     pub(crate) fn read(harness: Harness, exited_with_zero: bool, output: &str) -> Self {
         let mut outcome = match harness {
             Harness::Rust if exited_with_zero => Self::of_rust(output),
@@ -73,8 +74,9 @@ mod tests {
     use super::*;
 
     const RUST_PASSED: &str = "running 1 test\n.\ntest result: ok. 1 passed; 0 failed; 0 ignored\n";
-    const NODE: &str = "ok 1 - plays\n    ok 1 - large # SKIP no disk\n\
-        ok 2 - all # SKIP only in `make browsers`\nok 3 - seeks\n# tests 4\n# pass 2\n# fail 0\n# cancelled 0\n";
+    const NODE: &str = "ok 1 - plays\n    ok 1 - large # SKIP no disk\nok 2 - all # SKIP only in \
+                        `make browsers`\nok 3 - seeks\n# tests 4\n# pass 2\n# fail 0\n# cancelled \
+                        0\n";
 
     fn counts(harness: Harness, exited_with_zero: bool, output: &str) -> (usize, usize, usize) {
         let outcome = Outcome::read(harness, exited_with_zero, output);

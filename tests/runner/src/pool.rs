@@ -42,7 +42,8 @@ impl Slots {
 
 /// Runs all tests, and starts them in the given order.
 pub(crate) fn run(planned: Vec<Planned>, slots: Slots, report: &mut Report) -> Result<()> {
-    // Each test has a process group of its own, which Ctrl-C does not reach. Returning from here kills them.
+    // Each test has a process group of its own, which Ctrl-C does not reach. Returning from here
+    // kills them.
     let is_interrupted = Arc::new(AtomicBool::new(false));
     for signal in [SIGINT, SIGTERM, SIGHUP] {
         signal_hook::flag::register(signal, Arc::clone(&is_interrupted))?;
@@ -109,7 +110,8 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder is created");
         let folder = folder.path();
 
-        // The first two end only if they run at the same time. The others fail if they run beside the second.
+        // The first two end only if they run at the same time. The others fail if they run beside
+        // the second.
         let meet = |own: &str, other: &str| {
             format!("touch {own}; timeout 100 sh -c 'until [ -e {other} ]; do sleep 0.01; done'")
         };

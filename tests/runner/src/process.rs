@@ -23,8 +23,8 @@ use crate::{
     schedule::{Lane, Planned},
 };
 
-/// A test that takes longer hangs. The waits within tests end much sooner, and say more. A background test may wait long
-/// for a core, so there the limit is on processor time.
+/// A test that takes longer hangs. The waits within tests end much sooner, and say more. A
+/// background test may wait long for a core, so there the limit is on processor time.
 const TEST_TIME_MAX: Duration = Duration::from_secs(20 * 60);
 
 /// A test that runs. It is killed with its process group when this is dropped.
@@ -32,7 +32,8 @@ const TEST_TIME_MAX: Duration = Duration::from_secs(20 * 60);
 pub(crate) struct Running {
     pub(crate) planned: Planned,
     child: Child,
-    /// Standard output and standard error. A pipe would stay open for as long as any child of the test lives.
+    /// Standard output and standard error. A pipe would stay open for as long as any child of the
+    /// test lives.
     output: File,
     began: Instant,
 }
@@ -82,7 +83,8 @@ impl Running {
             self.kill_group();
         }
 
-        // The kernel adds a child's time to the total when the child is reaped, and only this thread reaps.
+        // The kernel adds a child's time to the total when the child is reaped, and only this
+        // thread reaps.
         let total_before = processor_time_of_children()?;
         let Some(status) = self.child.try_wait()? else { return Ok(None) };
         let processor = processor_time_of_children()?.saturating_sub(total_before);

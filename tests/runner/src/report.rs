@@ -104,7 +104,8 @@ impl Report {
         }
         if let Some(ignored) = ignored {
             println!(
-                "{ignored} more tests are left to `make long`, `make mixed` and `make nightly`, and some to `make browsers`"
+                "{ignored} more tests are left to `make long`, `make mixed` and `make nightly`, \
+                 and some to `make browsers`"
             );
         }
 
@@ -125,7 +126,8 @@ impl Report {
     }
 }
 
-/// The wall time of a background test says how busy the other lanes were, so its processor time counts instead.
+/// The wall time of a background test says how busy the other lanes were, so its processor time
+/// counts instead.
 fn own_time(test: &Ended) -> Duration {
     match test.lane {
         Lane::Shared | Lane::Alone => test.wall,

@@ -1,5 +1,5 @@
-//! Decides in which order tests start, and what may run beside each. `schedule.toml` has the rules, and `times.toml` the
-//! seconds that slow tests have taken.
+//! Decides in which order tests start, and what may run beside each. `schedule.toml` has the rules,
+//! and `times.toml` the seconds that slow tests have taken.
 
 use std::{cmp::Reverse, collections::BTreeMap, fs, path::Path, time::Duration};
 
@@ -10,7 +10,8 @@ use crate::catalog::Test;
 
 const RULES_FILE: &str = "tests/runner/schedule.toml";
 const TIMES_FILE: &str = "tests/runner/times.toml";
-const TIMES_HEADER: &str = "# Seconds that the slow tests took, to start the longest first. `make test ARGS=--save-times` writes this file.\n";
+const TIMES_HEADER: &str = "# Seconds that the slow tests took, to start the longest first. `make \
+                            test ARGS=--save-times` writes this file.\n";
 /// The order of quicker tests makes no difference.
 const SAVED_TIME_MIN: Duration = Duration::from_secs(3);
 
@@ -52,14 +53,16 @@ impl Schedule {
         Ok(Self { rules: read_toml(root, RULES_FILE)?, seconds: read_toml(root, TIMES_FILE)? })
     }
 
-    /// Refuses a rule that names no test, since a test that was renamed would lose its lane unnoticed.
+    /// Refuses a rule that names no test, since a test that was renamed would lose its lane
+    /// unnoticed.
     pub(crate) fn check_names(&self, all_tests: &[Test]) -> Result<()> {
         let Rules { alone, background, quick } = &self.rules;
         for prefix in alone.iter().chain(background).chain(quick) {
             let is_used = all_tests.iter().any(|test| test.name.starts_with(prefix));
             ensure!(
                 is_used,
-                "{RULES_FILE} names `{prefix}`, but no test begins like that; correct or remove the line"
+                "{RULES_FILE} names `{prefix}`, but no test begins like that; correct or remove \
+                 the line"
             );
         }
         Ok(())
@@ -69,8 +72,9 @@ impl Schedule {
         begins_with_any(name, &self.rules.quick)
     }
 
-    /// The longest tests come first, so that no core waits for one at the end. Those that run alone come before all,
-    /// while the background lane still has work for the cores that they leave idle.
+    /// The longest tests come first, so that no core waits for one at the end. Those that run alone
+    /// come before all, while the background lane still has work for the cores that they leave
+    /// idle.
     pub(crate) fn order(&self, tests: Vec<Test>) -> Vec<Planned> {
         let mut planned: Vec<_> =
             tests.into_iter().map(|test| Planned { lane: self.lane(&test.name), test }).collect();

@@ -11,11 +11,13 @@ use std::{
 };
 
 use clap::Parser;
-use vs_core::mutant::{CAN_INJECT, Mutant};
+use vs_core::{
+    mutant::{CAN_INJECT, Mutant},
+    sync::lock,
+};
 
 use crate::{
     case::Case,
-    kernel::lock,
     oracle::Counts,
     run::{Outcome, caught_by, each, run},
     shrink::{Keep, shrink},
@@ -25,9 +27,14 @@ use crate::{
 /// Number of seeds without arguments.
 const SEEDS: u64 = 200;
 
-/// Mutants that are caught only after hundreds of seeds.
-const RARE: &[Mutant] =
-    &[Mutant::VersionCommittedAtQuorum, Mutant::MissingReplicaUncounted, Mutant::SessionReopened];
+/// Mutants that are caught only after hundreds of seeds. The model of the chunk store catches
+/// `DuplicateAckedEarly` at once.
+const RARE: &[Mutant] = &[
+    Mutant::VersionCommittedAtQuorum,
+    Mutant::MissingReplicaUncounted,
+    Mutant::SessionReopened,
+    Mutant::DuplicateAckedEarly,
+];
 
 /// Run the real code of V-Stack under simulated faults.
 #[derive(Clone, Debug, Parser)]
@@ -63,8 +70,8 @@ pub struct Args {
     /// Keep only these user actions of the seed, by index.
     #[arg(long, value_delimiter = ',', requires = "seed")]
     acts: Option<Vec<usize>>,
-    /// Inject this bug, and stop at the first seed that catches it. `all` injects each one, `common` those that few
-    /// seeds catch.
+    /// Inject this bug, and stop at the first seed that catches it. `all` injects each one,
+    /// `common` those that few seeds catch.
     #[arg(long, value_name = "NAME")]
     mutant: Option<String>,
 }
@@ -111,16 +118,16 @@ pub fn main() -> ExitCode {
 /// The mutants with this name.
 pub(crate) fn mutants(name: &str) -> Result<Vec<Mutant>, String> {
     if !CAN_INJECT {
-        return Err("this build has no mutants: use `cargo sim`".to_owned());
+        return Err("this build has no mutants: use `.dev/mutants.sh sim`".to_owned());
     }
     let named = |mutant: &Mutant| match name {
         "all" => true,
         "common" => !RARE.contains(mutant),
         name => format!("{mutant:?}") == name,
     };
-    let named: Vec<_> = Mutant::ALL.iter().copied().filter(named).collect();
+    let named: Vec<_> = Mutant::IN_CLUSTER.iter().copied().filter(named).collect();
     if named.is_empty() {
-        Err(format!("no mutant `{name}`: all, common, or one of {:?}", Mutant::ALL))
+        Err(format!("no mutant `{name}`: all, common, or one of {:?}", Mutant::IN_CLUSTER))
     } else {
         Ok(named)
     }

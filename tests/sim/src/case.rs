@@ -206,6 +206,8 @@ pub enum Act {
     StartMoves,
     Scrub { node: u64 },
     Compact { node: u64 },
+    SetDeriving { is_on: bool },
+    RemoveAudio { video: u64 },
 }
 
 #[derive(Clone, Debug)]
@@ -222,7 +224,11 @@ impl Case {
     /// The command that reproduces the case.
     #[must_use]
     pub fn command(&self) -> String {
-        let mutant = self.mutant.map(|mutant| format!(" --mutant {mutant:?}")).unwrap_or_default();
-        format!("cargo sim --seed {} --trace{mutant}", self.seed)
+        match self.mutant {
+            Some(mutant) => {
+                format!(".dev/mutants.sh sim --seed {} --trace --mutant {mutant:?}", self.seed)
+            }
+            None => format!("cargo sim --seed {} --trace", self.seed),
+        }
     }
 }

@@ -1,4 +1,5 @@
-//! Clients: they upload, read, play and delete videos and change the cluster through any node, and record the answers.
+//! Clients: they upload, read, play and delete videos and change the cluster through any node, and
+//! record the answers.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -11,7 +12,9 @@ use vsd_core::{
     cluster::MetaState,
     meta::{
         Command, UploadBegin,
-        table::{OnDuplicate, Redundancy, Response, TrackOptions, UploadEnd, UploadPhase},
+        table::{
+            OnDuplicate, Redundancy, Response, SettingName, TrackOptions, UploadEnd, UploadPhase,
+        },
     },
 };
 
@@ -20,8 +23,8 @@ use crate::{
     draw::MACHINES_MAX,
     invariant::con3,
     kernel::WORLD,
-    media_file::MediaFile,
-    message::{Reply, Request},
+    media_file::{MediaFile, SOUND},
+    message::{Reply, Request, UploadStatus},
     net::Endpoint,
     node::maintenance::MaintenanceRequest,
     promise::{Change, Level, OrderId},
@@ -32,7 +35,8 @@ use crate::{
 
 /// How long a client waits for an answer.
 const ANSWER_MAX: Duration = Duration::from_secs(12);
-/// Shares of uploads whose original is not kept, whose hash is known in advance, and which are aborted.
+/// Shares of uploads whose original is not kept, whose hash is known in advance, and which are
+/// aborted.
 const DROPPED_PERMILLE: u64 = 150;
 const OFFERED_PERMILLE: u64 = 300;
 const ABORTED_PERMILLE: u64 = 60;
@@ -140,6 +144,11 @@ impl Client {
             Act::StartMoves => self.start_moves().await,
             Act::Scrub { node } => self.maintain_node(node, MaintenanceRequest::Scrub),
             Act::Compact { node } => self.maintain_node(node, MaintenanceRequest::Compact),
+            Act::SetDeriving { is_on } => {
+                let name = SettingName::OriginalsDerive;
+                self.order(Command::SettingSet { name, value: is_on.into() }).await;
+            }
+            Act::RemoveAudio { video } => self.remove_audio(video).await,
         }
     }
 
@@ -177,6 +186,18 @@ impl Client {
             }
             Outcome::Unknown => {}
         }
+    }
+
+    /// Removes the audio track of a video, if it has one. Its original must stay readable.
+    async fn remove_audio(&self, number: u64) {
+        let Some(video) = self.some_video(number) else { return };
+        let Some(promise) = self.world.oracle.promise(video) else { return };
+        let Ok(Some(record)) = self.world.log.truth().snapshot().view().video(video) else {
+            return;
+        };
+
+        self.world.oracle.removing_audio(promise.file);
+        self.order(Command::TrackRemove { asset: record.asset, track: SOUND.to_owned() }).await;
     }
 
     /// Counts views with one command after the other.
@@ -250,6 +271,7 @@ impl Client {
             on_duplicate: if rng.permille(200) { OnDuplicate::New } else { OnDuplicate::Skip },
             offered_sha256,
             file_modified_ms: None,
+            tus_metadata: String::new(),
             access: Default::default(),
         };
         let order = self.world.oracle.uploading(file);
@@ -299,26 +321,25 @@ impl Client {
         for attempt in 0..ATTEMPTS_MAX * 4 {
             self.world.kernel.sleep(PAUSE).await;
             let machine = self.choose((self.number + attempt) as u64);
-            let Some(Reply::Upload(Ok(Some(record)))) =
+            let Some(Reply::Upload(Ok(Some(status)))) =
                 self.ask(machine, Request::Upload { upload }).await
             else {
                 continue;
             };
-            let end = match &record.phase {
-                UploadPhase::Stored { .. } => {
-                    oracle.promised(record.video, of, keeps_original, Level::Stored);
-                    continue;
-                }
-                UploadPhase::Ended(end) => end,
-                _ => continue,
-            };
-            match end {
-                UploadEnd::Ready => oracle.promised(record.video, of, keeps_original, Level::Ready),
-                UploadEnd::Duplicate { .. } => {
-                    oracle.promised(record.video, of, keeps_original, Level::Stored)
-                }
-                _ => {}
+            let UploadStatus { record, state } = *status;
+
+            // The oracle hears what `vsctl upload --wait stored` hears, and not what the record
+            // says.
+            if state.is_stored() {
+                let level = if record.phase == UploadPhase::Ended(UploadEnd::Ready) {
+                    Level::Ready
+                } else {
+                    Level::Stored
+                };
+                oracle.promised(record.video, of, keeps_original, level);
             }
+
+            let UploadPhase::Ended(end) = &record.phase else { continue };
             oracle.uploaded(of.0, of.1);
             return self.say(|| format!("upload of {} ended: {end:?}", record.video.short()));
         }

@@ -1,5 +1,5 @@
-//! Generates a case from a seed. Each seed has its own mix of faults, and its own size of cluster and disks (swarm
-//! testing), because a mix of everything hides some bugs.
+//! Generates a case from a seed. Each seed has its own mix of faults, and its own size of cluster
+//! and disks (swarm testing), because a mix of everything hides some bugs.
 
 use std::time::Duration;
 
@@ -25,7 +25,8 @@ enum CaseKind {
     Playback,
     /// The same with one long network partition.
     Parted,
-    /// Replicas are damaged silently, then nodes are removed until there are fewer nodes than replicas.
+    /// Replicas are damaged silently, then nodes are removed until there are fewer nodes than
+    /// replicas.
     Shrinking,
 }
 
@@ -61,7 +62,7 @@ impl Case {
                 _ => shape.machines.max(3),
             };
         }
-        let (faults, acts) = match kind {
+        let (faults, mut acts) = match kind {
             CaseKind::Usual => (faults(&mut fault_rng, &shape), acts(&mut action_rng, &shape)),
             CaseKind::Playback => {
                 let count = fault_rng.between(1, 3);
@@ -81,6 +82,9 @@ impl Case {
                 )
             }
         };
+        if kind == CaseKind::Usual {
+            add_deriving(&mut Stream::of(seed, "deriving"), &mut shape, &mut acts);
+        }
         Self { seed, shape, faults, acts, mutant: None }
     }
 }
@@ -147,6 +151,9 @@ impl Shape {
 /// How often a case has a theme, and how many events count as many.
 const THEME_PERMILLE: u64 = 300;
 const MANY_EVENTS: u64 = 40;
+/// How often a library begins with stored originals, and how often a track is removed.
+const SHRINKS_PERMILLE: u64 = 400;
+const REMOVAL_PERMILLE: u64 = 500;
 
 /// Generates an event of one kind.
 type Draw<T> = fn(&mut Stream) -> T;
@@ -240,8 +247,8 @@ const ACTS: &[Draw<Act>] = &[
     COMPACT,
 ];
 
-/// Actions that together cause rare situations: replicas that are needed, unneeded and needed again while a node lags
-/// behind.
+/// Actions that together cause rare situations: replicas that are needed, unneeded and needed again
+/// while a node lags behind.
 const THEMES: &[&[Draw<Act>]] = &[
     &[SET_REDUNDANCY],
     &[SET_REDUNDANCY, COMPACT],
@@ -304,6 +311,24 @@ fn timed_faults(
 ) -> Vec<Trigger> {
     let timed = drawn(rng, kinds, count, shape).into_iter();
     timed.map(|(at, fault)| Trigger { at, on: None, fault }).collect()
+}
+
+/// Some libraries begin without deriving and shrink later, and from some a track is removed.
+fn add_deriving(rng: &mut Stream, shape: &mut Shape, acts: &mut Vec<(Duration, Act)>) {
+    let length = shape.length;
+    let some_time = |rng: &mut Stream| rng.duration(Duration::from_secs(5), length);
+
+    if rng.permille(SHRINKS_PERMILLE) {
+        shape.settings.push((SettingName::OriginalsDerive, 0));
+        acts.push((some_time(rng), Act::SetDeriving { is_on: true }));
+        if rng.permille(200) {
+            acts.push((some_time(rng), Act::SetDeriving { is_on: false }));
+        }
+    }
+    if rng.permille(REMOVAL_PERMILLE) {
+        acts.push((some_time(rng), Act::RemoveAudio { video: rng.roll() }));
+    }
+    acts.sort_by_key(|(at, _)| *at);
 }
 
 /// Early uploads, and many clients that play them.

@@ -1,11 +1,11 @@
 //! Limits hardware faults to what the redundancy schemes tolerate, so that every loss is a bug.
 //!
-//! - A finished asset that is placed by the current epoch, with nothing misplaced or pending, keeps exactly the members
-//!   that are needed to read it (DUR-1): any 2 nodes of `replicate(3)` and `erasure(3+2)` may fail, and any n-1 of
-//!   `replicate(n)`.
+//! - A finished asset that is placed by the current epoch, with nothing misplaced or pending, keeps
+//!   exactly the members that are needed to read it (DUR-1): any 2 nodes of `replicate(3)` and
+//!   `erasure(3+2)` may fail, and any n-1 of `replicate(n)`.
 //! - Any other live asset keeps one member more, because it is being moved or repaired.
-//! - One node of a version that is being written may fail, if its write quorum tolerates that. Its committed parts stay
-//!   readable.
+//! - One node of a version that is being written may fail, if its write quorum tolerates that. Its
+//!   committed parts stay readable.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use vs_core::{
     hash::ChunkHash,
     id::{AssetId, Ballot, NodeId, Version},
     layout::{Layout, Scheme},
-    manifest::{MisplacedReplica, ORIGINAL_TRACK, Part},
+    manifest::{MisplacedReplica, ORIGINAL_TRACK, Part, REST_TRACK},
 };
 use vsd_core::{
     cluster::MetaState,
@@ -44,7 +44,8 @@ struct ReplicaLoss<'a> {
     keys: BTreeSet<ChunkKey>,
 }
 
-/// Whether these replicas of a node may be lost. Returns the versions that lose a node while they are written.
+/// Whether these replicas of a node may be lost. Returns the versions that lose a node while they
+/// are written.
 pub(crate) fn tolerated_loss(
     world: &World,
     node: NodeId,
@@ -117,7 +118,8 @@ impl ReplicaLoss<'_> {
         self.view.layout(asset.placement_epoch).ok().flatten().is_some_and(keeps)
     }
 
-    /// Whether a version that is being written tolerates the loss, and has not lost another node before.
+    /// Whether a version that is being written tolerates the loss, and has not lost another node
+    /// before.
     fn may_degrade(
         &self,
         asset: &AssetRecord,
@@ -140,7 +142,7 @@ impl ReplicaLoss<'_> {
 
     /// The committed parts of a version that is being written.
     fn named(&self, asset: &AssetRecord, written: PendingVersion) -> Vec<Part> {
-        let names = [ORIGINAL_TRACK].into_iter().chain(media_file::TRACKS);
+        let names = [ORIGINAL_TRACK, REST_TRACK].into_iter().chain(media_file::TRACKS);
         let ballots = asset.tracks.iter().map(|track| track.ballot).chain([asset.ballot]);
         let ballots: BTreeSet<_> = ballots.collect();
         let of = |(name, ballot): (&str, Ballot)| {

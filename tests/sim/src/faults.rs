@@ -25,11 +25,13 @@ const SOON_MAX: Duration = Duration::from_millis(60);
 const ROOM_BYTES: u64 = 64 << 20;
 /// The shortest time between two permanent losses.
 const LOSS_INTERVAL_MIN: Duration = Duration::from_secs(3);
-/// How often a crash hits a machine that is writing, how long to wait for one, and how often to check.
+/// How often a crash hits a machine that is writing, how long to wait for one, and how often to
+/// check.
 const TORN_PERMILLE: u64 = 800;
 const TORN_WAIT: Duration = Duration::from_secs(3);
 const TORN_POLL: Duration = Duration::from_millis(2);
-/// The most disk calls before a write is interrupted: enough for a few chunks, or for a new superblock.
+/// The most disk calls before a write is interrupted: enough for a few chunks, or for a new
+/// superblock.
 const TORN_CALLS: [usize; 3] = [3, 5, 12];
 
 impl World {
@@ -45,7 +47,8 @@ impl World {
         }
     }
 
-    /// Something happened on this machine. Starts a fault that waits for it, mostly on the same machine.
+    /// Something happened on this machine. Starts a fault that waits for it, mostly on the same
+    /// machine.
     pub(crate) fn on_moment(self: &Arc<Self>, moment: Moment, machine: Option<usize>) {
         let Some((nth, fault)) = self.waits_for(moment) else { return };
         let mut rng = Stream::of(self.seed(), &format!("fault {nth}"));
@@ -296,7 +299,7 @@ impl World {
         drop(node);
         for drive in machine.drives().iter() {
             if power {
-                drive.disk.power_cycle(&mut vsd_core::testing::disk::SimRng(rng.roll()));
+                drive.disk.power_cycle(&mut vsd_core::testing::disk::SimRng::new(rng.roll()));
             } else {
                 drive.disk.with_faults(|faults| faults.killed_after = None);
             }

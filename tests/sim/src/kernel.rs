@@ -1,9 +1,10 @@
 //! Simulated time and its tasks: one thread, and one queue of events ordered by time and number.
 //!
-//! A task belongs to a process. Killing a process drops its tasks. A stopped process polls nothing until it continues,
-//! and then receives everything at once, as after `SIGSTOP` and `SIGCONT`.
+//! A task belongs to a process. Killing a process drops its tasks. A stopped process polls nothing
+//! until it continues, and then receives everything at once, as after `SIGSTOP` and `SIGCONT`.
 //!
-//! Invariant: only the order of calls matters: no clocks, threads, addresses or randomly seeded hashes.
+//! Invariant: only the order of calls matters: no clocks, threads, addresses or randomly seeded
+//! hashes.
 
 use std::{
     cmp::Reverse,
@@ -11,7 +12,7 @@ use std::{
     fmt,
     pin::{Pin, pin},
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc, Mutex, MutexGuard,
         atomic::{AtomicBool, Ordering::Relaxed},
     },
     task::{Context, Poll, Wake, Waker},
@@ -19,13 +20,10 @@ use std::{
 };
 
 use futures::future::{Either, select};
+use vs_core::sync::lock;
 
 /// After this many polls without progress in time, tasks are in an endless loop.
 const POLLS_MAX: u64 = 200_000;
-
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// Can be killed and stopped. 0 is the simulation itself: hardware and clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -227,7 +225,8 @@ impl Kernel {
         }
     }
 
-    /// Runs until `stop` returns true, which is called before every event, or nothing is left to do.
+    /// Runs until `stop` returns true, which is called before every event, or nothing is left to
+    /// do.
     ///
     /// # Panics
     /// When tasks wake each other forever without progress in time.

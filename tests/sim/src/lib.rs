@@ -1,13 +1,14 @@
-//! Deterministic simulation of V-Stack: one thread, no Raft, no async runtime, and the same run for the same seed.
+//! Deterministic simulation of V-Stack: one thread, no Raft, no async runtime, and the same run for
+//! the same seed.
 //!
-//! It runs the real storage engine, metadata, planners, repair, uploads, read plans and player. Network, disks, clocks,
-//! processes and clients are simulated, with faults. It records what clients were promised, and checks the
-//! [`invariant`]s during the run.
+//! It runs the real storage engine, metadata, planners, repair, uploads, read plans and player.
+//! Network, disks, clocks, processes and clients are simulated, with faults. It records what
+//! clients were promised, and checks the [`invariant`]s during the run.
 //!
-//! Modules in reading order: `random`, `case` and `draw` (what a seed decides), `kernel` (time and tasks), `net`,
-//! `machine` and `log`, `node` (the simulated daemon), `client`, `operator`, `session`, `reader` and `play` (users),
-//! `oracle`, `promise` and `invariant` (checks), `faults` and `fault_limits` (faults), `run` (one case), `shrink`
-//! (smaller cases).
+//! Modules in reading order: `random`, `case` and `draw` (what a seed decides), `kernel` (time and
+//! tasks), `net`, `machine` and `log`, `node` (the simulated daemon), `client`, `operator`,
+//! `session`, `reader` and `play` (users), `oracle`, `promise` and `invariant` (checks), `faults`
+//! and `fault_limits` (faults), `run` (one case), `shrink` (smaller cases).
 
 pub mod args;
 pub mod case;

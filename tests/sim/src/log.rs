@@ -1,7 +1,8 @@
-//! Replaces Raft: one log that every node applies, and leaders with terms, which may be deposed without noticing.
-//! Acknowledgements, reads and elections need a majority of connected voters.
+//! Replaces Raft: one log that every node applies, and leaders with terms, which may be deposed
+//! without noticing. Acknowledgements, reads and elections need a majority of connected voters.
 //!
-//! What was proposed to a failed leader is in doubt: the next leader commits the first part of it, or nothing.
+//! What was proposed to a failed leader is in doubt: the next leader commits the first part of it,
+//! or nothing.
 //!
 //! The committed state is kept here too, and invariants are checked against it.
 
@@ -12,7 +13,7 @@ use std::{
 };
 
 use futures::channel::oneshot;
-use vs_core::id::NodeId;
+use vs_core::{id::NodeId, sync::lock};
 use vsd_core::{
     cluster::MetaState as _,
     meta::{
@@ -24,7 +25,7 @@ use vsd_core::{
 use crate::{
     case::Moment,
     invariant::{self, time1},
-    kernel::{ProcessId, lock},
+    kernel::ProcessId,
     message::NotProposed,
     random::Stream,
     replica::{Change, Replica},

@@ -8,18 +8,17 @@ use std::{
 
 use bytes::Bytes;
 use uuid::Uuid;
-use vs_core::id::{DirId, NodeId, UploadId};
+use vs_core::{
+    id::{DirId, NodeId, UploadId},
+    sync::lock,
+};
 use vsd_core::{
     maintenance,
     storage::{ChunkKey, EngineReader, Location},
     testing::disk::SimDisk,
 };
 
-use crate::{
-    kernel::{ProcessId, lock},
-    node::Node,
-    replica::Replica,
-};
+use crate::{kernel::ProcessId, node::Node, replica::Replica};
 
 /// The disk of a data directory.
 #[derive(Debug)]
@@ -37,7 +36,8 @@ pub struct Drive {
     rotten: BTreeMap<Record, Rot>,
     /// Replicas with an unanswered gc delete.
     pub dropping: BTreeSet<ChunkKey>,
-    /// Replicas that were deleted and not written again. They may reappear for a while after a failed fsync.
+    /// Replicas that were deleted and not written again. They may reappear for a while after a
+    /// failed fsync.
     pub dropped: BTreeSet<ChunkKey>,
     /// Checked and repaired since its last fault.
     pub repaired: bool,

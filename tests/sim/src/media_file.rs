@@ -1,5 +1,5 @@
-//! Test videos, as short as possible. A file starts with a number from which everything else is derived. So every node
-//! can cut its tracks, and every client knows their contents.
+//! Test videos, as short as possible. A file starts with a number from which everything else is
+//! derived. So every node can cut its tracks, and every client knows their contents.
 
 use std::time::Duration;
 
@@ -13,16 +13,18 @@ use vsd_core::upload::track_plan::{ConversionMode, TrackPlan};
 use crate::random::Stream;
 
 const VIDEO: &str = "v0";
-const SOUND: &str = "a0";
+pub const SOUND: &str = "a0";
 const TEXT: &str = "s0";
 /// The names of all tracks.
 pub const TRACKS: [&str; 3] = [VIDEO, SOUND, TEXT];
-/// The longest chunks: more than a disk block or less, and so short for a long video that a track has several parts.
+/// The longest chunks: more than a disk block or less, and so short for a long video that a track
+/// has several parts.
 const CHUNK_BYTES_MAX: [usize; 4] = [1_000, 3_500, 3_500, 5_000];
 const LONG_CHUNK_BYTES_MAX: usize = 60;
 const LONG_PERMILLE: u64 = 15;
 const LONG_SEGMENTS: u64 = 12;
-/// From this half segment on, a long video may have no keyframes. By then, parts of its tracks are committed.
+/// From this half segment on, a long video may have no keyframes. By then, parts of its tracks are
+/// committed.
 const LAST_KEYFRAME: u32 = 12;
 const SEGMENTS_MAX: u64 = 6;
 /// Media bytes of half a segment.
@@ -30,6 +32,11 @@ const MEDIA_BYTES_MAX: u64 = 6_000;
 /// How often a video repeats the same chunk, as with black frames, and how often it does then.
 const SAME_PERMILLE: u64 = 250;
 const SAME_CHUNKS: usize = 6;
+/// How often a file contains its tracks, so that its original can be derived.
+const CONTAINER_PERMILLE: u64 = 750;
+/// The most bytes between two samples in such a file.
+const SAMPLE_HEADER_BYTES_MAX: u64 = 40;
+
 const FRAME_MS: u32 = 2_500;
 /// An edit list may not hide more than a frame.
 const HIDDEN_MS: u32 = 4_000;
@@ -84,10 +91,43 @@ impl MediaFile {
         for _ in 0..count {
             bytes.extend(filled(&mut rng, 3_500));
         }
+        if rng.permille(CONTAINER_PERMILLE) {
+            bytes.truncate(usize::try_from(rng.between(16, 500)).unwrap_or(16));
+            bytes.extend(self.interleaved_samples(&mut rng));
+        }
         if rng.permille(SAME_PERMILLE) {
             bytes.resize(bytes.len() + SAME_CHUNKS * self.chunk_bytes_max(), 0);
         }
         bytes.into()
+    }
+
+    /// The samples of its video and audio in turns, each behind a header.
+    fn interleaved_samples(self, rng: &mut Stream) -> Vec<u8> {
+        let played = self.tracks().into_iter().filter(|track| *track != TEXT);
+        let tracks: Vec<_> = played.map(|track| self.samples(track)).collect();
+
+        let mut bytes = Vec::new();
+        for no in 0..tracks.first().map_or(0, Vec::len) {
+            for samples in &tracks {
+                bytes.extend(filled(rng, SAMPLE_HEADER_BYTES_MAX));
+                bytes.extend(&samples[no]);
+            }
+        }
+        bytes
+    }
+
+    /// The media of each half segment of a track.
+    fn samples(self, track: &str) -> Vec<Vec<u8>> {
+        let mut rng = self.stream(track);
+        let most = if track == SOUND { MEDIA_BYTES_MAX / 10 } else { MEDIA_BYTES_MAX };
+        let sample = |_| {
+            let mut media = filled(&mut rng, most);
+            if rng.permille(SAME_PERMILLE) {
+                media.resize(media.len() + SAME_CHUNKS * self.chunk_bytes_max(), 7);
+            }
+            media
+        };
+        (0..2 * self.segments()).map(sample).collect()
     }
 
     #[must_use]
@@ -182,18 +222,12 @@ impl MediaFile {
     }
 
     fn made(self, track: &str, is_odd: bool) -> Vec<u8> {
-        let mut rng = self.stream(track);
         if track == TEXT {
-            return filled(&mut rng, MEDIA_BYTES_MAX);
+            return filled(&mut self.stream(track), MEDIA_BYTES_MAX);
         }
         let is_sound = track == SOUND;
         let mut bytes = sample_mp4::init(0, if is_odd && is_sound { HIDDEN_MS } else { 0 });
-        for half in 0..2 * u32::try_from(self.segments()).unwrap_or(1) {
-            let most = if is_sound { MEDIA_BYTES_MAX / 10 } else { MEDIA_BYTES_MAX };
-            let mut media = filled(&mut rng, most);
-            if rng.permille(SAME_PERMILLE) {
-                media.resize(media.len() + SAME_CHUNKS * self.chunk_bytes_max(), 7);
-            }
+        for (half, media) in (0_u32..).zip(self.samples(track)) {
             let has_keyframes = !is_odd || (self.is_long() && half < LAST_KEYFRAME);
             let is_keyframe = is_sound || (half.is_multiple_of(2) && has_keyframes);
             bytes.extend(sample_mp4::fragment(half * 2 * FRAME_MS, FRAME_MS, is_keyframe, &media));

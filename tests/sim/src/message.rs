@@ -17,6 +17,7 @@ use vsd_core::{
         Command, UploadBegin,
         table::{ClientId, LeaderTerm, Response, UploadRecord},
     },
+    upload::state::UploadState,
 };
 
 use crate::reader::Consistency;
@@ -41,7 +42,7 @@ pub enum Request {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        index: u64,
+        terms: vsd_core::cluster::PutTerms,
     },
     Get {
         to: NodeId,
@@ -105,9 +106,16 @@ pub enum Reply {
 
     Ordered(Result<Response, Unavailable>),
     Appended(Result<(), Failure>),
-    Upload(Result<Option<Box<UploadRecord>>, Unavailable>),
+    Upload(Result<Option<Box<UploadStatus>>, Unavailable>),
     VideoInfo(Result<Option<Box<VideoInfo>>, Unavailable>),
     Part(Option<Vec<u8>>),
+}
+
+/// What a node answers to a client that watches an upload.
+#[derive(Clone, Debug)]
+pub struct UploadStatus {
+    pub record: UploadRecord,
+    pub state: UploadState,
 }
 
 /// Why a leader did not commit a command.

@@ -1,7 +1,7 @@
 //! The network: messages are delayed, lost, duplicated and reordered, and may arrive very late.
 //!
-//! A call is a request and its response. It is served by a task of the node's process, so a stopped node serves it when
-//! it continues.
+//! A call is a request and its response. It is served by a task of the node's process, so a stopped
+//! node serves it when it continues.
 
 use std::{
     collections::BTreeSet,
@@ -11,9 +11,10 @@ use std::{
 };
 
 use futures::channel::oneshot;
+use vs_core::sync::lock;
 
 use crate::{
-    kernel::{ProcessId, lock},
+    kernel::ProcessId,
     message::{Reply, Request},
     random::Stream,
     world::World,

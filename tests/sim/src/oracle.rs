@@ -1,16 +1,21 @@
 //! Records what clients were promised, and what hardware faults destroyed. No node can see it.
 //!
-//! Only an answer to a client is a promise. Without an answer the outcome is unknown: done, done later, or never.
+//! Only an answer to a client is a promise. Without an answer the outcome is unknown: done, done
+//! later, or never.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     ops::AddAssign,
     sync::{Mutex, MutexGuard},
     time::Duration,
 };
 
 use uuid::Uuid;
-use vs_core::id::{AssetId, NodeId, Version, VideoId};
+use vs_core::{
+    id::{AssetId, NodeId, Version, VideoId},
+    manifest::{Track, TrackKind},
+    sync::lock,
+};
 use vsd_core::{meta::table::LeaderTerm, storage::ChunkKey};
 
 pub use crate::promise::{Level, Promise};
@@ -18,14 +23,16 @@ use crate::{
     case::Fault,
     fault_limits::DegradedVersions,
     invariant::con3::ViewCounts,
-    kernel::{Kernel, lock},
-    media_file::MediaFile,
+    kernel::Kernel,
+    media_file::{MediaFile, SOUND},
     promise::{Change, OrderId, Promises},
 };
 
 #[derive(Debug, Default)]
 struct Records {
     promises: Promises,
+    /// Files whose audio track a client may have removed.
+    without_audio: BTreeSet<MediaFile>,
     /// All opened sessions, and the views that they counted.
     sessions: u64,
     views: BTreeMap<VideoId, ViewCounts>,
@@ -71,7 +78,8 @@ pub struct Counts {
     pub record_degraded: u64,
     /// Crashes during a write that reached the disk in part.
     pub torn: u64,
-    /// Replicas that were written again after their deletion, and those of them whose tombstone had not been moved.
+    /// Replicas that were written again after their deletion, and those of them whose tombstone had
+    /// not been moved.
     pub rewritten: u64,
     pub overtaken: u64,
 }
@@ -144,7 +152,26 @@ impl Oracle {
         self.records().promises.order(video, change, self.kernel.now())
     }
 
-    /// It got the answer.
+    /// A client removes the audio track of a video of this file.
+    pub(crate) fn removing_audio(&self, file: MediaFile) {
+        self.records().without_audio.insert(file);
+    }
+
+    /// Whether a ready video of this file may have just these tracks to play.
+    #[must_use]
+    pub fn are_all_tracks(&self, file: MediaFile, tracks: &[Track]) -> bool {
+        let is_played =
+            |track: &&Track| !matches!(track.kind, TrackKind::Original | TrackKind::Hidden);
+        let names: Vec<_> = tracks.iter().filter(is_played).map(|track| &track.name).collect();
+
+        let mut expected = file.tracks();
+        if self.records().without_audio.contains(&file) && names.len() < expected.len() {
+            expected.retain(|name| *name != SOUND);
+        }
+        names == expected
+    }
+
+    /// The client that changed a video got the answer.
     pub(crate) fn answered(&self, video: VideoId, order: OrderId, is_done: bool) {
         self.records().promises.answered(video, order, is_done, self.kernel.now());
     }
@@ -206,7 +233,8 @@ impl Oracle {
         records.degraded.extend(degraded.into_iter().map(|of| (of, node)));
     }
 
-    /// Whether hardware may hit a node while this version is written to it, because it hit no other one.
+    /// Whether hardware may hit a node while this version is written to it, because it hit no other
+    /// one.
     #[must_use]
     pub fn may_degrade(&self, of: (AssetId, Version), node: NodeId) -> bool {
         self.records().degraded.get(&of).is_none_or(|degraded| *degraded == node)

@@ -18,6 +18,7 @@ use vs_core::{
     id::{Epoch, NodeId, VideoId},
     manifest::{Part, Track, TrackKind},
     read::gather::{ChunkSource, FetchError},
+    sync::lock,
 };
 use vsplay_core::{
     event::{
@@ -32,7 +33,7 @@ use vsplay_core::{
 use crate::{
     client::Client,
     invariant::{avl2::PlaybackStart, play1},
-    kernel::{WORLD, lock},
+    kernel::WORLD,
     media_file::MediaFile,
     message::{Reply, Request, VideoInfo},
     random::Stream,
@@ -266,7 +267,7 @@ impl Playback {
                 self.output(at);
                 self.events(Event::Consumed { at, generation });
             }
-            Effect::Release { piece } => drop(self.held.remove(&piece)),
+            Effect::Release { key } => drop(self.held.remove(&key)),
             Effect::Ping { node } => self.ping(node),
             Effect::ReloadPlacement => self.renew(),
             Effect::Log(note) => self.note(&note),

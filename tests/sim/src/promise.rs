@@ -1,7 +1,7 @@
 //! What clients were told about videos, and what follows from it.
 //!
-//! A change takes effect once between its request and its answer. Without an answer it may take effect at any time or
-//! never, so nothing is claimed about the video until then.
+//! A change takes effect once between its request and its answer. Without an answer it may take
+//! effect at any time or never, so nothing is claimed about the video until then.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -91,8 +91,8 @@ impl Promises {
         }
     }
 
-    /// A client was told that a video is stored or ready. Its upload started at `began`. Returns whether the video is
-    /// new.
+    /// A client was told that a video is stored or ready. Its upload started at `began`. Returns
+    /// whether the video is new.
     pub fn promise(
         &mut self,
         video: VideoId,

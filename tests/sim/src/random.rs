@@ -1,11 +1,13 @@
-//! Random numbers by seed. Every concern has its own stream, so that removing a choice from one does not change the
-//! others when a case is shrunk.
+//! Random numbers by seed. Every concern has its own stream, so that removing a choice from one
+//! does not change the others when a case is shrunk.
 
 use std::time::Duration;
 
-/// SplitMix64.
+use vs_core::random::SplitMix64;
+
+/// The random numbers of one concern.
 #[derive(Clone, Debug)]
-pub struct Stream(u64);
+pub struct Stream(SplitMix64);
 
 impl Stream {
     /// The stream of one concern.
@@ -15,17 +17,13 @@ impl Stream {
         let name = concern.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
             (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
         });
-        let mut stream = Self(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ name);
+        let mut stream = Self(SplitMix64::new(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ name));
         stream.roll();
         stream
     }
 
     pub fn roll(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        z ^ (z >> 31)
+        self.0.next_u64()
     }
 
     /// A number from `min` to `max`, both included.

@@ -1,13 +1,19 @@
 //! How clients find and read videos, like the client library without its connections.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
-use vs_core::read::gather::{ChunkSource, FetchError};
 use vs_core::{
+    derived::rebuild::{Cached, DerivedOriginal, StoredChunks},
+    error::{ErrorCode, Failure},
     hash::{ChunkHash, Hash},
     id::{AssetId, NodeId, VideoId},
-    manifest::{Part, Track},
-    read::{ReadContext, gather::read_group},
+    manifest::{Part, Track, TrackKind},
+    read::{
+        ReadContext,
+        cache::ChunkCache,
+        chunk_list::{ChunkList, ListedChunk},
+        gather::{ChunkSource, FetchError, read_group},
+    },
 };
 
 use crate::{
@@ -105,32 +111,50 @@ impl Client {
         if promise.level == Level::Ready {
             int1::tracks(&self.world, video, &promise, &info.head.tracks);
         }
-        for track in &info.head.tracks {
-            let mut bytes = track.init.to_vec();
-            for (no, _) in (0..).zip(&track.parts) {
-                let Some(part) = self.part(&info, track, no, machine).await else {
-                    return self.failed(video, "a manifest part is unavailable");
-                };
-                let known = ReadContext {
-                    layouts: &info.layouts,
-                    nodes: &info.nodes,
-                    unavailable: &info.away,
-                    misplaced: &part.misplaced,
-                };
-                for chunk in part.segments.iter().flat_map(|segment| &segment.chunks) {
-                    let (group, member) = part.group_of(info.head.asset, info.head.scheme, chunk);
-                    let read = read_group(self, info.head.asset, &group, &[member], &known).await;
-                    match read.members {
-                        Ok(members) => {
-                            members.iter().for_each(|member| bytes.extend_from_slice(member))
-                        }
-                        Err(failure) => return self.failed(video, &failure.to_string()),
-                    }
+        match self.read_tracks(&info, machine).await {
+            Ok(tracks) => {
+                for (name, bytes) in tracks {
+                    int1::read(&self.world, video, promise.file, name, &bytes);
                 }
+                true
             }
-            int1::read(&self.world, video, promise.file, &track.name, &bytes);
+            Err(failure) => self.failed(video, &failure.to_string()),
         }
-        true
+    }
+
+    /// The name and the bytes of each track that is not hidden.
+    async fn read_tracks<'a>(
+        &self,
+        info: &'a VideoInfo,
+        machine: usize,
+    ) -> Result<Vec<(&'a str, Vec<u8>)>, Failure> {
+        let mut lists: BTreeMap<_, ChunkList> = BTreeMap::new();
+        for track in &info.head.tracks {
+            for (no, _) in (0..).zip(&track.parts) {
+                let part = self.part(info, track, no, machine).await;
+                let unavailable = || Failure::new(ErrorCode::NotFound, "a part is unavailable");
+                lists.entry(track.name.clone()).or_default().push(part.ok_or_else(unavailable)?);
+            }
+        }
+
+        let cache = ChunkCache::new(u64::MAX);
+        let stored = Cached { cache: &cache, stored: &FromNodes { client: self, info } };
+        let mut tracks = Vec::new();
+        for track in info.head.tracks.iter().filter(|track| track.kind != TrackKind::Hidden) {
+            let derived =
+                track.is_derived().then(|| DerivedOriginal::new(track, &lists)).transpose()?;
+            let mut bytes = track.init.clone();
+            for listed in lists[&track.name].chunks() {
+                bytes.extend(match &derived {
+                    Some(original) => {
+                        original.rebuild(&listed.chunk, &stored).await?.verify(&listed.chunk)?
+                    }
+                    None => stored.read(listed).await?,
+                });
+            }
+            tracks.push((track.name.as_str(), bytes));
+        }
+        Ok(tracks)
     }
 
     fn failed(&self, video: VideoId, why: &str) -> bool {
@@ -141,6 +165,24 @@ impl Client {
 
     pub(crate) fn machine_of(&self, node: NodeId) -> Option<usize> {
         self.world.machine_of(node)
+    }
+}
+
+/// The stored chunks of a video, as a client reads them.
+struct FromNodes<'a> {
+    client: &'a Client,
+    info: &'a VideoInfo,
+}
+
+impl StoredChunks for FromNodes<'_> {
+    async fn read(&self, listed: &ListedChunk) -> Result<bytes::Bytes, Failure> {
+        let VideoInfo { head, layouts, nodes, away, .. } = self.info;
+        let known =
+            ReadContext { layouts, nodes, unavailable: away, misplaced: &listed.part.misplaced };
+        let (group, member) = listed.part.group_of(head.asset, head.scheme, &listed.chunk);
+
+        let read = read_group(self.client, head.asset, &group, &[member], &known).await;
+        Ok(read.members?.pop().unwrap_or_default())
     }
 }
 

@@ -1,5 +1,5 @@
-//! The metadata of one node: tables, the applied index, and a digest of everything that was ever written, which is used
-//! to compare replicas (CON-2).
+//! The metadata of one node: tables, the applied index, and a digest of everything that was ever
+//! written, which is used to compare replicas (CON-2).
 
 use std::{
     collections::BTreeMap,

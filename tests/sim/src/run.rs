@@ -16,8 +16,8 @@ use vs_core::{
     id::{NodeId, VideoId},
     layout::DesiredState,
     limit::{PAGE_ITEMS_MAX, SLOT_NODES_MAX},
-    manifest::TrackKind,
     mutant::{Mutant, inject},
+    sync::lock,
 };
 use vsd_core::{
     cluster::MetaState,
@@ -31,7 +31,7 @@ use crate::{
     case::Case,
     client::Client,
     invariant::{self, Violation, end, read1},
-    kernel::{WORLD, lock},
+    kernel::WORLD,
     media_file::MediaFile,
     operator,
     oracle::Counts,
@@ -121,7 +121,8 @@ fn run_phases(world: &Arc<World>, length: Duration) {
     }
 }
 
-/// Calls `should_continue` for one seed after the other in this many threads, until it returns false.
+/// Calls `should_continue` for one seed after the other in this many threads, until it returns
+/// false.
 pub fn each(seeds: Range<u64>, jobs: usize, should_continue: impl Fn(u64) -> bool + Sync) {
     let next = AtomicU64::new(seeds.start);
     thread::scope(|scope| {
@@ -208,8 +209,8 @@ fn abandon(world: &Arc<World>) {
     });
 }
 
-/// The operator adds nodes until there are enough for the widest scheme, without those that are being removed. In every
-/// other case these may be needed too.
+/// The operator adds nodes until there are enough for the widest scheme, without those that are
+/// being removed. In every other case these may be needed too.
 fn make_room(world: &Arc<World>) {
     let world = Arc::clone(world);
     let kernel = world.kernel.clone();
@@ -279,13 +280,10 @@ fn has_all(world: &Arc<World>, video: VideoId, file: MediaFile) {
     let shown = state.view().video(video).ok().flatten();
     let asset = shown.and_then(|video| state.view().asset(video.asset).ok().flatten());
     let status = asset.as_ref().map(|asset| asset.status.clone());
-    let tracks = asset
-        .iter()
-        .flat_map(|asset| &asset.tracks)
-        .filter(|track| track.kind != TrackKind::Original);
-    let has: Vec<_> = tracks.map(|track| track.name.clone()).collect();
-    let expected = file.tracks();
-    if status != Some(IngestStatus::Ready) || has != expected {
+    let tracks = asset.map(|asset| asset.tracks).unwrap_or_default();
+    if status != Some(IngestStatus::Ready) || !world.oracle.are_all_tracks(file, &tracks) {
+        let has: Vec<_> = tracks.iter().map(|track| &track.name).collect();
+        let expected = file.tracks();
         let what = format!(
             "video {} was ready and is {status:?} with {has:?} of {expected:?}",
             video.short()

@@ -1,5 +1,6 @@
-//! Client sessions: numbered commands, which are sent to any node until they are answered, and are applied once
-//! (CON-3). One command at a time. Sometimes an answered command is sent again, as by a client that missed the answer.
+//! Client sessions: numbered commands, which are sent to any node until they are answered, and are
+//! applied once (CON-3). One command at a time. Sometimes an answered command is sent again, as by
+//! a client that missed the answer.
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! The simulator's tests. They are part of the library, so that `make test` compiles the simulator once.
+//! The simulator's tests. They are part of the library, so that `make test` compiles the simulator
+//! once.
 
 use std::{sync::Mutex, time::Duration};
 
@@ -15,8 +16,8 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Seeds in every test run.
 const SEEDS: u64 = 200;
-/// Seeds that found bugs: an endless loop in the player, and failed deletes that took effect after a repair of the
-/// disk.
+/// Seeds that found bugs: an endless loop in the player, and failed deletes that took effect after
+/// a repair of the disk.
 const FOUND: [u64; 3] = [407, 14_134, 18_120];
 /// Seeds whose trace is compared between two runs.
 const GATE: u64 = 10;
@@ -78,4 +79,29 @@ fn every_common_mutant_is_caught() {
     let mut missed = mutants("common").expect("this build has mutants");
     missed.retain(|mutant| caught_by(*mutant, 0..SEEDS, 1).is_none());
     assert!(missed.is_empty(), "{missed:?} are not caught within {SEEDS} seeds");
+}
+
+/// With `--nocapture` it prints how many cases each bug takes.
+#[cfg(feature = "mutants")]
+#[test]
+fn the_model_finds_every_mutant_of_the_engine() {
+    use vs_core::mutant::{Mutant, inject};
+    use vsd_core::testing::model;
+
+    /// Cases within which each bug must be found.
+    const CASES_MAX: u64 = 2_000;
+
+    let mut missed = Vec::new();
+    for &mutant in Mutant::IN_ENGINE {
+        inject(Some(mutant));
+        let found =
+            (0..CASES_MAX).find_map(|seed| Some((seed + 1, model::run(seed, false).err()?)));
+        inject(None);
+
+        match found {
+            Some((cases, failure)) => eprintln!("{cases:>5}  {mutant:?}: {}", failure.why),
+            None => missed.push(mutant),
+        }
+    }
+    assert!(missed.is_empty(), "not found within {CASES_MAX} cases: {missed:?}");
 }

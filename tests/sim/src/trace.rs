@@ -1,8 +1,9 @@
 //! All events of a case in simulated time. The same seed gives the same bytes.
 
 use std::{io::Write, sync::Mutex};
+use vs_core::sync::lock;
 
-use crate::kernel::{Kernel, lock};
+use crate::kernel::Kernel;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tracing {

@@ -11,8 +11,9 @@ use std::{
     thread,
     time::{Duration, Instant},
 };
+use vs_core::sync::lock;
 
-use crate::{case::Case, kernel::lock};
+use crate::case::Case;
 
 /// No case takes this long in real time, even on a busy machine.
 const CASE_TAKES_MAX: Duration = Duration::from_secs(600);

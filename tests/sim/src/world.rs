@@ -1,4 +1,5 @@
-//! The simulated world of one case: time, network, machines, log, promises to clients, and violations.
+//! The simulated world of one case: time, network, machines, log, promises to clients, and
+//! violations.
 
 use std::{
     collections::BTreeSet,
@@ -13,13 +14,14 @@ use vs_core::{
     layout::{DesiredState, Layout, LayoutNode},
     limit::DEFAULT_WEIGHT_MILLI,
     placement,
+    sync::lock,
 };
 use vsd_core::meta::{Command, CommandEntry, MemKvStore, Txn, apply::apply};
 
 use crate::{
     case::{Case, Fault, Moment, Shape},
     invariant::Violation,
-    kernel::{Kernel, lock},
+    kernel::Kernel,
     log::Log,
     machine::{Drive, Machine},
     net::Net,
@@ -36,7 +38,8 @@ const SLOTS: usize = 64;
 const WALL_BEGAN_MS: u64 = 1_700_000_000_000;
 /// The offset of each machine's clock from the previous one.
 const SKEW_MS: u64 = 40_000;
-/// Key prefix of the table of layouts, in which the simulator replaces the first layout by one with fewer slots.
+/// Key prefix of the table of layouts, in which the simulator replaces the first layout by one with
+/// fewer slots.
 const LAYOUTS: u8 = 0x40;
 
 pub struct World {

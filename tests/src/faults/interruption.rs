@@ -1,4 +1,5 @@
-//! Nodes that are killed or frozen in the middle of a move, two at a time, while every video must stay readable.
+//! Nodes that are killed or frozen in the middle of a move, two at a time, while every video must
+//! stay readable.
 
 use crate::{
     media::{Clip, numbered},
@@ -53,8 +54,8 @@ impl StoredVideos {
         Self { videos, uploads: 0 }
     }
 
-    /// Injects the fault, and kills another node if it hits only one. Reads every video and uploads one before they
-    /// come back.
+    /// Injects the fault, and kills another node if it hits only one. Reads every video and uploads
+    /// one before they come back.
     pub fn interrupt(
         &mut self,
         cluster: &mut Cluster,

@@ -1,9 +1,10 @@
 //! Uploads and chunk puts while the node is killed again and again (DUR-1).
 //!
-//! Some clients upload one video after another, each until `vsctl` reports success; others put chunks ([`ChunkLoad`]).
-//! The node is killed at random moments, also while it starts. After each start every acknowledged chunk is there, byte
-//! for byte, and the node has found no loss. At the end every acknowledged video is there exactly once, nothing else is
-//! listed, and no upload is left over.
+//! Some clients upload one video after another, each until `vsctl` reports success; others put
+//! chunks ([`ChunkLoad`]). The node is killed at random moments, also while it starts. After each
+//! start every acknowledged chunk is there, byte for byte, and the node has found no loss. At the
+//! end every acknowledged video is there exactly once, nothing else is listed, and no upload is
+//! left over.
 
 use std::{
     collections::HashMap,
@@ -93,7 +94,8 @@ pub fn survive_kills(kills: u32) {
     check_library(&node, acknowledged);
 }
 
-/// Requires that neither recovery nor a read has found a loss. A torn tail is none: it was never acknowledged.
+/// Requires that neither recovery nor a read has found a loss. A torn tail is none: it was never
+/// acknowledged.
 fn assert_no_loss(node: &Node) {
     let log = node.log();
     let is_loss = |line: &&str| {
@@ -129,7 +131,8 @@ fn upload_until_stored(tools: &Tools, file: &Path) -> String {
     panic!("{} cannot be uploaded", file.display());
 }
 
-/// Requires that the library holds the acknowledged videos, each once and unchanged, and nothing else.
+/// Requires that the library holds the acknowledged videos, each once and unchanged, and nothing
+/// else.
 fn check_library(node: &Node, acknowledged: Vec<(String, String)>) {
     let tools = node.tools();
     // A session whose first answer was lost is unknown to its client; it is empty and expires.

@@ -5,7 +5,9 @@ mod kills;
 mod leader;
 mod storm;
 
-pub use self::interruption::{ALL_FAULTS, FAULTS, Fault, StoredVideos, Target};
-pub use self::kills::survive_kills;
-pub use self::leader::disturb;
-pub use self::storm::survive_storm;
+pub use self::{
+    interruption::{ALL_FAULTS, FAULTS, Fault, StoredVideos, Target},
+    kills::survive_kills,
+    leader::disturb,
+    storm::survive_storm,
+};

@@ -1,23 +1,25 @@
-//! Random faults in a cluster whose videos are uploaded, downloaded, migrated and purged meanwhile (DUR-1, DUR-2).
+//! Random faults in a cluster whose videos are uploaded, downloaded, migrated and purged meanwhile
+//! (DUR-1, DUR-2).
 //!
-//! In each round nodes are killed, frozen and cut off at random, two of five at a time, and one node loses its data
-//! directory or bits of its chunks, while repair and garbage collection run without delay. After each round all nodes
-//! are back, and every video becomes healthy by itself. No round loses as much as an acknowledged video could not
-//! survive.
+//! In each round nodes are killed, frozen and cut off at random, two of five at a time, and one
+//! node loses its data directory or bits of its chunks, while repair and garbage collection run
+//! without delay. After each round all nodes are back, and every video becomes healthy by itself.
+//! No round loses as much as an acknowledged video could not survive.
 //!
-//! An upload that fails has promised nothing. An acknowledged one is there at the end, byte for byte, and no download
-//! meanwhile returns wrong bytes.
+//! An upload that fails has promised nothing. An acknowledged one is there at the end, byte for
+//! byte, and no download meanwhile returns wrong bytes.
 
 use std::{
     fs,
     path::{Path, PathBuf},
     sync::{
-        Mutex, MutexGuard, PoisonError,
+        Mutex, MutexGuard,
         atomic::{AtomicBool, AtomicU64, Ordering},
     },
     thread,
     time::{Duration, Instant},
 };
+use vs_core::sync::lock;
 
 use crate::{
     hash::{sha256, sha256_of},
@@ -74,7 +76,7 @@ struct Library {
 
 impl Library {
     fn videos(&self) -> MutexGuard<'_, Vec<Acknowledged>> {
-        self.videos.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.videos)
     }
 
     fn add(&self, video: Acknowledged) {

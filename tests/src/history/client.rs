@@ -45,10 +45,11 @@ impl Shared {
     }
 }
 
-/// For one call. A node without a quorum would answer after two seconds; another node is asked earlier.
+/// For one call. A node without a quorum would answer after two seconds; another node is asked
+/// earlier.
 const CALL_TIMEOUT: Duration = Duration::from_millis(1_500);
-/// How long an operation is repeated before its outcome counts as unknown. The first client never repeats, so that
-/// there are such outcomes.
+/// How long an operation is repeated before its outcome counts as unknown. The first client never
+/// repeats, so that there are such outcomes.
 const OPERATION_TIMEOUT: Duration = Duration::from_secs(5);
 const IMPATIENT_CLIENT: usize = 0;
 /// Wait before another node is asked.

@@ -70,7 +70,8 @@ impl History {
         self.records.iter().filter(|record| record.is_known).count()
     }
 
-    /// For each video the share of its operations that overlapped one of another client. Lists do not count.
+    /// For each video the share of its operations that overlapped one of another client. Lists do
+    /// not count.
     #[must_use]
     pub fn overlaps(&self) -> Vec<f64> {
         (0..self.videos.len()).map(|video| self.overlap(video)).collect()
@@ -105,8 +106,8 @@ impl History {
             self.overlaps().iter().map(|share| format!("{:.0} %", share * 100.0)).collect();
         let (completed, all) = (self.completed(), self.records.len());
         format!(
-            "{completed} operations of known outcome and {} of unknown on {} videos\nkinds (known+unknown): {}\n\
-             overlapping operations of each video: {}",
+            "{completed} operations of known outcome and {} of unknown on {} videos\nkinds \
+             (known+unknown): {}\noverlapping operations of each video: {}",
             all - completed,
             self.videos.len(),
             kinds.join(", "),
@@ -133,7 +134,8 @@ impl History {
         }
     }
 
-    /// Makes one read return a state that was known to be outdated when it was called. Returns its video.
+    /// Makes one read return a state that was known to be outdated when it was called. Returns its
+    /// video.
     pub fn inject_stale_read(&mut self) -> Option<usize> {
         let (video, (read, older)) = (0..)
             .zip(&self.by_video)

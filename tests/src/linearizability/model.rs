@@ -8,8 +8,8 @@ pub trait Model {
     type Input: Clone + Debug + Eq + Hash;
     type Output: Clone + Debug;
 
-    /// The state after the operation; `None` if it cannot return this output from `state`. It can if the output is
-    /// unknown.
+    /// The state after the operation; `None` if it cannot return this output from `state`. It can
+    /// if the output is unknown.
     fn step(
         state: &Self::State,
         input: &Self::Input,

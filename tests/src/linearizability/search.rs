@@ -106,7 +106,8 @@ pub(super) struct Search<'a, M: Model> {
     rank_max: Vec<u64>,
     /// Pending operations of known outcome, by bit.
     pending: Vec<Option<usize>>,
-    /// The different inputs of operations of unknown outcome, and how many of each were called so far.
+    /// The different inputs of operations of unknown outcome, and how many of each were called so
+    /// far.
     inputs: Vec<&'a M::Input>,
     called: Box<[u16]>,
     frontier: Frontier<M::State>,
@@ -201,7 +202,8 @@ impl<'a, M: Model> Search<'a, M> {
         }
     }
 
-    /// Keeps the configurations in which a returning operation has taken effect. `false` when there are too many.
+    /// Keeps the configurations in which a returning operation has taken effect. `false` when there
+    /// are too many.
     fn complete(&mut self, at: usize, operation: usize) -> bool {
         let bit = self
             .pending

@@ -1,5 +1,5 @@
-//! Tests the checker with histories whose result is known: short ones, of which every order is tried, long ones of an
-//! atomic video, and the same with an injected violation.
+//! Tests the checker with histories whose result is known: short ones, of which every order is
+//! tried, long ones of an atomic video, and the same with an injected violation.
 
 use std::collections::HashSet;
 
@@ -50,8 +50,8 @@ impl Model for Register {
     }
 }
 
-/// Whether some order of the operations, with some of those of unknown outcome, explains every output. Tries all of
-/// them.
+/// Whether some order of the operations, with some of those of unknown outcome, explains every
+/// output. Tries all of them.
 fn has_an_order<M: Model>(state: &M::State, operations: &[OperationOf<M>], done: u32) -> bool {
     let remaining = || (0..operations.len()).filter(|at| done & (1 << at) == 0);
     if remaining().all(|at| operations[at].output.is_none()) {
@@ -65,7 +65,8 @@ fn has_an_order<M: Model>(state: &M::State, operations: &[OperationOf<M>], done:
     })
 }
 
-/// A few operations with random times and outputs: some of these histories have an order, most have none.
+/// A few operations with random times and outputs: some of these histories have an order, most have
+/// none.
 fn random_history<I, O>(
     rng: &mut Rng,
     mut draw: impl FnMut(&mut Rng) -> (I, O),
@@ -157,8 +158,9 @@ fn titles_are_unique(history: &[VideoOperation]) -> bool {
     })
 }
 
-/// A history of an atomic video: each operation takes effect at a moment between call and return. One in `lost_one_in`
-/// has no answer; it took effect before the client gave up, or takes effect long after, or never.
+/// A history of an atomic video: each operation takes effect at a moment between call and return.
+/// One in `lost_one_in` has no answer; it took effect before the client gave up, or takes effect
+/// long after, or never.
 fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<VideoOperation> {
     let mut now = state(false, 0, 1);
     let mut clocks = [0; CLIENTS];

@@ -1,7 +1,8 @@
 //! The model of one video, with the rules of the node's `apply`:
-//! - create: begins an upload of bytes that the library has, which restores the video from the trash or changes
-//!   nothing;
-//! - rename: refused while the video is in the trash, or has another revision than the expected one;
+//! - create: begins an upload of bytes that the library has, which restores the video from the
+//!   trash or changes nothing;
+//! - rename: refused while the video is in the trash, or has another revision than the expected
+//!   one;
 //! - delete: moves the video to the trash, or changes nothing;
 //! - every change, and nothing else, increments the revision;
 //! - the answer to a change has the revision after it, and the other fields as read somewhat later.
@@ -130,7 +131,8 @@ pub fn revision_seen(operation: &VideoOperation) -> Option<u64> {
     }
 }
 
-/// Gives renames of unknown outcome the same title if no read returned theirs: no output can tell them apart.
+/// Gives renames of unknown outcome the same title if no read returned theirs: no output can tell
+/// them apart.
 pub fn forget_unseen_titles(operations: &mut [VideoOperation]) {
     let seen: HashSet<Arc<str>> = operations
         .iter()

@@ -131,7 +131,8 @@ fn reduce_window<M: Model>(
     window
 }
 
-/// The operations that were not complete when the state was certain, without those that had taken effect.
+/// The operations that were not complete when the state was certain, without those that had taken
+/// effect.
 fn remaining_after<M: Model>(
     certain: &Certain<M>,
     operations: &[OperationOf<M>],

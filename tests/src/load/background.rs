@@ -10,7 +10,8 @@ use crate::wait::wait_for;
 /// Repetitions that count as progress.
 const PROGRESS: u64 = 5;
 
-/// A thread's function that repeats `act` until `is_stopped`, and counts. `act` gets the count so far.
+/// A thread's function that repeats `act` until `is_stopped`, and counts. `act` gets the count so
+/// far.
 pub fn repeat<'a>(
     is_stopped: &'a AtomicBool,
     count: &'a AtomicU64,
@@ -24,7 +25,8 @@ pub fn repeat<'a>(
     }
 }
 
-/// Stops background threads, also when the test panics, which would otherwise wait for them for ever.
+/// Stops background threads, also when the test panics, which would otherwise wait for them for
+/// ever.
 #[derive(Debug)]
 pub struct StopOnDrop<'a>(pub &'a AtomicBool);
 

@@ -1,7 +1,8 @@
 //! Clients that put chunks over HTTP while the node is killed and restarted (DUR-1, INT-1).
 //!
-//! A put without an answer may be stored or not, so it is repeated until it is acknowledged. From then on the chunk
-//! must be there, unchanged. Chunks are generated from seeds, so their bytes need not be kept.
+//! A put without an answer may be stored or not, so it is repeated until it is acknowledged. From
+//! then on the chunk must be there, unchanged. Chunks are generated from seeds, so their bytes need
+//! not be kept.
 
 use std::{
     io,

@@ -3,12 +3,13 @@
 use std::{
     path::Path,
     sync::{
-        Mutex, PoisonError,
+        Mutex,
         atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering},
     },
     thread::{self, Scope, ScopedJoinHandle},
     time::Duration,
 };
+use vs_core::sync::lock;
 
 use crate::{
     media::{Clip, numbered},
@@ -50,20 +51,17 @@ impl ClientLoad {
     }
 
     fn add(&self, video: Video, changes_before: usize) {
-        self.videos
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .push(LoadedVideo { video, changes_before });
+        lock(&self.videos).push(LoadedVideo { video, changes_before });
     }
 
     /// Every video that is acknowledged.
     #[must_use]
     pub fn videos(&self) -> Vec<LoadedVideo> {
-        self.videos.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        lock(&self.videos).clone()
     }
 
     fn any_video(&self, rng: &mut Rng) -> Video {
-        let videos = self.videos.lock().unwrap_or_else(PoisonError::into_inner);
+        let videos = lock(&self.videos);
         videos[rng.index(videos.len())].video.clone()
     }
 

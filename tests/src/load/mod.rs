@@ -4,6 +4,8 @@ mod background;
 mod chunks;
 mod clients;
 
-pub use self::background::{StopOnDrop, await_progress, repeat};
-pub use self::chunks::{CHUNK_CLIENTS, ChunkLoad};
-pub use self::clients::{ClientLoad, LoadedVideo};
+pub use self::{
+    background::{StopOnDrop, await_progress, repeat},
+    chunks::{CHUNK_CLIENTS, ChunkLoad},
+    clients::{ClientLoad, LoadedVideo},
+};

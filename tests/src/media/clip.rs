@@ -1,5 +1,5 @@
-//! Video files that ffmpeg generates from its test sources. They are kept between runs in cargo's folder for temporary
-//! files.
+//! Video files that ffmpeg generates from its test sources. They are kept between runs in cargo's
+//! folder for temporary files.
 
 use std::{
     fs,
@@ -36,10 +36,12 @@ const OTHER_SOUND: &str = "sine=frequency=550:sample_rate=44100";
 const H264: &[&str] =
     &["-c:v", "libx264", "-preset", "ultrafast", "-g", "48", "-pix_fmt", "yuv420p"];
 const AAC: &[&str] = &["-c:a", "aac", "-ac", "2"];
-const SUBTITLES: &str = "1\n00:00:00,500 --> 00:00:01,500\nHallo, \"Welt\"\n\n2\n00:00:02,000 --> 00:00:03,500\nzwei & drei\n";
+const SUBTITLES: &str = "1\n00:00:00,500 --> 00:00:01,500\nHallo, \"Welt\"\n\n2\n00:00:02,000 --> \
+                         00:00:03,500\nzwei & drei\n";
 
 impl Clip {
-    /// The file's extension and ffmpeg's arguments without the output; `{subtitles}` stands for a subtitle file.
+    /// The file's extension and ffmpeg's arguments without the output; `{subtitles}` stands for a
+    /// subtitle file.
     fn recipe(self) -> (&'static str, Vec<&'static str>) {
         let encode = |video, seconds, more: &[&'static str]| {
             let inputs =
@@ -139,7 +141,8 @@ fn kept_or_generated(name: &str, extension: &str, args: &[&str]) -> PathBuf {
     let recipe = &sha256_of(args.join(" ").as_bytes())[..12];
     let path = folder.join(format!("{name}-{recipe}.{extension}"));
 
-    // Two runs of ffmpeg may write different bytes, so a clip that a test has seen must not be replaced.
+    // Two runs of ffmpeg may write different bytes, so a clip that a test has seen must not be
+    // replaced.
     if !path.exists() {
         let _claim = Claim::wait_for(&format!("clip {recipe}"));
         if !path.exists() {

@@ -1,5 +1,5 @@
-//! An optional collection of real and malformed media files: in `shared/media` next to the repository, or in
-//! `VS_MEDIA`.
+//! An optional collection of real and malformed media files: in `shared/media` next to the
+//! repository, or in `VS_MEDIA`.
 
 use std::path::{Path, PathBuf};
 

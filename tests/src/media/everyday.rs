@@ -1,4 +1,5 @@
-//! Files as people bring them: the collection's samples if there are any, and those of `tests/fixtures/everyday.sh`.
+//! Files as people bring them: the collection's samples if there are any, and those of
+//! `tests/fixtures/everyday.sh`.
 
 use std::{
     fs,

@@ -60,7 +60,8 @@ pub fn frame_times(path: &Path) -> Vec<f64> {
     times
 }
 
-/// Requires that the index of a track names each of its `moof` boxes, with the time of a frame. Returns the index.
+/// Requires that the index of a track names each of its `moof` boxes, with the time of a frame.
+/// Returns the index.
 #[track_caller]
 pub fn assert_indexed(tools: &Tools, id: &str, track: &str) -> Vec<Value> {
     let (index, file) =
@@ -124,7 +125,8 @@ pub fn subtitle(path: &Path, stream: usize) -> String {
         .out()
 }
 
-/// Runs a command and sums up what `measure` returns for its output, which it gets in whole lines if `by_line`.
+/// Runs a command and sums up what `measure` returns for its output, which it gets in whole lines
+/// if `by_line`.
 fn count(command: &mut Command, measure: impl Fn(&[u8]) -> u64, by_line: bool) -> Decoded {
     let child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut child = child.expect("ffmpeg starts");
@@ -157,8 +159,8 @@ fn count(command: &mut Command, measure: impl Fn(&[u8]) -> u64, by_line: bool) -
     }
 }
 
-/// A message without its source and numbers: `[aac @ 0x55] Number 7 of x` and `[mov @ 0x66] Number 9 of x` are the
-/// same.
+/// A message without its source and numbers: `[aac @ 0x55] Number 7 of x` and `[mov @ 0x66] Number
+/// 9 of x` are the same.
 fn normalize(line: &str) -> Option<String> {
     let mut rest = line.trim();
     while let Some((source, text)) = rest.strip_prefix('[').and_then(|rest| rest.split_once("] "))

@@ -4,5 +4,6 @@ mod clip;
 pub mod collection;
 pub mod everyday;
 pub mod ffmpeg;
+pub mod held;
 
 pub use self::clip::{Clip, numbered, repeated, repeated_numbered};

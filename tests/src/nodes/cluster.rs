@@ -1,7 +1,8 @@
 //! Several `vsd serve` that form one cluster, to be killed, frozen, partitioned and extended.
 //!
-//! Node `i` has the address 127.0.0.(10 + i), and advertises the address of a [`Link`] in front of it. Clients have
-//! another address and connect directly, so a node that is cut off from the others still answers them.
+//! Node `i` has the address 127.0.0.(10 + i), and advertises the address of a [`Link`] in front of
+//! it. Clients have another address and connect directly, so a node that is cut off from the others
+//! still answers them.
 
 use std::{net::Ipv4Addr, path::PathBuf, thread};
 
@@ -39,7 +40,8 @@ fn ip(at: usize) -> Ipv4Addr {
 }
 
 impl Cluster {
-    /// Creates a cluster with these `key=value` settings, and waits until all nodes are ready, vote and store data.
+    /// Creates a cluster with these `key=value` settings, and waits until all nodes are ready, vote
+    /// and store data.
     #[must_use]
     pub fn start(nodes: usize, settings: &[&str]) -> Self {
         Self::start_with(nodes, settings, |_, _| ())
@@ -221,7 +223,8 @@ impl Cluster {
         })
     }
 
-    /// Waits until each node knows a leader and as many voters as the cluster can have, all of which lead or follow.
+    /// Waits until each node knows a leader and as many voters as the cluster can have, all of
+    /// which lead or follow.
     pub fn await_voters(&self) {
         let candidates = self.nodes.iter().filter(|node| node.keeps_metadata()).count();
         let voters = VOTERS.into_iter().rfind(|voters| *voters <= candidates).unwrap_or(0);
@@ -295,6 +298,12 @@ impl Cluster {
         }
     }
 
+    /// Refuses connections to a node from 127.0.0.1, as the questions of commands come. Raft goes
+    /// on, so it stays up.
+    pub fn cut_off_from_commands(&self, at: usize) {
+        self.links[at].cut(Ipv4Addr::LOCALHOST.into(), Cut::Refused);
+    }
+
     /// Ends all partitions.
     pub fn heal(&self) {
         self.links.iter().for_each(Link::restore);
@@ -318,7 +327,8 @@ impl Cluster {
         raft_trace::leader_changes(&self.traces())
     }
 
-    /// Requires that no node has ended by itself, and that Raft's five safety properties held all the time.
+    /// Requires that no node has ended by itself, and that Raft's five safety properties held all
+    /// the time.
     #[track_caller]
     pub fn assert_raft_safety(&mut self) {
         self.nodes.iter_mut().filter(|node| node.is_started()).for_each(Node::assert_alive);

@@ -7,8 +7,10 @@ mod node;
 mod observe;
 mod timing;
 
-pub use self::cluster::Cluster;
-pub use self::dev::Dev;
-pub use self::mount::Mount;
-pub use self::node::{FirstStart, Node};
-pub use self::timing::Timing;
+pub use self::{
+    cluster::Cluster,
+    dev::Dev,
+    mount::Mount,
+    node::{FirstStart, Node},
+    timing::Timing,
+};

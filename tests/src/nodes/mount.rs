@@ -25,7 +25,8 @@ impl Mount {
         Some(Self(at.to_owned()))
     }
 
-    /// Mounts a new btrfs in a file beside the folder; `None` without `mkfs.btrfs` or where mounting is not allowed.
+    /// Mounts a new btrfs in a file beside the folder; `None` without `mkfs.btrfs` or where
+    /// mounting is not allowed.
     #[must_use]
     pub fn btrfs(at: &Path, size: &str) -> Option<Self> {
         let script =

@@ -45,7 +45,8 @@ pub enum FirstStart {
     Refuse,
 }
 
-/// A node with its data directory, its log, and a home folder for client programs. Killed when dropped.
+/// A node with its data directory, its log, and a home folder for client programs. Killed when
+/// dropped.
 #[derive(Debug)]
 pub struct Node {
     folder: PathBuf,
@@ -119,8 +120,8 @@ impl Node {
         }
     }
 
-    /// Starts it for the first time, at a free port of this address. `on_addr` gets the address before the node is
-    /// ready.
+    /// Starts it for the first time, at a free port of this address. `on_addr` gets the address
+    /// before the node is ready.
     pub(super) fn start_at(&mut self, ip: Ipv4Addr, mut on_addr: impl FnMut(&str)) {
         for _ in 0..ATTEMPTS {
             let addr = format!("{ip}:{}", free_port());
@@ -363,7 +364,8 @@ impl Node {
         files.iter().filter_map(|path| Some(fs::metadata(path).ok()?.len())).sum()
     }
 
-    /// Waits until uploads leave nothing behind: no file in the spool, no temporary file, no child process.
+    /// Waits until uploads leave nothing behind: no file in the spool, no temporary file, no child
+    /// process.
     pub fn await_clean(&self) {
         wait_for_none(|| {
             let mut files = files_below(&self.data_dir().join("spool"));

@@ -1,13 +1,12 @@
-//! Asks a node how it sees the cluster. Tests do that many times a second while they wait, so the calls are made in the
-//! test's own process: starting `vsctl` for each would take more processor time than the nodes do.
+//! Asks a node how it sees the cluster. Tests do that many times a second while they wait, so the
+//! calls are made in the test's own process: starting `vsctl` for each would take more processor
+//! time than the nodes do.
 
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use vs_client::{
-    connect::Client,
-    json::cluster::{ClusterRow, NodeRow},
-};
+use vs_client::connect::Client;
+use vs_json::cluster::{ClusterRow, NodeRow};
 use vs_wire::v1;
 
 use crate::{tools::Tools, wait::TIMEOUT};
@@ -58,7 +57,8 @@ fn ask<T>(
     runtime.block_on(async { tokio::time::timeout(limit, answer).await.ok().flatten() })
 }
 
-/// A client keeps one log-in for its whole process, and a test may have several, so these calls stay with `vsctl`.
+/// A client keeps one log-in for its whole process, and a test may have several, so these calls
+/// stay with `vsctl`.
 fn ask_vsctl(tools: &Tools, command: &[&str]) -> Option<Value> {
     let output = tools.vsctl(&[command, &["--stale", "-o", "json"]].concat());
     (output.code == 0).then(|| output.json())

@@ -1,7 +1,7 @@
 //! A proxy that counts the bytes between clients and a node, and can cut them off.
 //!
-//! A node that advertises the proxy's address is reached through it by every client, so a test can tell how much was
-//! sent again and can take the node away in the middle of a transfer.
+//! A node that advertises the proxy's address is reached through it by every client, so a test can
+//! tell how much was sent again and can take the node away in the middle of a transfer.
 
 use std::{
     net::IpAddr,

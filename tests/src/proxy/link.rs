@@ -1,18 +1,15 @@
 //! The connection to a node of a cluster, which can be cut for some of the other nodes.
 //!
-//! A node connects to others from the address that it listens on, so its link can tell them apart. A cut has one
-//! direction, from one node to another; a partition is several cuts.
+//! A node connects to others from the address that it listens on, so its link can tell them apart.
+//! A cut has one direction, from one node to another; a partition is several cuts.
 
-use std::{
-    collections::HashMap,
-    net::IpAddr,
-    sync::{Mutex, PoisonError},
-    time::Duration,
-};
+use std::{collections::HashMap, net::IpAddr, sync::Mutex, time::Duration};
+use vs_core::sync::lock;
 
 use super::tcp::{Access, Policy, TcpProxy};
 
-/// What a sender that is cut off sees when it connects again. Its open connections freeze in any case.
+/// What a sender that is cut off sees when it connects again. Its open connections freeze in any
+/// case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cut {
     /// No answer, as when packets are lost.
@@ -29,11 +26,12 @@ pub struct Link(TcpProxy<Cuts>);
 struct Cuts(Mutex<HashMap<IpAddr, Cut>>);
 
 impl Policy for Cuts {
-    /// A cut ends no open connection, and a cluster has hundreds of idle ones, each with two threads.
+    /// A cut ends no open connection, and a cluster has hundreds of idle ones, each with two
+    /// threads.
     const IDLE_POLL: Duration = Duration::from_secs(1);
 
     fn access(&self, sender: IpAddr, is_new: bool) -> Access {
-        match self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&sender) {
+        match lock(&self.0).get(&sender) {
             None => Access::Open,
             Some(Cut::Refused) if is_new => Access::Closed,
             Some(_) => Access::Frozen,
@@ -60,12 +58,12 @@ impl Link {
 
     /// Stops everything from this sender, and every answer to it.
     pub fn cut(&self, sender: IpAddr, how: Cut) {
-        self.0.policy().0.lock().unwrap_or_else(PoisonError::into_inner).insert(sender, how);
+        lock(&self.0.policy().0).insert(sender, how);
     }
 
     /// Removes all cuts. Bytes that were held back arrive late.
     pub fn restore(&self) {
-        self.0.policy().0.lock().unwrap_or_else(PoisonError::into_inner).clear();
+        lock(&self.0.policy().0).clear();
     }
 }
 

@@ -4,5 +4,7 @@ mod counting;
 mod link;
 mod tcp;
 
-pub use self::counting::Proxy;
-pub use self::link::{Cut, Link};
+pub use self::{
+    counting::Proxy,
+    link::{Cut, Link},
+};

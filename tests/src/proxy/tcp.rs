@@ -5,14 +5,16 @@ use std::{
     io::{ErrorKind, Read, Write},
     net::{IpAddr, Shutdown, TcpListener, TcpStream},
     sync::{
-        Arc, Mutex, PoisonError,
+        Arc, Mutex,
         atomic::{AtomicBool, Ordering},
     },
     thread,
     time::Duration,
 };
+use vs_core::sync::lock;
 
-/// How often frozen connections check whether that has changed, and the listener for new connections.
+/// How often frozen connections check whether that has changed, and the listener for new
+/// connections.
 const POLL: Duration = Duration::from_millis(20);
 /// Bytes forwarded at a time; few, so that a policy applies at once.
 const PIECE_BYTES: usize = 16 << 10;
@@ -32,7 +34,8 @@ pub(super) trait Policy: Debug + Send + Sync + 'static {
 
     /// What happens to a connection from this address.
     fn access(&self, sender: IpAddr, is_new: bool) -> Access;
-    /// Called before a piece is forwarded. `first` is the first piece of its connection, which shows the protocol.
+    /// Called before a piece is forwarded. `first` is the first piece of its connection, which
+    /// shows the protocol.
     fn forwards(&self, _piece: &[u8], _first: &[u8], _is_request: bool) {}
 }
 
@@ -86,7 +89,7 @@ impl<P: Policy> TcpProxy<P> {
 
     /// Forwards new connections to this address from now on.
     pub(super) fn set_target(&self, target: &str) {
-        target.clone_into(&mut self.shared.target.lock().unwrap_or_else(PoisonError::into_inner));
+        target.clone_into(&mut lock(&self.shared.target));
     }
 }
 
@@ -106,7 +109,7 @@ impl<P: Policy> Shared<P> {
         if self.await_access(sender, true) == Access::Closed {
             return;
         }
-        let target = self.target.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let target = lock(&self.target).clone();
         let Ok(node) = TcpStream::connect(target) else { return };
         let _ =
             client.set_nonblocking(false).and(client.set_nodelay(true)).and(node.set_nodelay(true));

@@ -66,8 +66,8 @@ impl Log {
         }
     }
 
-    /// Everything up to this entry is in a snapshot. Known entries stay, unless the snapshot ends with another entry
-    /// than this log has: then the log is discarded.
+    /// Everything up to this entry is in a snapshot. Known entries stay, unless the snapshot ends
+    /// with another entry than this log has: then the log is discarded.
     fn purge(&mut self, term: u64, index: u64) {
         if !matches!(self.at(index), LogEntry::Entry(entry) if entry.term == term) {
             self.entries.clear();

@@ -42,9 +42,9 @@ pub(super) fn election_safety(traces: &[Trace]) -> Vec<String> {
 
 /// Leader append-only (§5.3): a leader never overwrites or deletes entries in its log.
 ///
-/// Nodes do not trace when they stop leading. A node leads as long as it appends entries of its term. So an entry may
-/// only replace one that was deleted before, the leader of the last term deletes nothing, and a node that has deleted
-/// entries appends no more of its own term.
+/// Nodes do not trace when they stop leading. A node leads as long as it appends entries of its
+/// term. So an entry may only replace one that was deleted before, the leader of the last term
+/// deletes nothing, and a node that has deleted entries appends no more of its own term.
 #[must_use]
 pub(super) fn leader_append_only(traces: &[Trace]) -> Vec<String> {
     let last_term = leader_terms(traces).last().map_or(0, |(term, _)| *term);
@@ -71,7 +71,8 @@ pub(super) fn leader_append_only(traces: &[Trace]) -> Vec<String> {
                     match deleted {
                         Some(from) if *term == led => {
                             found.push(format!(
-                                "{node} leads term {led}, deletes entries from {from} on and appends {index}"
+                                "{node} leads term {led}, deletes entries from {from} on and \
+                                 appends {index}"
                             ));
                         }
                         None if log.overwrites(*index) => {
@@ -93,10 +94,11 @@ pub(super) fn leader_append_only(traces: &[Trace]) -> Vec<String> {
     found
 }
 
-/// Log matching (§5.3): logs that agree on the index and term of an entry agree on it and on everything before it.
+/// Log matching (§5.3): logs that agree on the index and term of an entry agree on it and on
+/// everything before it.
 ///
-/// It is enough that an entry is the same in every log and follows the same entry: the rest is induction, as in the
-/// paper.
+/// It is enough that an entry is the same in every log and follows the same entry: the rest is
+/// induction, as in the paper.
 #[must_use]
 pub(super) fn log_matching(traces: &[Trace]) -> Vec<String> {
     let mut known: HashMap<(u64, u64), (u64, Option<Entry>, &str)> = HashMap::new();
@@ -137,10 +139,11 @@ fn differ(one: Entry, other: Entry) -> bool {
     one.term != other.term || one.crc.zip(other.crc).is_some_and(|(one, other)| one != other)
 }
 
-/// Leader completeness (§5.4): an entry that is committed in a term is in the log of every leader of a later term.
+/// Leader completeness (§5.4): an entry that is committed in a term is in the log of every leader
+/// of a later term.
 ///
-/// An entry was certainly committed by the end of a term when that term's leader applied it and appended entries of the
-/// term afterwards.
+/// An entry was certainly committed by the end of a term when that term's leader applied it and
+/// appended entries of the term afterwards.
 #[must_use]
 pub(super) fn leader_completeness(traces: &[Trace]) -> Vec<String> {
     let committed = committed(traces);
@@ -230,7 +233,8 @@ pub(super) fn state_machine_safety(traces: &[Trace]) -> Vec<String> {
                 if (there.0, there.1) != (*term, chain.as_str()) {
                     let (term_there, _, there) = there;
                     found.push(format!(
-                        "{there} and {node} differ at {index}: they have applied terms {term_there} and {term}"
+                        "{there} and {node} differ at {index}: they have applied terms \
+                         {term_there} and {term}"
                     ));
                 }
             }

@@ -33,8 +33,8 @@ fn trace(node: &str, events: &[&[Event]]) -> Trace {
     Trace { node: node.to_owned(), events: [&[Event::Start], &events.concat()[..]].concat() }
 }
 
-/// Three nodes over three terms: the first leader is killed with an entry that no other node has and loses it after its
-/// restart, the second one hands over, and the third node gets a snapshot.
+/// Three nodes over three terms: the first leader is killed with an entry that no other node has
+/// and loses it after its restart, the second one hands over, and the third node gets a snapshot.
 fn valid_traces() -> Vec<Trace> {
     let first = [append(1, 0), append(1, 1), append(1, 2)];
     let one =
@@ -144,7 +144,8 @@ fn logs_that_differ_before_an_equal_entry_are_found() {
 #[test]
 fn a_leader_without_a_committed_entry_is_found() {
     let mut traces = valid_traces();
-    // the leader of term 1 applied entries 0 and 1 and appended more, so the leader of term 2 must have them
+    // the leader of term 1 applied entries 0 and 1 and appended more, so the leader of term 2 must
+    // have them
     let at = position(1, &lead(2));
     traces[1].events.splice(at - 2..at, []);
     let found = violations(&traces);
@@ -182,7 +183,8 @@ fn a_log_is_read_over_kills_and_new_data_directories() {
     let line =
         |fields: &str| format!("{{\"level\":\"TRACE\",\"target\":\"vsd::raft_trace\",{fields}}}\n");
     let log = [
-        "\n--- vsd starts as a new node\n{\"level\":\"WARN\",\"target\":\"vsd\",\"message\":\"slow\"}\n",
+        "\n--- vsd starts as a new \
+         node\n{\"level\":\"WARN\",\"target\":\"vsd\",\"message\":\"slow\"}\n",
         &line("\"message\":\"append\",\"term\":1,\"leader\":2,\"index\":2,\"crc\":3"),
         &line("\"message\":\"apply\",\"term\":1,\"leader\":2,\"index\":2,\"chain\":\"12\""),
         "{\"level\":\"TRACE\",\"target\":\"vsd::raft_trace\",\"messa\n--- vsd starts\n",

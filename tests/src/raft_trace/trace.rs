@@ -9,9 +9,9 @@ pub(crate) const NEW_NODE: &str = " as a new node";
 /// The log target of Raft events.
 pub(crate) const TARGET: &str = "vsd::raft_trace";
 
-/// A term and its leader as one number in the order of votes. It is what the paper calls a term: openraft lets a node
-/// take a term over from one with a lower id. Ids are small, and those of an incarnation begin at its number times
-/// 2^48.
+/// A term and its leader as one number in the order of votes. It is what the paper calls a term:
+/// openraft lets a node take a term over from one with a lower id. Ids are small, and those of an
+/// incarnation begin at its number times 2^48.
 pub(super) fn leader_term(term: u64, leader: u64) -> u64 {
     term << 24 | (leader >> 48 & 0xff) << 16 | leader & 0xffff
 }
@@ -36,7 +36,8 @@ pub enum Event {
     Truncate { from: u64 },
     /// Entries up to this one were deleted because a snapshot has them.
     Purge { term: u64, index: u64 },
-    /// Another node's snapshot up to this entry was installed. The chain is a hash of everything applied so far.
+    /// Another node's snapshot up to this entry was installed. The chain is a hash of everything
+    /// applied so far.
     Install { term: u64, index: u64, chain: String },
     /// This entry was applied.
     Apply { term: u64, index: u64, chain: String },

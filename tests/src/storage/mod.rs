@@ -5,10 +5,14 @@ mod rebalance;
 mod repair;
 mod video;
 
-pub use self::chunks::{await_chunk_count, chunk_count, flip_bit, list_chunks, sum_metric};
-pub use self::rebalance::{
-    await_layout_after, await_rebalanced, bytes_to_move, chunk_groups, jobs, layout, moved_bytes,
-    plan_layout, rebalance_status,
+pub use self::{
+    chunks::{await_chunk_count, chunk_count, flip_bit, list_chunks, sum_metric},
+    rebalance::{
+        await_layout_after, await_rebalanced, bytes_to_move, chunk_groups, jobs, layout,
+        moved_bytes, plan_layout, rebalance_status,
+    },
+    repair::{await_repair_idle, await_repair_running, repair_status},
+    video::{
+        Video, await_healthy, await_ids_healthy, data_chunks, generate, is_derived, stored_tracks,
+    },
 };
-pub use self::repair::{await_repair_idle, await_repair_running, repair_status};
-pub use self::video::{Video, await_healthy, await_ids_healthy, data_chunks, generate};

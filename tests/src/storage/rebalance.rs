@@ -1,5 +1,5 @@
-//! Layouts and the moves that they cause: how far a rebalance is, and how much two layouts make move, computed a second
-//! time from the layouts and the manifests.
+//! Layouts and the moves that they cause: how far a rebalance is, and how much two layouts make
+//! move, computed a second time from the layouts and the manifests.
 
 use std::{cmp::Reverse, collections::HashSet, time::Duration};
 
@@ -89,7 +89,7 @@ pub fn chunk_groups(tools: &Tools, video: &str) -> Vec<ChunkGroup> {
     call(tools, async |client| {
         let manifest = VideoManifest::load(&client, video, false, DEADLINE).await.ok()?;
         let mut groups = Vec::new();
-        for track in &manifest.tracks {
+        for track in manifest.stored_tracks() {
             for no in 0..u32::try_from(track.parts.len()).ok()? {
                 groups.extend(
                     manifest.part(track, no).await.ok()?.groups(manifest.asset, manifest.scheme),

@@ -23,7 +23,7 @@ const PROBLEMS: [&str; 4] = ["degraded", "missing", "stand_ins", "owed"];
 #[derive(Clone, Debug)]
 pub struct Video {
     pub id: String,
-    /// Data chunks of all its tracks.
+    /// Data chunks of all its stored tracks.
     pub chunks: u64,
     pub logical_bytes: u64,
     /// The uploaded file.
@@ -149,12 +149,25 @@ pub fn generate(
     )
 }
 
-/// Data chunks of all tracks in the output of `vsctl show`.
+/// Data chunks of all stored tracks in the output of `vsctl show`. A derived original has none.
 #[must_use]
 #[track_caller]
 pub fn data_chunks(shown: &Value) -> u64 {
+    stored_tracks(shown).filter_map(|track| track["chunks"].as_u64()).sum()
+}
+
+/// The tracks in the output of `vsctl show` whose chunks are on the nodes.
+#[track_caller]
+pub fn stored_tracks(shown: &Value) -> impl Iterator<Item = &Value> {
     let tracks = shown["tracks"].as_array().expect("tracks are a list");
-    tracks.iter().filter_map(|track| track["chunks"].as_u64()).sum()
+    let hidden = shown["hidden_tracks"].as_array().into_iter().flatten();
+    tracks.iter().chain(hidden).filter(|track| track["derived_from"][0].is_null())
+}
+
+/// Whether the output of `vsctl show` has a derived original.
+#[must_use]
+pub fn is_derived(shown: &Value) -> bool {
+    shown["tracks"][0]["derived_from"][0].is_string()
 }
 
 #[track_caller]
@@ -162,8 +175,8 @@ fn show(tools: &Tools, id: &str) -> Value {
     retry_unavailable(|| tools.vsctl(&["show", "-o", "json", id])).ok().json()
 }
 
-/// Why a video is not healthy, as `vsctl show` counts it; `None` when every chunk is where it belongs, with all
-/// replicas.
+/// Why a video is not healthy, as `vsctl show` counts it; `None` when every chunk is where it
+/// belongs, with all replicas.
 fn find_problem(tools: &Tools, id: &str) -> Option<String> {
     let output = tools.vsctl(&["show", "-o", "json", id]);
     if output.code != 0 {

@@ -1,4 +1,5 @@
-//! Clusters of an earlier build and this one, upgraded one node at a time and taken back: `make mixed`.
+//! Clusters of an earlier build and this one, upgraded one node at a time and taken back: `make
+//! mixed`.
 
 use std::{
     fs,
@@ -9,11 +10,11 @@ use std::{
 
 use serde_json::{Value, json};
 use vs_tests::{
-    Cluster, Tools,
+    Cluster, Node, Tools,
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
     program, sha256,
-    storage::{Video, await_healthy},
+    storage::{Video, await_healthy, flip_bit, generate, is_derived},
     wait::poll_slowly,
 };
 
@@ -94,6 +95,58 @@ fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
         .says(&["upgrade it"]);
 }
 
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn the_previous_vsctl_reads_a_derived_original_also_with_two_of_five_nodes_down() {
+    let old = programs_named_by("VS_PREVIOUS_PROGRAMS").join("vsctl");
+    let mut cluster = Cluster::start(5, &[]);
+    let tools = cluster.tools(0).clone();
+    let videos = [(1, "replicate:3"), (2, "erasure")].map(|(number, scheme)| {
+        generate(&cluster, &tools, number, 20 << 20, &["--redundancy", scheme])
+    });
+    await_healthy(&tools, &[&videos[0], &videos[1]]);
+
+    let old_vsctl = |line: String| {
+        let line = format!("{} -e {} {line}", old.display(), tools.endpoint());
+        let _ = tools.shell(&line).ok();
+    };
+    let assert_downloads = |video: &Video| {
+        let copy = video.path.with_extension("copy");
+        old_vsctl(format!("download --force {} {}", video.id, copy.display()));
+        assert_eq!(sha256(&copy), sha256(&video.path));
+    };
+    for video in &videos {
+        assert!(is_derived(&tools.show(&video.id)));
+        assert_downloads(video);
+    }
+
+    // A restart empties the caches, so that the chunks are rebuilt without the two nodes.
+    cluster.kill_all(&[0, 1, 2, 3, 4]);
+    cluster.restart_all(&[0, 1, 2]);
+    tools.await_available();
+    videos.iter().for_each(assert_downloads);
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn the_previous_vsctl_verifies_a_derived_original_against_the_disk() {
+    let old = programs_named_by("VS_PREVIOUS_PROGRAMS").join("vsctl");
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    let video = Video::store(tools, &numbered(Clip::Short, 1, &node.work_dir()), &[]);
+    let old_vsctl = |command: &str, rest: &str| {
+        tools.shell(&format!("{} -e {} {command} {} {rest}", old.display(), node.addr(), video.id))
+    };
+    let _ = old_vsctl("chunk verify", "").ok();
+
+    // The download leaves the whole original in the node's cache.
+    let _ = old_vsctl("download", "copy").ok();
+    let chunks = tools.items(&["chunk", "ls", &video.id]);
+    let recipes = chunks.iter().find(|chunk| chunk["track"] == "rest").expect("it has recipes");
+    flip_bit(&node, recipes).expect("the chunk is there");
+    old_vsctl("chunk verify", "").fails(8, "VS-E0801").says(&["1 missing"]);
+}
+
 /// The `vsd` of the release before this one.
 fn previous_vsd() -> PathBuf {
     programs_named_by("VS_PREVIOUS_PROGRAMS").join("vsd")
@@ -131,11 +184,11 @@ fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
 #[track_caller]
 fn assert_no_way_back(cluster: &mut Cluster, at: usize, old: &Path) {
     poll_slowly("the node to know the version", || {
-        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&8.0)).then_some(())
+        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&9.0)).then_some(())
     });
     cluster.terminate(at);
     cluster.node_mut(at).set_program(old.to_owned());
-    cluster.node(at).vsd(&["serve"]).fails(13, "VS-E1301").says(&["the cluster needs 8"]);
+    cluster.node(at).vsd(&["serve"]).fails(13, "VS-E1301").says(&["the cluster needs 9"]);
     cluster.node_mut(at).set_program(program::path("vsd"));
     cluster.restart(at);
 }
@@ -163,7 +216,7 @@ fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished()
         }))];
         switch(&mut cluster, 0, &new);
         let upgraded = cluster.tools(0).clone();
-        assert_eq!(await_versions(&upgraded, 7, &[8, 7, 7])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[9, 8, 8])["raised_at"], Value::Null);
         upgraded
             .vsctl(&["cluster", "upgrade", "status"])
             .ok()
@@ -176,7 +229,7 @@ fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished()
         videos.push(store(1));
 
         [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        let status = await_versions(&upgraded, 7, &[8, 8, 8]);
+        let status = await_versions(&upgraded, 8, &[9, 9, 9]);
         assert!(status["can_go_back"] == true && status["raised_at"].is_string(), "{status}");
         videos.push(store(2));
         // all that the new release writes, the old one must read
@@ -187,16 +240,16 @@ fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished()
         await_progress(&[&reads], &reader);
 
         [2, 1].into_iter().for_each(|at| switch(&mut cluster, at, &old));
-        assert_eq!(await_versions(&upgraded, 7, &[8, 7, 7])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[9, 8, 8])["raised_at"], Value::Null);
         switch(&mut cluster, 0, &old);
         videos.push(store(3));
         assert_eq!(tools.show(&videos[2].id)["title"], "Renamed");
         cluster.assert_replicas_agree();
 
         [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        await_versions(&upgraded, 7, &[8, 8, 8]);
+        await_versions(&upgraded, 8, &[9, 9, 9]);
         let _ = tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
-        assert_eq!(await_versions(&upgraded, 8, &[8, 8, 8])["can_go_back"], false);
+        assert_eq!(await_versions(&upgraded, 9, &[9, 9, 9])["can_go_back"], false);
         assert_no_way_back(&mut cluster, 1, &old);
         await_progress(&[&reads], &reader);
     });
@@ -225,7 +278,7 @@ fn the_way_back_ends_after_the_delay() {
     .ok();
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
-    assert_eq!(await_versions(cluster.tools(0), 8, &[8])["can_go_back"], false);
+    assert_eq!(await_versions(cluster.tools(0), 9, &[9])["can_go_back"], false);
     assert_no_way_back(&mut cluster, 0, &old);
     video.assert_reads(cluster.tools(0));
 }

@@ -1,5 +1,5 @@
-//! Data directories and snapshots of earlier releases can be opened, read and extended. Each has a folder in
-//! `tests/fixtures/`.
+//! Data directories and snapshots of earlier releases can be opened, read and extended. Each has a
+//! folder in `tests/fixtures/`.
 
 use std::{
     collections::BTreeSet,
@@ -14,14 +14,19 @@ use tempfile::TempDir;
 use vs_tests::{
     Cluster, Node, Tools,
     claim::Claim,
+    http,
+    line::{must, vsctl},
     media::{Clip, ffmpeg::assert_indexed, numbered},
     program::{self, vsd},
     repo,
-    storage::{Video, await_ids_healthy},
+    secured::{Tunnel, log_in_as, token_of},
+    sha256_of,
+    storage::{Video, await_ids_healthy, is_derived, jobs},
     wait::poll_slowly,
 };
 
-/// The nodes of a stored cluster must keep their addresses to find one another, so one test at a time claims them.
+/// The nodes of a stored cluster must keep their addresses to find one another, so one test at a
+/// time claims them.
 const ADDRESSES: &str = "addresses of the stored clusters";
 
 fn fixtures() -> Vec<PathBuf> {
@@ -116,6 +121,15 @@ fn with_keys_of(shown: &Value, expected: &Value) -> Value {
     }
 }
 
+/// A video without the figures that fall when it shrinks.
+fn without_space(shown: &Value) -> Value {
+    let mut video = shown.as_object().expect("a video is an object").clone();
+    for key in ["logical_bytes", "physical_bytes", "redundancy"] {
+        video.remove(key);
+    }
+    Value::Object(video)
+}
+
 /// Requires that videos and settings are shown as before.
 #[track_caller]
 fn assert_shows(tools: &Tools, expected: &Value) {
@@ -128,7 +142,10 @@ fn assert_shows(tools: &Tools, expected: &Value) {
             videos.iter().map(|video| text(&video["shown"]["id"])).collect::<BTreeSet<_>>()
         );
         for shown in videos.iter().map(|video| &video["shown"]) {
-            assert_eq!(with_keys_of(&tools.show(text(&shown["id"])), shown), *shown);
+            let now = tools.show(text(&shown["id"]));
+            let has_shrunk = is_derived(&now) && !is_derived(shown);
+            let shown = if has_shrunk { &without_space(shown) } else { shown };
+            assert_eq!(with_keys_of(&now, shown), *shown);
         }
     }
     for setting in items(&expected["settings"]) {
@@ -199,6 +216,33 @@ fn a_stored_node_can_be_opened_at_another_address_and_extended() {
 }
 
 #[test]
+fn a_stored_library_shrinks_only_after_the_cluster_version_has_risen() {
+    let (stored, expected) = unpack(&repo::root().join("tests/fixtures/e94d0a2"), "one-node");
+    let mut cluster = Cluster::start_with(1, &[], |_, node| {
+        fs::rename(stored.path().join("n1"), node.data_dir()).expect("the file is renamed");
+    });
+    let tools = cluster.tools(0).clone();
+    let has_derived_original = || {
+        let mut ready = videos(&expected, "ready").into_iter();
+        ready.any(|video| is_derived(&tools.show(text(&video["shown"]["id"]))))
+    };
+
+    let new = Video::store(&tools, &numbered(Clip::Short, 1, &cluster.work_dir()), &[]);
+    assert!(!is_derived(&tools.show(&new.id)) && !has_derived_original());
+    vsctl(&tools, "df").ok().says(&["come back after the upgrade"]);
+    must(&tools, &format!("video purge {} --yes", new.id));
+
+    must(&tools, "cluster upgrade finish --yes");
+    poll_slowly("the library to shrink", || {
+        jobs(&tools, "shrink")?.into_iter().find(|job| job["state"] == "done")
+    });
+    assert!(has_derived_original());
+    assert_shows(&tools, &expected);
+    assert_reads(&tools, &expected, &cluster.work_dir());
+    assert_stops_clean(cluster.node_mut(0));
+}
+
+#[test]
 fn a_stored_cluster_can_be_opened_and_extended() {
     let _claim = Claim::wait_for(ADDRESSES);
     for fixture in fixtures() {
@@ -244,4 +288,30 @@ fn a_stored_metadata_snapshot_can_be_loaded() {
         let _ = vsd(&["snapshot", "load", file], &node.data_dir()).ok();
         assert_shows(&start(std::slice::from_mut(&mut node)), &expected);
     }
+}
+
+#[test]
+fn a_stored_node_keeps_its_accounts_its_link_and_its_encrypted_chunks() {
+    let _claim = Claim::wait_for(ADDRESSES);
+    let (stored, _) = unpack(&repo::root().join("tests/fixtures/e94d0a2"), "secured-node");
+    let expected = fs::read(stored.path().join("expected.json")).expect("the file is readable");
+    let expected: Value = serde_json::from_slice(&expected).expect("it is JSON");
+    let video = text(&expected["video"]);
+
+    let addrs = serde_json::json!({ "nodes": { "n1": "127.94.17.1:17941" } });
+    let Some(mut node) = nodes(&stored, &addrs).and_then(|mut nodes| nodes.pop()) else { return };
+    node.add_setting(&format!("storage.key_file={}", stored.path().join("vsd.key").display()));
+    node.restart();
+
+    let [ana, ben] = ["ana", "ben"].map(|name| {
+        let tools = node.tools().other_user(name);
+        let _ = log_in_as(&tools, name, text(&expected["password"])).ok();
+        tools
+    });
+    assert_eq!(ana.download(video, &node.work_dir().join("back")), expected["sha256"]);
+    assert!(ben.ls(&[]).is_empty(), "the video is private");
+
+    let tunnel = Tunnel::to(node.addr(), &token_of(&ana), b"");
+    let by_link = http::get(tunnel.addr(), &format!("{}/stream", text(&expected["link"])));
+    assert_eq!(sha256_of(&by_link.expect("the node answers").body), expected["sha256"]);
 }

@@ -40,7 +40,8 @@ fn assert_downloads(tools: &Tools, id: &str, flags: &[&str], to: &Path, hash: &s
     assert_eq!(sha256(to), hash);
 }
 
-/// Requires that a node without a quorum returns stale data with its age, and refuses everything else.
+/// Requires that a node without a quorum returns stale data with its age, and refuses everything
+/// else.
 #[track_caller]
 fn assert_read_only(tools: &Tools, id: &str, title: &str) {
     let listed = tools.vsctl(&["ls", "--stale", "-o", "json"]).ok();
@@ -100,7 +101,8 @@ fn a_minority_serves_stale_reads_and_refuses_changes_until_it_is_healed() {
     cluster.assert_raft_safety();
 }
 
-/// A node whose data directories are all unknown to the cluster serves nothing until a quorum accepts one.
+/// A node whose data directories are all unknown to the cluster serves nothing until a quorum
+/// accepts one.
 #[test]
 fn a_node_with_a_new_disk_waits_for_the_others() {
     let mut cluster = Cluster::start(3, &[]);
@@ -226,7 +228,8 @@ fn a_rolling_restart_loses_nothing_and_fails_no_read() {
     cluster.assert_raft_safety();
 }
 
-/// A node that has lost its disk does not know how it has voted, so it must not return with the same id.
+/// A node that has lost its disk does not know how it has voted, so it must not return with the
+/// same id.
 #[test]
 fn a_node_without_its_data_directory_returns_as_a_new_node() {
     let mut cluster = Cluster::start(3, &[]);

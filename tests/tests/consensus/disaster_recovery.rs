@@ -1,4 +1,5 @@
-//! Recovery when most nodes are lost for good: by one node that continues alone, and from a saved metadata snapshot.
+//! Recovery when most nodes are lost for good: by one node that continues alone, and from a saved
+//! metadata snapshot.
 
 use std::{fs, path::Path};
 

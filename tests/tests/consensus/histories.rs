@@ -1,5 +1,5 @@
-//! Histories of clients that change videos while nodes fail, checked for linearizability (CON-1, CON-3). `make long`
-//! runs long ones, and `make nightly` many short ones.
+//! Histories of clients that change videos while nodes fail, checked for linearizability (CON-1,
+//! CON-3). `make long` runs long ones, and `make nightly` many short ones.
 
 use std::time::{Duration, Instant};
 
@@ -31,7 +31,8 @@ fn from_environment(name: &str, default: usize) -> usize {
     })
 }
 
-/// Injects faults until there are so many completed operations and leader changes, and checks the history.
+/// Injects faults until there are so many completed operations and leader changes, and checks the
+/// history.
 fn run_history(nodes: usize, (operations, changes): (usize, usize)) {
     let mut rng = Rng::new();
     let mut cluster = Cluster::start(nodes, &[SNAPSHOT_ENTRIES]);

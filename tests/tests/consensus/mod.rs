@@ -4,3 +4,4 @@ mod cluster;
 mod disaster_recovery;
 mod histories;
 mod rejoin;
+mod stalls;

@@ -120,7 +120,11 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     });
 
     cluster.node_mut(at).set_first_start(FirstStart::Refuse);
-    cluster.restart(at);
+    cluster.node_mut(at).launch();
+    wait_for("the node to learn that it was removed", || {
+        vs_tests::http::get(cluster.node(at).addr(), "/readyz")
+            .filter(|answer| answer.status == 503)
+    });
     cluster
         .tools(at)
         .vsctl(&["ls"])

@@ -1,12 +1,13 @@
-//! Fuzzes the decoders of superblocks and manifests with mutations of valid input.
+//! Fuzzes the decoders of superblocks, manifests, recipes and subtitles with mutations of valid
+//! input.
 //!
-//! Each decoder has a corpus in `tests/fuzz/corpus/`, to which golden files belong too. Every run decodes all of it,
-//! then mutations, half of them with valid checksums: a few thousand, or as many as `VS_FUZZ_MINUTES` allows. An input
-//! that fails is added to the corpus. `VS_FIX=1` adds what the encoders write now; nothing is ever removed, because
-//! later releases must read it.
+//! Each decoder has a corpus in `tests/fuzz/corpus/`, to which golden files belong too. Every run
+//! decodes all of it, then mutations, half of them with valid checksums: a few thousand, or as many
+//! as `VS_FUZZ_MINUTES` allows. An input that fails is added to the corpus. `VS_FIX=1` adds what
+//! the encoders write now; nothing is ever removed, because later releases must read it.
 //!
-//! A decoder must not panic, must not allocate much more than the size of its input, and what it accepts must encode to
-//! the same value.
+//! A decoder must not panic, must not allocate much more than the size of its input, and what it
+//! accepts must encode to the same value.
 
 use std::{
     fs,
@@ -17,13 +18,16 @@ use std::{
 
 use vs_core::{
     codec,
+    derived::recipe::{self, CopiedRange},
     hash::Hash,
     id::{AssetId, Ballot, Epoch, NodeId, Version},
     layout::Scheme,
     manifest::{
-        ChunkRef, ManifestHead, MisplacedReplica, Part, PartRef, Segment, StripeParity, Track,
-        TrackKind,
+        ChunkRef, ManifestHead, MisplacedReplica, Part, PartRecipes, PartRef, Segment,
+        StripeParity, Track, TrackKind,
     },
+    media::details::TrackDetails,
+    subtitles,
 };
 use vs_tests::{mutate::mutate, random::Rng, repo};
 use vsd_core::testing::fuzz::Decoder;
@@ -34,6 +38,10 @@ const POOL_MAX: usize = 256;
 const ALLOCATED_BYTES: u64 = 8 << 20;
 /// The same for each byte of its input.
 const ALLOCATED_PER_BYTE: u64 = 64;
+
+/// The chunk and the sources that recipes are decoded for: those of the golden file.
+const RECIPE_CHUNK_BYTES: usize = 242;
+const RECIPE_SOURCE_BYTES: [u64; 2] = [1_000, 6_000_000_000];
 
 /// Replaces the checksums by valid ones.
 type FixChecksums = Box<dyn Fn(&mut [u8])>;
@@ -74,7 +82,8 @@ fn superblocks() {
 
 #[test]
 fn manifest_parts() {
-    let samples = [part(1, 1), part(7, 3), part(40, 12)].map(|part| part.encode().0).into();
+    let parts = [part(1, 1), part(7, 3), part(40, 12), derived_part()];
+    let samples = parts.map(|part| part.encode().0).into();
     manifest("manifest-part", samples, |name| name.contains("/golden/part-"), accepts_part).run();
 }
 
@@ -82,6 +91,38 @@ fn manifest_parts() {
 fn manifest_heads() {
     let samples = [head(1), head(5)].map(|head| codec::encode(&head)).into();
     manifest("manifest-head", samples, |name| name.contains("/golden/head-"), accepts_head).run();
+}
+
+#[test]
+fn recipes() {
+    let samples = [0, 1, 9].map(recipe_with_copies).into();
+    manifest("recipe", samples, |name| name.contains("/golden/recipe-"), accepts_recipe).run();
+}
+
+#[test]
+fn subtitle_files() {
+    let samples = [
+        "1\n00:00:01,500 --> 00:00:02,000\n{\\an8}<font color=red><i>Café</i></font> & <b\n",
+        "[Script Info]\nPlayResY: 720\n\
+         [V4+ Styles]\nFormat: Name, Italic, Alignment\nStyle: A,-1,8\n\
+         [Events]\nFormat: Start, End, Style, Text\n\
+         Dialogue: 0:00:01.00,0:00:02.00,A,{\\pos(1,2)\\b1}é\\N{\\rA\\p1}m 0 0{\\p0}ü, {x}\n",
+    ];
+    manifest("subtitles", samples.map(Vec::from).into(), |_| false, accepts_subtitles).run();
+}
+
+/// No text of a cue may end the cue, begin another, or be a tag that we did not write.
+fn accepts_subtitles(bytes: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(bytes);
+    let Some(webvtt) = subtitles::to_webvtt(&text) else { return false };
+
+    for cue in webvtt.split("\n\n").skip(1) {
+        let (times, payload) = cue.split_once('\n').unwrap_or((cue, ""));
+        let tags = ["<i>", "</i>", "<b>", "</b>", "<u>", "</u>"];
+        let plain = tags.iter().fold(payload.to_owned(), |text, tag| text.replace(tag, ""));
+        assert!(times.contains(" --> ") && !plain.contains(['<', '>']), "{cue:?}");
+    }
+    true
 }
 
 fn superblock(decoder: Decoder, runs: u32) -> Target {
@@ -132,6 +173,20 @@ fn accepts_head(bytes: &[u8]) -> bool {
     true
 }
 
+fn accepts_recipe(bytes: &[u8]) -> bool {
+    let decode = |bytes: &[u8]| recipe::decode(bytes, RECIPE_CHUNK_BYTES, &RECIPE_SOURCE_BYTES);
+    let Ok(decoded) = decode(bytes) else { return false };
+
+    assert_eq!(decoded.frame.len(), RECIPE_CHUNK_BYTES);
+    for copy in &decoded.copies {
+        assert!(copy.in_source().end <= RECIPE_SOURCE_BYTES[copy.source], "{copy:?}");
+    }
+
+    let again = recipe::encode(&decoded.frame, &decoded.copies, RECIPE_SOURCE_BYTES.len());
+    assert_eq!(decode(&again), Ok(decoded));
+    true
+}
+
 impl Target {
     fn run(self) {
         let mut rng = Rng::new();
@@ -162,7 +217,8 @@ impl Target {
         assert!(accepted > 0, "some mutations must pass the checks");
     }
 
-    /// The corpus and the golden files, which are all checked. What an encoder has written must be accepted.
+    /// The corpus and the golden files, which are all checked. What an encoder has written must be
+    /// accepted.
     fn corpus(&self) -> Vec<Vec<u8>> {
         let folder = self.folder();
         let missing =
@@ -220,8 +276,8 @@ impl Target {
         };
         let test = std::thread::current().name().unwrap_or_default().to_owned();
         panic!(
-            "an input of {} bytes {why} ({} bytes allocated); saved as tests/fuzz/corpus/{}/{name}\n\
-             run it again: make test ONLY={test}",
+            "an input of {} bytes {why} ({} bytes allocated); saved as \
+             tests/fuzz/corpus/{}/{name}\nrun it again: make test ONLY={test}",
             input.len(),
             used.bytes_max,
             self.name
@@ -269,11 +325,29 @@ fn part(segments: u32, chunks: u32) -> Part {
             .map(|no| StripeParity { stripe: u64::from(no), chunks: vec![chunk(no)] })
             .collect(),
         misplaced: (1..chunks).map(misplaced).collect(),
+        recipes: None,
     }
+}
+
+fn derived_part() -> Part {
+    let recipes = PartRecipes { offset: 1 << 33, lengths: vec![5, 3_000, 70_000] };
+    Part { track: "original".to_owned(), recipes: Some(recipes), ..part(3, 1) }
+}
+
+fn recipe_with_copies(copies: usize) -> Vec<u8> {
+    let copy = |no: usize| CopiedRange {
+        at: 25 * no,
+        length: 12 + no,
+        source: no % 2,
+        offset: RECIPE_SOURCE_BYTES[no % 2] / (no as u64 + 2),
+    };
+    let copies: Vec<_> = (0..copies).map(copy).collect();
+    recipe::encode(&[7; RECIPE_CHUNK_BYTES], &copies, RECIPE_SOURCE_BYTES.len())
 }
 
 fn head(tracks: u32) -> ManifestHead {
     let track = |no: u32| Track {
+        details: TrackDetails::default(),
         name: format!("a{no}-eng"),
         kind: [TrackKind::Original, TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle]
             [no as usize % 4],
@@ -299,6 +373,7 @@ fn head(tracks: u32) -> ManifestHead {
             first_segment: 0,
             segments: 9,
         }],
+        sources: Vec::new(),
     };
     let scheme =
         if tracks > 1 { Scheme::Erasure { data: 3, parity: 2 } } else { Scheme::Replicate(3) };

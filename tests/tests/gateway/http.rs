@@ -2,17 +2,15 @@
 
 use std::{
     collections::BTreeSet,
-    fs,
-    io::{BufRead, BufReader, Write},
-    net::{TcpListener, TcpStream},
-    path::{Path, PathBuf},
+    io::{BufRead, BufReader},
+    net::TcpListener,
+    path::Path,
 };
 
 use serde_json::{Value, json};
 use vs_core::hash::Hash;
 use vs_tests::{
-    Cluster, FirstStart, Node,
-    http::{self, Answer},
+    Cluster, FirstStart, Node, http,
     media::{
         Clip,
         ffmpeg::{ffmpeg, frame_times, streams},
@@ -22,177 +20,14 @@ use vs_tests::{
     random::Rng,
     sha256_of,
     storage::{Video, await_healthy, list_chunks},
-    wait::{TIMEOUT, wait_for},
+    wait::wait_for,
 };
 
-type Headers<'a> = &'a [(&'a str, &'a str)];
-
-const TUS: (&str, &str) = ("tus-resumable", "1.0.0");
-const TUS_BODY: (&str, &str) = ("content-type", "application/offset+octet-stream");
-const FORM: (&str, &str) = ("content-type", "multipart/form-data; boundary=next-part");
-const PICTURE: &str = "-f lavfi -i testsrc2=s=96x54:r=10";
-/// Brighter with time, and white at 1 s only.
-const CLOCK: &str =
-    "-f lavfi -i color=s=96x54:r=10,geq=lum='if(eq(N,10),235,16+4*T)':cb=128:cr=128";
-const H264: &str = "-c:v libx264 -preset veryfast -pix_fmt yuv420p -sc_threshold 0";
-
-#[track_caller]
-fn expect(
-    status: u16,
-    node: &Node,
-    method: &str,
-    path: &str,
-    headers: Headers<'_>,
-    body: &[u8],
-) -> Answer {
-    let answer = http::ask(node.addr(), method, path, headers, body).expect("the node answers");
-    assert_eq!(answer.status, status, "{method} {path} {headers:?}: {:.500}", text(&answer));
-    answer
-}
-
-#[track_caller]
-fn get(node: &Node, path: &str) -> Answer {
-    expect(200, node, "GET", path, &[], &[])
-}
-
-fn text(answer: &Answer) -> String {
-    String::from_utf8_lossy(&answer.body).into_owned()
-}
-
-fn parsed(answer: &Answer) -> Value {
-    serde_json::from_slice(&answer.body).expect("the body is JSON")
-}
-
-#[track_caller]
-fn string(value: &Value) -> String {
-    value.as_str().expect("it is a string").to_owned()
-}
-
-fn read(path: &Path) -> Vec<u8> {
-    fs::read(path).expect("the file is readable")
-}
-
-fn write(node: &Node, name: &str, bytes: &[u8]) -> PathBuf {
-    let path = node.work_dir().join(name);
-    fs::write(&path, bytes).expect("the file is written");
-    path
-}
-
-fn generate(node: &Node, name: &str, args: &str) -> PathBuf {
-    let path = node.work_dir().join(name);
-    ffmpeg(&args.split_whitespace().chain(path.to_str()).collect::<Vec<_>>());
-    path
-}
-
-/// Uploads with `vsctl`, and returns the URL of the video.
-fn store(node: &Node, path: &Path, flags: &[&str]) -> String {
-    format!("/videos/{}", node.tools().upload(path, flags).id)
-}
-
-/// A short clip, followed by a box of noise that players skip.
-fn padded(bytes: u32) -> Vec<u8> {
-    let mut rng = Rng::seeded(bytes.into());
-    let mut file = [&read(&Clip::Short.path())[..], &(bytes + 8).to_be_bytes(), b"free"].concat();
-    (0..bytes / 8).for_each(|_| file.extend_from_slice(&rng.next_u64().to_le_bytes()));
-    file
-}
-
-fn base64(bytes: &[u8]) -> String {
-    run_with(bare("base64").arg("-w0"), bytes).ok().out()
-}
-
-fn percent(text: &str) -> String {
-    text.bytes().map(|byte| format!("%{byte:02X}")).collect()
-}
-
-/// Sends a request and leaves its connection open.
-fn begin_request(
-    node: &Node,
-    line: &str,
-    headers: Headers<'_>,
-    length: usize,
-    part: &[u8],
-) -> TcpStream {
-    let mut stream = TcpStream::connect(node.addr()).expect("the node listens");
-    let headers: String =
-        headers.iter().map(|(name, value)| format!("{name}: {value}\r\n")).collect();
-    let head = format!(
-        "{line} HTTP/1.1\r\nhost: {}\r\n{headers}content-length: {length}\r\n\r\n",
-        node.addr()
-    );
-    stream.set_read_timeout(Some(TIMEOUT)).expect("the timeout is set");
-    stream.write_all(&[head.as_bytes(), part].concat()).expect("the node reads");
-    stream
-}
-
-fn form(title: &str, file: &[u8]) -> Vec<u8> {
-    let part = "--next-part\r\ncontent-disposition: form-data; name=";
-    let head =
-        format!("{part}\"title\"\r\n\r\n{title}\r\n{part}\"file\"; filename=\"film.mp4\"\r\n\r\n");
-    [head.as_bytes(), file, b"\r\n--next-part--\r\n"].concat()
-}
-
-fn location(answer: &Answer) -> String {
-    answer.header("location").expect("it names the upload").to_owned()
-}
-
-#[track_caller]
-fn tus_create(node: &Node, length: usize, fields: Headers<'_>) -> String {
-    let fields: Vec<_> =
-        fields.iter().map(|(key, value)| format!("{key} {}", base64(value.as_bytes()))).collect();
-    let headers =
-        [TUS, ("upload-length", &length.to_string()), ("upload-metadata", &fields.join(","))];
-    location(&expect(201, node, "POST", "/uploads", &headers, &[]))
-}
-
-#[track_caller]
-fn tus_append(
-    status: u16,
-    node: &Node,
-    upload: &str,
-    offset: usize,
-    more: Headers<'_>,
-    bytes: &[u8],
-) {
-    let from = offset.to_string();
-    let answer = expect(
-        status,
-        node,
-        "PATCH",
-        upload,
-        &[&[TUS, TUS_BODY, ("upload-offset", &from)], more].concat(),
-        bytes,
-    );
-    assert_eq!(
-        answer.header("upload-offset"),
-        (status == 204).then(|| (offset + bytes.len()).to_string()).as_deref()
-    );
-}
-
-fn tus_offset(node: &Node, upload: &str) -> usize {
-    let answer = expect(200, node, "HEAD", upload, &[TUS], &[]);
-    answer.header("upload-offset").and_then(|offset| offset.parse().ok()).expect("it has an offset")
-}
-
-/// Waits until an upload is a video with these bytes, and returns its URL.
-#[track_caller]
-fn await_video(node: &Node, upload: &str, file: &[u8]) -> String {
-    let video = wait_for("the upload to be ready", || {
-        let session = parsed(&get(node, upload));
-        assert!(session["error"].is_null(), "{session}");
-        (session["state"] == "ready").then(|| format!("/videos/{}", string(&session["video_id"])))
-    });
-    assert!(get(node, &format!("{video}/stream")).body == file, "the original differs");
-    video
-}
-
-fn attribute<'a>(line: &'a str, name: &str) -> &'a str {
-    let rest = [':', ','].iter().find_map(|mark| line.split_once(&format!("{mark}{name}=")));
-    let rest = rest.unwrap_or_else(|| panic!("no {name} in {line}")).1;
-    rest.strip_prefix('"')
-        .map_or(rest.split(',').next(), |rest| rest.split('"').next())
-        .unwrap_or_default()
-}
+use super::requests::{
+    CLOCK, FORM, H264, Headers, PICTURE, TUS, TUS_BODY, attribute, await_video, base64,
+    begin_request, expect, form, generate, get, location, padded, parsed, percent, read, store,
+    string, text, tus_append, tus_create, tus_offset, write,
+};
 
 /// A media playlist with all that it names.
 #[derive(PartialEq)]
@@ -242,6 +77,8 @@ impl Playlist {
 }
 
 fn assert_conforms(api: &Value, schema: &Value, value: &Value, place: &str) {
+    // What may be null is one of its own schema and that of null.
+    let schema = schema["anyOf"].get(usize::from(value.is_null())).unwrap_or(schema);
     let name = schema["$ref"].as_str().unwrap_or_default();
     let schema = name.strip_prefix('#').and_then(|name| api.pointer(name)).unwrap_or(schema);
     let kind = match value {
@@ -259,10 +96,10 @@ fn assert_conforms(api: &Value, schema: &Value, value: &Value, place: &str) {
         .into_iter()
         .flatten()
         .for_each(|item| assert_conforms(api, &schema["items"], item, place));
-    if let Some(described) = schema["properties"].as_object() {
-        // the keys of a track depend on its kind
-        let lacking: Vec<_> = described.keys().filter(|key| value.get(key).is_none()).collect();
-        assert!(lacking.is_empty() || name.ends_with("/Track"), "{place} lacks {lacking:?}");
+    if schema["properties"].is_object() {
+        let required = schema["required"].as_array().into_iter().flatten();
+        let missing: Vec<_> = required.filter(|key| value.get(string(key)).is_none()).collect();
+        assert!(missing.is_empty(), "{place} has no {missing:?}");
         for key in keys(value) {
             assert_conforms(
                 api,
@@ -448,9 +285,10 @@ fn playlists_describe_what_is_served() {
     let node = Node::start(&[]);
     let cues = write(&node, "cues.srt", b"1\n00:00:05,000 --> 00:00:07,000\nHello\n");
     let args = format!(
-        "{PICTURE},noise=alls=60:allf=t:enable='between(t,4,8)' -f lavfi -i sine -i {} -t 24 {H264} -c:a aac -c:s srt \
-         -force_key_frames 0,2,4,6,8,16,18,20,22 -map 0 -map 1 -map 1 -map 2 -map 2 -metadata:s:a:0 language=eng \
-         -metadata:s:a:1 language=ger -metadata:s:s:0 language=eng -metadata:s:s:1 language=fre",
+        "{PICTURE},noise=alls=60:allf=t:enable='between(t,4,8)' -f lavfi -i sine -i {} -t 24 \
+         {H264} -c:a aac -c:s srt -force_key_frames 0,2,4,6,8,16,18,20,22 -map 0 -map 1 -map 1 \
+         -map 2 -map 2 -metadata:s:a:0 language=eng -metadata:s:a:1 language=ger -metadata:s:s:0 \
+         language=eng -metadata:s:s:1 language=fre",
         cues.display()
     );
     let video = store(&node, &generate(&node, "film.mkv", &args), &[]);
@@ -719,8 +557,10 @@ fn a_large_form_is_stored_whole_or_not_at_all_and_the_cache_stays_bounded() {
 fn every_route_refuses_foreign_hosts_and_origins() {
     let node = Node::start(&[]);
     let (api, mut open) = (parsed(&get(&node, "/openapi.json")), Vec::new());
-    // Prometheus has always reached `/metrics` by any name, and it names no video
-    for (method, path, _) in routes(&api).into_iter().filter(|(_, path, _)| *path != "/metrics") {
+    // Prometheus and load balancers reach these by any name, and they name no video.
+    let probes = ["/metrics", "/ping", "/livez", "/readyz"];
+    for (method, path, _) in routes(&api).into_iter().filter(|(_, path, _)| !probes.contains(path))
+    {
         for header in [
             ("host", "other.test"),
             ("host", "localhost.other.test"),
@@ -776,7 +616,8 @@ fn configured_sites_reach_the_gateway_but_neither_grpc_nor_chunks() {
     expect(201, &node, "PUT", &chunk, &[index], b"chunk");
 }
 
-/// Text that would break out of an element, an attribute, a header or a line. The last three parts have controls.
+/// Text that would break out of an element, an attribute, a header or a line. The last three parts
+/// have controls.
 fn hostile(rng: &mut Rng, has_controls: bool) -> String {
     let parts = [
         "<zq>",
@@ -812,7 +653,7 @@ fn assert_escaped(node: &Node, method: &str, path: &str, headers: Headers<'_>, b
     );
     if kind.ends_with("json") {
         parsed(&answer);
-    } else if kind.ends_with("octet-stream") {
+    } else if kind.starts_with("video/") {
         let name = answer.header("content-disposition").unwrap_or_default();
         assert!(
             name.starts_with("attachment;") && name.is_ascii() && !name.contains(['/', '\\']),

@@ -1,3 +1,5 @@
 //! The HTTP gateway without a browser. The tests with one are in `tests/browser`.
 
+mod clients;
 mod http;
+mod requests;

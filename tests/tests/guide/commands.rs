@@ -1,4 +1,5 @@
-//! Every `vsd`, `vsctl` and `vsplay` command of the README and the guide is run, page by page, on a cluster of its own.
+//! Every `vsd`, `vsctl` and `vsplay` command of the README and the guide is run, page by page, on a
+//! cluster of its own.
 
 use std::{fs, os::unix::process::CommandExt, thread, time::Duration};
 
@@ -41,7 +42,8 @@ const BACKUP: &str = "vsctl rename $ID 'Big Buck Bunny' && vsctl backup create f
 const LIVE: &str = "export VSD_NODE_DATA_DIR=$DATA_DIR VSD_NODE_LISTEN=$N1";
 const AS_ANA: &str = "echo $PASSWORD | vsctl login $N1 --user ana --password-stdin --yes";
 
-/// How a command begins, what a reader has done before, and how it ends. The first match counts; any other just succeeds.
+/// How a command begins, what a reader has done before, and how it ends. The first match counts;
+/// any other just succeeds.
 const CASES: &[(&str, &str, End)] = &[
     ("vsd dev", "", End::RunsOn),
     ("vsd serve --bootstrap", "", End::RunsOn),
@@ -63,6 +65,8 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsd snapshot info FILE", "vsctl cluster snapshot --save file", End::Succeeds),
     ("vsd snapshot", SNAPSHOT, End::Succeeds),
     ("vsd rejoin", STOPPED, End::Refused(3)),
+    ("vsd lost-key --config", STOPPED, End::Succeeds),
+    ("vsd lost-key", STOPPED, End::Refused(3)),
     ("vsd recover", STOPPED, End::Refused(2)),
     ("vsd admin-token", LIVE, End::Succeeds),
     ("vsd healthcheck", LIVE, End::Succeeds),
@@ -84,6 +88,10 @@ const CASES: &[(&str, &str, End)] = &[
         End::Succeeds,
     ),
     ("vsctl share revoke", "ID=$(vsctl share $ID --columns id --no-headers -o csv)", End::Succeeds),
+    ("vsctl node rm n3 --lost", "", End::Refused(6)),
+    ("vsctl node rm ID --lost", "ID=n3", End::Refused(6)),
+    ("vsctl video owner ID", "vsctl user add name --role uploader", End::Succeeds),
+    ("vsctl video owner diary", "vsctl user add ben --role uploader ", End::Succeeds),
     ("vsctl node add", "", End::RunsOn),
     ("vsctl job watch", "ID=$(vsctl job ls --all -q | head -1)", End::RunsOn),
     ("vsctl track", "vsctl upload large.mp4", End::Succeeds),
@@ -202,7 +210,7 @@ impl Scene {
         let _ = tools
             .shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(",")))
             .ok();
-        if mentions(&["token", "login"]) {
+        if mentions(&["token", "login", "cluster secure"]) {
             let _ =
                 tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
         }
@@ -216,7 +224,8 @@ impl Scene {
         fs::copy(Clip::Bilingual.path(), home.join("bilingual.mkv")).expect("the clip is copied");
         fs::write(home.join("film.de.srt"), "1\n00:00:00,200 --> 00:00:01,800\nGuten Abend\n")
             .expect("it is written");
-        let large = "ffmpeg -v error -f lavfi -i testsrc2=s=1280x720:r=2 -t 1 -preset ultrafast -pix_fmt yuv420p large.mp4";
+        let large = "ffmpeg -v error -f lavfi -i testsrc2=s=1280x720:r=2 -t 1 -preset ultrafast \
+                     -pix_fmt yuv420p large.mp4";
         let _ = tools.shell(&format!("{large} && touch -d yesterday large.mp4")).ok();
         Self {
             context: fs::read_to_string(tools.context_file()).expect("there is a context"),
@@ -236,11 +245,14 @@ impl Scene {
             .out();
         let line = match end {
             End::AsksForPassword => {
-                format!("while echo $PASSWORD; do sleep 1; done | script -qefc \"{}\" /dev/null", local(command))
+                format!(
+                    "while echo $PASSWORD; do sleep 1; done | script -qefc \"{}\" /dev/null",
+                    local(command)
+                )
             }
-            End::Draws => {
-                "rm -f keys; mkfifo keys; script -qefc \"stty cols 120 rows 40; $LINE\" /dev/null <> keys".to_owned()
-            }
+            End::Draws => "rm -f keys; mkfifo keys; script -qefc \"stty cols 120 rows 40; $LINE\" \
+                           /dev/null <> keys"
+                .to_owned(),
             _ => local(command),
         };
         let mut shell =
@@ -294,7 +306,8 @@ fn assert_commands_run(page: &str) {
     assert!(failures.is_empty(), "{page}:\n{}", failures.join("\n"));
 }
 
-/// Makes a test of each page, so that pages run side by side, and lists the pages in `TESTED_PAGES`.
+/// Makes a test of each page, so that pages run side by side, and lists the pages in
+/// `TESTED_PAGES`.
 macro_rules! test_pages {
     ($($test:ident: $page:literal,)+) => {
         const TESTED_PAGES: &[&str] = &[$($page),+];
@@ -314,10 +327,12 @@ test_pages! {
     decisions: "man/guide/decisions.md",
     failures: "man/guide/failures.md",
     formats: "man/guide/formats.md",
+    getting_started: "man/guide/getting-started.md",
     guarantees: "man/guide/guarantees.md",
     hardware: "man/guide/hardware.md",
     install: "man/guide/install.md",
     library: "man/guide/library.md",
+    tracks: "man/guide/tracks.md",
     monitoring: "man/guide/monitoring.md",
     operations: "man/guide/operations.md",
     performance: "man/guide/performance.md",

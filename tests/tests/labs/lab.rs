@@ -26,7 +26,8 @@ fn kinds(report: &Value) -> Vec<&str> {
         .collect()
 }
 
-/// Requires that a lab reports no broken promise and that every fault has ended. Returns the kinds of faults.
+/// Requires that a lab reports no broken promise and that every fault has ended. Returns the kinds
+/// of faults.
 fn assert_held<'a>(output: &Output, report: &'a Value, nodes_max: usize) -> Vec<&'a str> {
     assert_eq!(report["outcome"], "held", "{output}");
     assert_eq!(report["nodes_ended"], Value::Array(Vec::new()));

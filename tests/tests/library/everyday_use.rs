@@ -32,12 +32,17 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     let files =
         [&format!("in/{release}.mp4"), "in/Heat (1995)/movie.mkv", "in/Up (2009)/movie.mkv"];
     make_files(&node, &files);
-    let _ =
-        tools.shell("cp in/City* in/copy.mp4 && echo text > in/notes.txt && head -c 999 /dev/zero > in/bad.mkv").ok();
+    let _ = tools
+        .shell(
+            "cp in/City* in/copy.mp4 && echo text > in/notes.txt && head -c 999 /dev/zero > \
+             in/bad.mkv",
+        )
+        .ok();
     let uploaded = tools.vsctl(&["upload", "-r", "in", "--continue-on-error"]);
     uploaded.says(&[
         "3 uploaded, 1 already in the library, 1 failed, 1 other file skipped\n",
-        "\n  known    in/copy.mp4: the library had the same bytes already, as \"City Lights (1931)\"",
+        "\n  known    in/copy.mp4: the library had the same bytes already, as \"City Lights \
+         (1931)\"",
         "\n  failed   in/bad.mkv: ",
     ]);
     assert_eq!(titles(tools, &["ls"]), ["Up (2009)", "Heat (1995)", "City Lights (1931)"]);
@@ -69,8 +74,12 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     let _ = tools.vsctl(&["rename", "@last", "Heat (1995)"]).ok();
     let all = ["download", "--all", "--to", "out", "--folder-tag", "genre"];
     let _ = tools.vsctl(&all).ok();
-    let _ =
-        tools.shell("cd out && head -c 1000 'Heat (1995) (2).mkv' > 'Heat (1995) (2).mkv.part' && rm *'(2).mkv'").ok();
+    let _ = tools
+        .shell(
+            "cd out && head -c 1000 'Heat (1995) (2).mkv' > 'Heat (1995) (2).mkv.part' && rm \
+             *'(2).mkv'",
+        )
+        .ok();
     assert_eq!(tools.vsctl(&all).ok().out().matches("was there").count(), 2);
     assert_file("out/silent/City Lights (1931).mp4", 0);
     assert_file("out/Heat (1995).mkv", 1);
@@ -163,7 +172,7 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     let _ = tools.vsctl(&["edit", "First", "--title", "Back"]).ok();
     tools.vsctl(&["purge", "Back", "--yes"]).ok().says(&["come back in about 10m"]);
     assert_eq!(space("unneeded_bytes"), space("chunk_bytes"));
-    tools.vsctl(&["status"]).says(&["of purged or moved chunks come back in about 10m"]);
+    tools.vsctl(&["status"]).says(&["of purged, moved or derived chunks come back in about 10m"]);
     tools.configure(&[("drop.delay", "1s")]);
     poll_slowly("the space to come back", || (space("chunk_bytes") == 0).then_some(()));
 }

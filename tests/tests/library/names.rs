@@ -10,9 +10,10 @@ use vs_tests::{
     wait::wait_for,
 };
 
-/// Quotes, spaces, a variable, letters of three scripts, a colour, a line feed, a change of direction, a bell.
-const NAME: &str = "na\u{ef}ve \"double\" 'single' $HOME `id` & \
-    \u{540d}\u{524d} \u{43a}\u{438}\u{43d}\u{43e} \u{1b}[31m\n\u{202e}\u{7}\u{9b}2J%s .mp4";
+/// Quotes, spaces, a variable, letters of three scripts, a colour, a line feed, a change of
+/// direction, a bell.
+const NAME: &str = "na\u{ef}ve \"double\" 'single' $HOME `id` & \u{540d}\u{524d} \
+                    \u{43a}\u{438}\u{43d}\u{43e} \u{1b}[31m\n\u{202e}\u{7}\u{9b}2J%s .mp4";
 
 #[track_caller]
 fn assert_safe(output: &Output) {

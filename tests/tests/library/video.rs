@@ -1,5 +1,5 @@
-//! Videos from upload to purge: uploaded, listed, shown, downloaded byte for byte, played, trashed, restored and
-//! purged.
+//! Videos from upload to purge: uploaded, listed, shown, downloaded byte for byte, played, trashed,
+//! restored and purged.
 
 use std::{fs, path::Path};
 
@@ -13,7 +13,7 @@ use vs_tests::{
     },
     program::{self, keys},
     sha256, sha256_of,
-    storage::data_chunks,
+    storage::{data_chunks, stored_tracks},
     wait::wait_for,
 };
 
@@ -138,13 +138,8 @@ fn a_video_is_uploaded_listed_downloaded_and_played() {
         (&shown["description"], &shown["sha256"]),
         (&"colours".into(), &video.report["sha256"])
     );
-    let sum: u64 = shown["tracks"]
-        .as_array()
-        .expect("tracks are a list")
-        .iter()
-        .filter_map(|track| track["bytes"].as_u64())
-        .sum();
-    assert_eq!(shown["logical_bytes"], sum, "it is the sum of all tracks with the original");
+    let sum: u64 = stored_tracks(&shown).filter_map(|track| track["bytes"].as_u64()).sum();
+    assert_eq!(shown["logical_bytes"], sum, "it is the sum of the stored tracks");
     let [healthy, degraded, missing] =
         ["healthy", "degraded", "missing"].map(|key| shown["redundancy"][key].as_u64());
     assert_eq!(healthy.zip(degraded).map(|(a, b)| a + b), Some(data_chunks(&shown)), "{shown}");
@@ -166,7 +161,8 @@ fn a_video_is_uploaded_listed_downloaded_and_played() {
     check_playback(&node, &video.id, &shown, &file);
 }
 
-/// Requires that the played tracks are those of the manifest, and decode to as many frames and samples as the file has.
+/// Requires that the played tracks are those of the manifest, and decode to as many frames and
+/// samples as the file has.
 fn check_playback(node: &Node, id: &str, shown: &Value, source: &Path) {
     let tools = node.tools();
     let folder = node.work_dir().join("played");

@@ -105,7 +105,8 @@ fn check_real_videos(every_nth: usize) {
     node.await_clean();
 }
 
-/// Each track with the number of its stream: the tracks of a kind are in the order of their streams.
+/// Each track with the number of its stream: the tracks of a kind are in the order of their
+/// streams.
 fn tracks_of(shown: &Value, file: &Path, problems: &mut Vec<String>) -> Vec<(Value, usize)> {
     let described = shown["source"]["streams"].as_array().cloned().unwrap_or_default();
     let probed = streams(file);
@@ -196,8 +197,8 @@ fn compare(
     problems
 }
 
-/// The allowed difference in samples: one frame of priming, and the rest of the last frame if the track was encoded
-/// again.
+/// The allowed difference in samples: one frame of priming, and the rest of the last frame if the
+/// track was encoded again.
 fn tolerated_samples(track: &Value, source: &Value) -> u64 {
     let of_codec = |codec: &Value| match codec.as_str().unwrap_or_default() {
         "opus" => 960,
@@ -247,7 +248,8 @@ fn check_malformed_files(every_nth: usize) {
     assert_eq!(tools.download(&video.id, &work_dir.join("copy.mp4")), sha256(&file));
 }
 
-/// A malformed file must be rejected, or fail with only the original kept, or become a video that plays.
+/// A malformed file must be rejected, or fail with only the original kept, or become a video that
+/// plays.
 fn check_malformed(tools: &Tools, file: &Path, out: &Path) -> Vec<String> {
     let output = tools.try_upload(file, &["--on-duplicate", "new"]);
     if fs::metadata(file).is_ok_and(|metadata| metadata.len() == 0) {
@@ -322,8 +324,8 @@ impl Canary {
         );
         std::thread::spawn(move || {
             while !is_stopped.load(Ordering::SeqCst) {
-                // opening a pipe for writing without waiting succeeds only while a reader has it open, and a reader
-                // waits for a writer: none is missed
+                // opening a pipe for writing without waiting succeeds only while a reader has it
+                // open, and a reader waits for a writer: none is missed
                 let writer = fs::OpenOptions::new()
                     .write(true)
                     .custom_flags(nix::fcntl::OFlag::O_NONBLOCK.bits())
@@ -364,9 +366,10 @@ fn files_with_references(canary: &Canary) -> Vec<(&'static str, String)> {
     let mpd = |target: &str| {
         format!(
             "<?xml version=\"1.0\"?><MPD xmlns=\"urn:mpeg:dash:schema:mpd:2011\" type=\"static\" \
-             mediaPresentationDuration=\"PT2S\"><Period><AdaptationSet mimeType=\"video/mp4\"><Representation id=\"1\" \
-             bandwidth=\"1\"><BaseURL>{target}</BaseURL><SegmentList><SegmentURL media=\"{target}\"/></SegmentList>\
-             </Representation></AdaptationSet></Period></MPD>"
+             mediaPresentationDuration=\"PT2S\"><Period><AdaptationSet \
+             mimeType=\"video/mp4\"><Representation id=\"1\" \
+             bandwidth=\"1\"><BaseURL>{target}</BaseURL><SegmentList><SegmentURL \
+             media=\"{target}\"/></SegmentList></Representation></AdaptationSet></Period></MPD>"
         )
     };
     vec![

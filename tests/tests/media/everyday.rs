@@ -1,4 +1,5 @@
-//! Files as people bring them give the results of `fixtures/media.txt`. `VS_FFMPEG_DIR` names another ffmpeg for the node.
+//! Files as people bring them give the results of `fixtures/media.txt`. `VS_FFMPEG_DIR` names
+//! another ffmpeg for the node.
 
 use std::{
     fs,
@@ -280,8 +281,8 @@ fn a_dvd_is_one_video_without_its_menus() {
 fn ffmpeg_runs_once_and_a_stream_that_stops_it_costs_only_itself() {
     let scratch = tempfile::tempdir().expect("a temporary folder is created");
     let wrapper = scratch.path().join("ffmpeg");
-    let script = "#!/bin/sh\nmkdir \"$0.$$\"\n\
-        case \"$*\" in *'-map 0:69 '*) ;; *'-map 0:2 '*) echo no good >&2; exit 1;; esac\nexec ffmpeg \"$@\"\n";
+    let script = "#!/bin/sh\nmkdir \"$0.$$\"\ncase \"$*\" in *'-map 0:69 '*) ;; *'-map 0:2 '*) \
+                  echo no good >&2; exit 1;; esac\nexec ffmpeg \"$@\"\n";
     fs::write(&wrapper, script).expect("the script is written");
     fs::set_permissions(&wrapper, fs::Permissions::from_mode(0o755)).expect("the mode is set");
     let node = Node::start(&[&format!("media.ffmpeg={}", wrapper.display())]);

@@ -1,4 +1,5 @@
-//! What becomes of media files, whether ordinary, real or malformed, and the renditions that are made of them.
+//! What becomes of media files, whether ordinary, real or malformed, and the renditions that are
+//! made of them.
 
 mod collection;
 mod everyday;

@@ -137,9 +137,9 @@ struct Gate(TempDir);
 impl Gate {
     fn holding() -> Self {
         let gate = Self(TempDir::with_prefix("vs-test-").expect("a folder is created"));
-        let script = "#!/bin/sh\ncase \"$*\" in *pipe:0*libx264*) ;; *) exec ffmpeg \"$@\";; esac\nffmpeg \"$@\" || exit\n\
-                      until grep -qE 'pass|fail' \"$0.mode\"; do test -e \"$0\" || exit; sleep 0.1; done\n\
-                      grep -q pass \"$0.mode\"\n";
+        let script = "#!/bin/sh\ncase \"$*\" in *pipe:0*libx264*) ;; *) exec ffmpeg \"$@\";; \
+                      esac\nffmpeg \"$@\" || exit\nuntil grep -qE 'pass|fail' \"$0.mode\"; do \
+                      test -e \"$0\" || exit; sleep 0.1; done\ngrep -q pass \"$0.mode\"\n";
         let path = gate.0.path().join("ffmpeg");
         fs::write(&path, script)
             .and_then(|()| fs::set_permissions(&path, fs::Permissions::from_mode(0o755)))

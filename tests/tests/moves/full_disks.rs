@@ -1,5 +1,6 @@
-//! Clusters whose disks fill up: they rebalance to new nodes, refuse to drain a node without space for its chunks,
-//! store less on a small disk, and refuse uploads. Each node has a file system of its own, in memory.
+//! Clusters whose disks fill up: they rebalance to new nodes, refuse to drain a node without space
+//! for its chunks, store less on a small disk, and refuse uploads. Each node has a file system of
+//! its own, in memory.
 
 use std::{
     collections::BTreeSet,
@@ -11,6 +12,7 @@ use std::{
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use vs_core::id::Epoch;
 use vs_tests::{
     Cluster, Mount, Node, Tools,
     load::{StopOnDrop, await_progress, repeat},
@@ -33,8 +35,8 @@ const FAR_TOO_LARGE: u64 = 72 * MIB;
 const FULL_PERCENT: f64 = 95.0;
 /// From here on a node gets less weight if the others have more space.
 const WARN_PERCENT: f64 = 85.0;
-/// Longer than a leader waits until it checks the weights again: twice the `drop.delay` used here, the allowance for
-/// garbage collection, and a margin.
+/// Longer than a leader waits until it checks the weights again: twice the `drop.delay` used here,
+/// the allowance for garbage collection, and a margin.
 const WEIGHT_CHECK: Duration = Duration::from_secs(2 + Timing::SHORT.gc_allowance.as_secs() + 8);
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -108,9 +110,9 @@ fn percent((used, total): (u64, u64)) -> f64 {
     used as f64 / total as f64 * 100.0
 }
 
-/// A scheme, and how many bytes disks hold for each byte of a file: the original and its tracks are stored.
-const REPLICATED: (&str, u64) = ("replicate:3", 6);
-const ERASURE: (&str, u64) = ("erasure", 4);
+/// A scheme, and about how many bytes disks hold for each byte of a file.
+const REPLICATED: (&str, u64) = ("replicate:3", 3);
+const ERASURE: (&str, u64) = ("erasure", 2);
 
 /// The videos in a cluster.
 struct Library<'a> {
@@ -175,20 +177,29 @@ fn state(cluster: &Cluster, at: usize) -> String {
     })
 }
 
-/// Drains a node after a dry run, which must have the same result. `false` when it is refused, which changes nothing.
+/// Drains a node after a dry run, which must have the same result. `false` when it is refused,
+/// which changes nothing.
 fn drain(cluster: &Cluster, tools: &Tools, at: usize) -> bool {
     wait_for("a drain during which the layout stays the same", || {
         drain_within_one_layout(cluster, tools, at)
     })
 }
 
-/// `None` if the drain was refused and the weights of the full nodes changed meanwhile: its reasons cannot be compared
-/// with those of the dry run then.
+/// What the plan of a drain depends on: the layout, and how full the nodes say they are.
+fn plan_inputs(cluster: &Cluster, tools: &Tools) -> (Epoch, Vec<Value>) {
+    let nodes = poll_slowly("the list of nodes", || cluster.list_nodes(0));
+    let used_bytes = nodes.iter().map(|node| node["disk_used_bytes"].clone()).collect();
+    (layout(tools).epoch, used_bytes)
+}
+
+/// `None` if the drain was refused and cannot be compared with the dry run, because the weights of
+/// the full nodes changed meanwhile, or a rebalance took a disk over the limit.
 fn drain_within_one_layout(cluster: &Cluster, tools: &Tools, at: usize) -> Option<bool> {
     let id = cluster.id(at, 0).expect("the node is listed");
     let dry_run = || tools.vsctl(&["node", "drain", &id, "--dry-run", "-o", "json"]);
 
-    let epoch = layout(tools).epoch;
+    let inputs = plan_inputs(cluster, tools);
+    let (epoch, _) = inputs;
     let expected = dry_run();
     let plan = expected.json();
     let why: Vec<_> = plan["why"]
@@ -204,12 +215,19 @@ fn drain_within_one_layout(cluster: &Cluster, tools: &Tools, at: usize) -> Optio
     );
 
     let output = tools.vsctl(&["node", "drain", &id, "-o", "json"]);
-    assert_eq!(output.code, expected.code, "not as in the dry run: {output}\n{expected}");
+    let is_as_in_dry_run = output.code == expected.code;
+    assert!(
+        is_as_in_dry_run || plan_inputs(cluster, tools) != inputs,
+        "not as in the dry run, though nothing has changed: {output}\n{expected}"
+    );
     if output.code == 0 {
         assert_eq!(output.json()["state"], "draining", "{output}");
         return Some(true);
     }
     output.fails(11, "VS-E1101");
+    if !is_as_in_dry_run {
+        return None;
+    }
     expected.fails(11, "VS-E1101");
     assert!(output.err.contains("would be"), "{output}");
 
@@ -218,7 +236,8 @@ fn drain_within_one_layout(cluster: &Cluster, tools: &Tools, at: usize) -> Optio
         return None;
     }
 
-    // Disks change between the calls, so a node near the limit counts only if the later dry run names it too.
+    // Disks change between the calls, so a node near the limit counts only if the later dry run
+    // names it too.
     let later = later["why"].to_string();
     let others: BTreeSet<_> =
         cluster.others(at).into_iter().filter_map(|other| cluster.id(other, 0)).collect();
@@ -244,7 +263,8 @@ fn a_nearly_full_cluster_rebalances_and_drains_a_node_only_if_the_others_have_sp
     let Some(disks) = Disks::new(&[128; 7]) else { return };
     let (mut cluster, tools) = disks.start(5);
     let mut library = Library::new(&disks, &tools, &[ERASURE, REPLICATED, ERASURE]);
-    // no further than needed: placement is random, and at a mean of 90 % some nodes may refuse an upload
+    // no further than needed: placement is random, and at a mean of 90 % some nodes may refuse an
+    // upload
     (87..=90)
         .take_while(|_| disks.fill(5) <= 87.0)
         .for_each(|percent| library.fill(&cluster, percent));
@@ -360,7 +380,8 @@ fn a_small_disk_gets_less_weight_by_itself() {
     drop(cluster);
 }
 
-/// Requires that an upload without space is refused before any bytes are sent, with a reason for each node.
+/// Requires that an upload without space is refused before any bytes are sent, with a reason for
+/// each node.
 fn assert_refused_at_once(cluster: &Cluster, tools: &Tools) {
     let sessions =
         || tools.vsctl(&["session", "ls", "--all", "-o", "json"]).ok().json()["items"].clone();

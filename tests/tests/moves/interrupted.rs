@@ -1,5 +1,5 @@
-//! Moves and scheme changes whose leader or receiver is killed or frozen: they complete, and every video can be read
-//! all the time with two nodes down.
+//! Moves and scheme changes whose leader or receiver is killed or frozen: they complete, and every
+//! video can be read all the time with two nodes down.
 
 use vs_tests::{
     Cluster, Tools,
@@ -46,7 +46,8 @@ fn prepare(nodes: usize, schemes: &[&str]) -> (Cluster, Tools, StoredVideos) {
 /// The progress in percent; `None` while it is unavailable.
 type Progress<'a> = &'a dyn Fn(&Tools) -> Option<u64>;
 
-/// Injects faults at evenly spread moments of the progress. Returns the faults that are left when it ends.
+/// Injects faults at evenly spread moments of the progress. Returns the faults that are left when
+/// it ends.
 fn interrupt_throughout<'a>(
     cluster: &mut Cluster,
     stored: &mut StoredVideos,
@@ -93,8 +94,8 @@ fn migration_progress(tools: &Tools) -> Option<u64> {
     )
 }
 
-/// A node joins and is drained again, both while these faults hit the leader and a receiver. Repeated until all faults
-/// were injected.
+/// A node joins and is drained again, both while these faults hit the leader and a receiver.
+/// Repeated until all faults were injected.
 fn assert_moves_complete(faults: &[(Target, Fault)]) {
     let (mut cluster, tools, mut stored) = prepare(5, &["replicate:3", "erasure"]);
     let added = cluster.size();
@@ -156,8 +157,8 @@ fn assert_survives(cluster: &mut Cluster, stored: &StoredVideos, receiver: usize
     stored.assert_survives(cluster, &[other, receiver]);
 }
 
-/// A video changes its scheme while these faults hit the leader and a receiver. Repeated until all faults were
-/// injected.
+/// A video changes its scheme while these faults hit the leader and a receiver. Repeated until all
+/// faults were injected.
 fn assert_change_completes(from: Scheme, to: Scheme, mut faults: &[(Target, Fault)]) {
     let (mut cluster, tools, mut stored) = prepare(5, &[from.flag]);
     let video = stored.videos[0].clone();

@@ -1,5 +1,5 @@
-//! Layout changes, one after the other and several at once: no more bytes are moved than the layouts require, and
-//! twenty clients go on without an error.
+//! Layout changes, one after the other and several at once: no more bytes are moved than the
+//! layouts require, and twenty clients go on without an error.
 
 use std::{
     sync::atomic::{AtomicBool, Ordering},
@@ -25,8 +25,9 @@ use vs_tests::{
 const MOVED_PERCENT_MAX: u64 = 110;
 /// Most relative error of a new node's share of the bytes.
 const SHARE_ERROR_MAX: f64 = 0.15;
-/// Six hundred chunks of 30 to 40 KiB. With three replicas a sixth node gets each with a probability of one half, so
-/// its share has a standard deviation of 4 %. It is lower for a fourth node, and for two hundred stripes.
+/// Six hundred chunks of 30 to 40 KiB. With three replicas a sixth node gets each with a
+/// probability of one half, so its share has a standard deviation of 4 %. It is lower for a fourth
+/// node, and for two hundred stripes.
 const MANY_CHUNKS_BYTES: u64 = 22 << 20;
 const VIDEO_BYTES: u64 = 8 << 20;
 /// Plays for 48 s.
@@ -121,8 +122,8 @@ fn a_new_node_gets_an_equal_share() {
     cluster.assert_raft_safety();
 }
 
-/// Adds a node, and changes the weight of one, drains one, changes the zone of one and removes one, without waiting for
-/// the moves.
+/// Adds a node, and changes the weight of one, drains one, changes the zone of one and removes one,
+/// without waiting for the moves.
 fn change_layout_five_times(
     cluster: &mut Cluster,
     tools: &Tools,

@@ -1,4 +1,5 @@
-//! A cluster that grows and shrinks while a video is downloaded: as many bytes move as planned, and no download fails.
+//! A cluster that grows and shrinks while a video is downloaded: as many bytes move as planned, and
+//! no download fails.
 
 use std::{
     sync::atomic::{AtomicBool, AtomicU64},

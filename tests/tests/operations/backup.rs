@@ -23,7 +23,8 @@ use vs_tests::{
 
 const SUBTITLES: &str = "1\n00:00:00,200 --> 00:00:01,800\nBonsoir\n";
 
-/// Runs a backup command, and requires its exit code and that it tells of exactly these videos. Returns the bytes of all.
+/// Runs a backup command, and requires its exit code and that it tells of exactly these videos.
+/// Returns the bytes of all.
 #[track_caller]
 fn assert_run(tools: &Tools, line: &str, code: i32, expected: &[(&str, &str)]) -> u64 {
     let output = vsctl(tools, &format!("backup {line} -o jsonl"));
@@ -65,7 +66,8 @@ fn record_of(tools: &Tools, video: &Video) -> PathBuf {
     tools.home().join(format!("b/v-stack/videos/{}.json", video.id))
 }
 
-/// Uploads a film with two languages of sound and subtitles in it, and French subtitles and a poster beside it.
+/// Uploads a film with two languages of sound and subtitles in it, and French subtitles and a
+/// poster beside it.
 fn store_with_sidecars(node: &Node, flags: &[&str]) -> Video {
     let (film, poster) = (node.work_dir().join("film.mkv"), node.work_dir().join("film.jpg"));
     fs::copy(Clip::Bilingual.path(), &film).expect("the clip is copied");
@@ -86,7 +88,8 @@ fn store_with_sidecars(node: &Node, flags: &[&str]) -> Video {
     video
 }
 
-/// The tracks of a video by name. Picture and sound are without their hashes, because they are made anew.
+/// The tracks of a video by name. Picture and sound are without their hashes, because they are made
+/// anew.
 fn tracks(tools: &Tools, id: &str) -> Vec<Value> {
     let describe = |track: &Value| {
         let hash =
@@ -318,7 +321,7 @@ fn damage_to_a_backup_is_found_not_restored_and_mended() {
 }
 
 #[test]
-fn a_killed_backup_is_sound_and_resumes_and_so_does_a_restore() {
+fn a_killed_backup_says_what_it_lacks_and_resumes_and_so_does_a_restore() {
     let (node, proxy, tools) = Node::start_behind_proxy();
     let (small, large) = (store(&node, 1, &[]), Video::store(&tools, &Clip::Heavy.path(), &[]));
     proxy.cut_after(size(&large.path) * 3 / 4);
@@ -328,7 +331,19 @@ fn a_killed_backup_is_sound_and_resumes_and_so_does_a_restore() {
     });
     first.kill();
     proxy.restore();
-    assert_run(&tools, "verify b", 0, &[(&small.id, "ok")]);
+    assert_run(&tools, "verify b", 8, &[(&small.id, "ok")]);
+    vsctl(&tools, "backup verify b").fails(8, "VS-E0801").says(&[
+        "✗ 1 video",
+        "did not end",
+        &large.id[..8],
+    ]);
+
+    let partly = Node::start(&[]);
+    assert_run(&tools.at(partly.addr()), "restore b", 8, &[(&small.id, "restored")]);
+    vsctl(&tools.at(partly.addr()), "backup create b")
+        .fails(6, "VS-E0601")
+        .says(&["unfinished backup of another library"]);
+    drop(partly);
 
     // too little for the whole video
     proxy.cut_after(size(&large.path) - (512 << 10));
@@ -376,7 +391,7 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     must(tools, &format!("purge --yes {}", other.id));
     assert_ne!(vsctl(tools, "backup create b --prune --yes").code, 0);
     assert!(record_of(tools, &other).exists(), "a run with a failure prunes nothing");
-    must(tools, "backup verify b");
+    vsctl(tools, "backup verify b").fails(8, "VS-E0801").says(&["2 ok", "could not copy 1 video"]);
     let _ = tools.shell("rmdir b/*.part").ok();
     must(tools, "backup create b");
     let with = |word: &str| find(tools, &format!("b -type f -exec grep -l {word} {{}} +"));
@@ -428,7 +443,8 @@ fn a_damaged_video_is_repaired_in_place() {
     poll_slowly("the video to be damaged", || {
         (tools.show(&video.id)["status"] == "damaged").then_some(())
     });
-    vsctl(tools, "doctor").says(&["1 video damaged", "vsctl backup restore"]);
+    vsctl(tools, "doctor")
+        .says(&["1 video with chunks that cannot be rebuilt", "vsctl backup restore"]);
 
     // the good copy stays
     must(tools, "backup create b --verify --prune --yes");

@@ -1,4 +1,5 @@
-//! Starts that must not cost a library: disks that are not mounted, forgotten directories, wrong configurations.
+//! Starts that must not cost a library: disks that are not mounted, forgotten directories, wrong
+//! configurations.
 
 use std::{fs, os::unix::net::UnixDatagram};
 
@@ -41,7 +42,11 @@ fn a_directory_with_chunks_cannot_be_forgotten() {
     node.add_setting("storage.dirs=");
     let _ = node.tools().shell(node.vsd(&["serve"]).after("have copies: ")).ok();
     node.restart();
-    node.tools().vsctl(&["status"]).ok().says(&["new disk) is missing"]);
+
+    // The directory was given up, so what is reported is the video whose only chunks it had.
+    vs_tests::wait::poll_slowly("the video to be known as damaged", || {
+        (node.tools().show(&video.id)["status"] == "damaged").then_some(())
+    });
 }
 
 #[test]
@@ -89,7 +94,8 @@ fn an_unmounted_disk_is_no_new_library_and_clients_notice_one() {
 fn all_mistakes_of_a_configuration_are_named_and_a_tilde_is_the_home() {
     let home = tempfile::tempdir().expect("a folder is created");
     let tools = Tools::new(home.path(), String::new());
-    let text = "[node]\nadvertise = \"127.0.0.1\"\nzoen = \"a\"\n[log]\nlevel = \"verbose\"\n[upload]\nconcurrency = \"2\"\n";
+    let text = "[node]\nadvertise = \"127.0.0.1\"\nzoen = \"a\"\n[log]\nlevel = \
+                \"verbose\"\n[upload]\nconcurrency = \"2\"\n";
     fs::write(home.path().join("bad.toml"), text).expect("the file is written");
     let checked = tools.shell("vsd check-config bad.toml");
     checked.fails(3, "VS-E0301").says(&[

@@ -1,8 +1,10 @@
 //! Starting, watching, deploying and backing up a library.
 
 mod backup;
+mod backup_accounts;
 mod demo;
 mod deployment;
 mod first_start;
+mod hints;
 mod monitoring;
 mod serve;

@@ -1,4 +1,5 @@
-//! What an operator watches: `vsctl doctor`, `top`, `logs` and `events`, `/healthz`, `/metrics`, the cluster version.
+//! What an operator watches: `vsctl doctor`, `top`, `logs` and `events`, `/healthz`, `/metrics`,
+//! the cluster version.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -25,7 +26,7 @@ use vs_tests::{
 };
 
 /// What the release before this one stored and served.
-const PREVIOUS: &str = "tests/fixtures/1c6f023";
+const PREVIOUS: &str = "tests/fixtures/e94d0a2";
 
 fn store(node: &Node, number: u64, title: &str) -> Video {
     Video::store(
@@ -89,7 +90,8 @@ impl Drop for Watched {
     }
 }
 
-/// The status of each check, for several nodes the first that is not `ok`. Requires remedies, and the matching exit code.
+/// The status of each check, for several nodes the first that is not `ok`. Requires remedies, and
+/// the matching exit code.
 #[track_caller]
 fn doctor(tools: &Tools, flags: &[&str]) -> BTreeMap<String, String> {
     let (output, mut checks) =
@@ -436,7 +438,7 @@ fn the_metrics_of_earlier_releases_keep_their_names_and_labels() {
     store(&node, 1, "Evening");
     must(node.tools(), "scrub start --wait");
     let served = node.metrics();
-    let earlier = fs::read_to_string(repo::root().join(PREVIOUS).join("metrics.txt"))
+    let earlier = fs::read_to_string(repo::root().join("tests/fixtures/1c6f023/metrics.txt"))
         .expect("the file is readable");
     assert!(earlier.lines().count() > 80);
     let labels =
@@ -469,7 +471,8 @@ fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
     let mut cluster = upgraded(&[]);
     let tools = cluster.tools(0).clone();
     store(cluster.node(0), 1, "Meanwhile").assert_reads(&tools);
-    vsctl(&tools, "backup create b").ok().says(&["3 added", "needs cluster version 8"]);
+    vsctl(&tools, "backup create b").ok().says(&["3 added"]);
+    vsctl(&tools, "backup restore b").ok().says(&["3 present", "before cluster version 9"]);
     cluster.kill(0);
     cluster.restart(0);
     vsctl(&tools, "cluster upgrade status")
@@ -478,12 +481,12 @@ fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
     assert_checks(&doctor(&tools, &["--fix"]), "warning", &["cluster-version"]);
     vsctl(&tools, "cluster upgrade finish").fails(12, "VS-E1201").says(&["no node can go back"]);
     must(&tools, "cluster upgrade finish --dry-run");
-    assert_eq!(version(&tools), json!([7, true]));
+    assert_eq!(version(&tools), json!([8, true]));
 
     vsctl(&tools, "cluster upgrade finish --yes")
         .ok()
         .says(&["not possible", "the upgrade is complete"]);
-    assert_eq!(version(&tools), json!([8, false]));
+    assert_eq!(version(&tools), json!([9, false]));
     must(&tools, "backup create b");
     assert_checks(&doctor(&tools, &[]), "ok", &["cluster-version", "backup"]);
 }
@@ -493,7 +496,7 @@ fn the_cluster_version_rises_after_the_delay() {
     let began = Instant::now();
     let cluster = upgraded(&["metadata.upgrade_delay=3s"]);
     poll_slowly("the version to rise", || {
-        (version(cluster.tools(0)) == json!([8, false])).then_some(())
+        (version(cluster.tools(0)) == json!([9, false])).then_some(())
     });
     assert!(began.elapsed().as_secs() >= 3);
 }

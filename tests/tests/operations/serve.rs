@@ -190,6 +190,7 @@ fn put_chunk(node: &Node, asset: u64, bytes: &[u8]) -> (String, Answer) {
 #[test]
 fn chunks_can_be_put_and_read_but_not_deleted_over_http() {
     let node = Node::start(&[]);
+    node.tools().configure(&[("originals.derive", "off")]);
     let video = node.tools().upload(&Clip::Standard.path(), &[]);
     let asset = node.tools().show(&video.id)["asset"].as_u64().expect("the asset is a number");
     let file = fs::read(Clip::Standard.path()).expect("the file is readable");
@@ -197,7 +198,8 @@ fn chunks_can_be_put_and_read_but_not_deleted_over_http() {
         http::ask(node.addr(), method, path, headers, body).expect("the node answers")
     };
 
-    // the original is cut into chunks of nearly equal size, so their hashes can be computed from the file
+    // the original is cut into chunks of nearly equal size, so their hashes can be computed from
+    // the file
     let count = file.len().div_ceil(CHUNK_BYTES_MAX);
     let sizes = [file.len().div_ceil(count), CHUNK_BYTES_MAX];
     let found = sizes.into_iter().map(|size| &file[..size.min(file.len())]).find_map(|chunk| {

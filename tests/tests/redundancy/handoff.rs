@@ -1,5 +1,5 @@
-//! Uploads while nodes are down, frozen or full: other nodes hold replicas for them (handoff) or replicas are written
-//! later, and acknowledged videos survive further losses (DUR-1).
+//! Uploads while nodes are down, frozen or full: other nodes hold replicas for them (handoff) or
+//! replicas are written later, and acknowledged videos survive further losses (DUR-1).
 
 use std::{fs, io::Write};
 
@@ -58,7 +58,8 @@ fn uploads_succeed_while_nodes_are_down_or_frozen_and_survive_two_losses() {
         tools.show(&striped.id)
     );
 
-    // The last stripe of a track may have fewer than five members, and only such a stripe leaves a node for a handoff.
+    // The last stripe of a track may have fewer than five members, and only such a stripe leaves a
+    // node for a handoff.
     let widths: Vec<_> =
         chunk_groups(&tools, &striped.id).iter().map(|stripe| stripe.width as u64).collect();
     let spare_nodes: u64 = widths.iter().map(|width| 5 - width).sum();
@@ -95,8 +96,8 @@ fn uploads_succeed_while_nodes_are_down_or_frozen_and_survive_two_losses() {
     cluster.assert_raft_safety();
 }
 
-/// A stripe needs four of its five members. With three nodes an upload waits, names the missing ones, and leaves
-/// nothing when it is cancelled.
+/// A stripe needs four of its five members. With three nodes an upload waits, names the missing
+/// ones, and leaves nothing when it is cancelled.
 #[test]
 fn an_upload_without_enough_nodes_names_the_missing_ones_and_waits_for_them() {
     let mut cluster = Cluster::start(5, &[]);

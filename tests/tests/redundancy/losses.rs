@@ -1,4 +1,5 @@
-//! Videos survive the loss of any two nodes, of a zone, of a data directory, and damaged replicas (DUR-1, INT-1).
+//! Videos survive the loss of any two nodes, of a zone, of a data directory, and damaged replicas
+//! (DUR-1, INT-1).
 
 use std::fs;
 
@@ -81,7 +82,8 @@ fn a_whole_zone_may_be_lost() {
     cluster.assert_raft_safety();
 }
 
-/// Every replica on two nodes is damaged: none is returned, and all are found, counted and repaired.
+/// Every replica on two nodes is damaged: none is returned, and all are found, counted and
+/// repaired.
 #[test]
 fn damaged_chunks_are_found_counted_and_repaired() {
     let mut cluster = Cluster::start(5, &["storage.scrub_rate=1GiB/s"]);
@@ -161,8 +163,8 @@ fn the_chunks_of_a_lost_directory_are_repaired_into_another_one() {
     video.assert_downloads(cluster.tools(two_dirs), &["--stale"]);
 }
 
-/// No intact replica of a chunk is left: this is reported, no wrong bytes are returned, and uploading the file again
-/// repairs the video.
+/// No intact replica of a chunk is left: this is reported, no wrong bytes are returned, and
+/// uploading the file again repairs the video.
 #[test]
 fn a_lost_chunk_is_reported_and_repaired_by_uploading_the_file_again() {
     let mut cluster = Cluster::start(3, &[]);

@@ -5,3 +5,4 @@ mod losses;
 mod repair;
 mod schemes;
 mod storms;
+mod unstored;

@@ -1,4 +1,5 @@
-//! Automatic repair after nodes are lost, also when leaders are killed or frozen meanwhile (DUR-1, DUR-2).
+//! Automatic repair after nodes are lost, also when leaders are killed or frozen meanwhile (DUR-1,
+//! DUR-2).
 
 use vs_tests::{
     Cluster, Output, Tools,

@@ -1,4 +1,5 @@
-//! Redundancy schemes that change as the cluster grows, by policy and by command, while videos are read.
+//! Redundancy schemes that change as the cluster grows, by policy and by command, while videos are
+//! read.
 
 use std::{
     sync::atomic::{AtomicBool, AtomicU64},
@@ -19,7 +20,8 @@ const VIDEO_BYTES: u64 = 12 << 20;
 const ERASURE: &str = "erasure(3+2)";
 const REPLICATED: &str = "replicate(3)";
 const DEFERRED: &str = "erasure deferred: 5 nodes needed, 3 up";
-/// Most disk bytes for each byte of a striped video: more than 5/3 because the last stripes are not full.
+/// Most disk bytes for each byte of a striped video: more than 5/3 because the last stripes are not
+/// full.
 const ERASURE_RATIO_MAX: f64 = 1.8;
 /// Disk bytes for each byte of a replicated video.
 const REPLICATED_RATIO: f64 = 3.0;
@@ -153,7 +155,8 @@ async fn count_view(cluster: &Cluster, video: &Video) {
     let _ = client.meta().count_view(v1::CountViewRequest { video: video.id.clone() }).await;
 }
 
-/// By policy a video becomes cold with age, hot with views, and cold again only with far fewer views.
+/// By policy a video becomes cold with age, hot with views, and cold again only with far fewer
+/// views.
 #[test]
 fn a_video_with_views_is_replicated_until_it_is_cold_again() {
     let mut cluster = Cluster::start(5, &[]);

@@ -1,4 +1,5 @@
-//! Man pages and completion scripts are what the code says, and help is readable. `VS_FIX=1` writes the files instead of comparing.
+//! Man pages and completion scripts are what the code says, and help is readable. `VS_FIX=1` writes
+//! the files instead of comparing.
 
 use std::{fs, path::PathBuf};
 
@@ -52,8 +53,9 @@ fn man_pages_and_completions_are_what_the_code_says() {
 fn config_page() -> String {
     let sample = repo::text("config/vsd.toml").expect("the sample is there");
     let mut page = format!(
-        ".\\\" Generated from config/vsd.toml; do not edit.\n.TH vsd.toml 5 \"\" \"V-Stack {release}\" \"V-Stack\"\n\
-         .SH NAME\nvsd.toml \\- configuration of the V\\-Stack daemon\n.SH DESCRIPTION\n",
+        ".\\\" Generated from config/vsd.toml; do not edit.\n.TH vsd.toml 5 \"\" \"V-Stack \
+         {release}\" \"V-Stack\"\n.SH NAME\nvsd.toml \\- configuration of the V\\-Stack \
+         daemon\n.SH DESCRIPTION\n",
         release = docs_release()
     );
     let (mut remarks, mut section) = (Vec::new(), String::new());

@@ -1,13 +1,15 @@
-//! Imports run one way: down the list of a crate's folders, never in a circle, and never from the file above.
+//! Imports run one way: down the list of a crate's folders, never in a circle, and never from the
+//! file above.
 //!
-//! A reader of `use` lines and of paths that begin with `crate`, `self` or `super` is enough for that.
+//! A reader of `use` lines and of paths that begin with `crate`, `self` or `super` is enough for
+//! that.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use vs_tests::repo;
 
-/// Each crate's top-level modules, the highest first: a module uses those below it. `man/guide/architecture.md#imports`
-/// says what each is for.
+/// Each crate's top-level modules, the highest first: a module uses those below it.
+/// `man/guide/architecture.md#imports` says what each is for.
 const LAYERS: &[(&str, &[&str])] = &[
     (
         "vsd/core/src",
@@ -19,6 +21,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "encode",
             "stream",
             "upload",
+            "derive",
             "maintenance",
             "gc",
             "layout",
@@ -26,7 +29,6 @@ const LAYERS: &[(&str, &[&str])] = &[
             "storage",
             "meta",
             "raft",
-            "mutants",
             "rate",
             "timing",
         ],
@@ -38,30 +40,41 @@ const LAYERS: &[(&str, &[&str])] = &[
             "commands",
             "port",
             "gateway",
+            "grpc",
             "operations",
             "access",
-            "api",
+            "admin",
+            "encode",
+            "library",
             "join",
             "repair",
             "upload",
+            "ffmpeg",
             "gc",
             "cluster",
+            "dev",
+            "faults",
             "testing",
+            "http",
             "rpc",
             "meta",
+            "call",
             "raft",
             "tls",
             "maintenance",
             "storage",
             "logging",
             "metrics",
-            "caller",
             "config",
+            "recorded",
             "system",
             "steps",
         ],
     ),
-    ("vsctl/src", &["cli", "testing", "commands", "help", "completion", "tables", "app", "output"]),
+    (
+        "vsctl/src",
+        &["cli", "bench", "lab", "commands", "help", "completion", "tables", "app", "output"],
+    ),
     (
         "vsplay/src",
         &[
@@ -71,7 +84,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "external",
             "playback",
             "terminal",
-            "sound",
+            "audio",
             "decode",
             "ffplay",
             "chunk_store",
@@ -80,10 +93,10 @@ const LAYERS: &[(&str, &[&str])] = &[
             "options",
         ],
     ),
-    ("proto/client/src", &["cli", "json", "read", "testing", "connect"]),
+    ("proto/client/src", &["cli", "read", "faulty_link", "connect"]),
 ];
 /// Crates without folders of their own: only circles are looked for.
-const FLAT: &[&str] = &["vsplay/core/src", "proto/core/src"];
+const FLAT: &[&str] = &["vsplay/core/src", "proto/core/src", "proto/json/src"];
 
 type Module = Vec<String>;
 

@@ -1,7 +1,9 @@
 //! Rules for the files of the repository. These tests start no node.
 
+mod backed_up;
 mod citations;
 mod drift;
 mod imports;
+mod mutants;
 mod rocksdb_build;
 mod tidy;

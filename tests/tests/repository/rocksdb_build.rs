@@ -20,7 +20,8 @@ fn write_script(path: &Path, text: &str) {
     fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("the mode is set");
 }
 
-/// Sources as librocksdb-sys lays them out. The two files of the first unit define the same private name.
+/// Sources as librocksdb-sys lays them out. The two files of the first unit define the same private
+/// name.
 fn write_sources(sources: &Path) {
     fs::create_dir_all(sources.join("rocksdb")).expect("the folder is created");
     fs::write(sources.join("build_version.cc"), "int build_version() { return 1; }\n")

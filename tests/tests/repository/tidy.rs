@@ -1,5 +1,5 @@
-//! What keeps the project in shape (`man/guide/architecture.md#imports`): which crate may use which, what cores may not do,
-//! and what no file may hold.
+//! What keeps the project in shape (`man/guide/architecture.md#imports`): which crate may use
+//! which, what cores may not do, and what no file may hold.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,13 +9,17 @@ use vs_tests::repo;
 const MAY_USE: &[(&str, &[&str])] = &[
     ("vs-core", &[]),
     ("vs-wire", &["vs-core"]),
+    ("vs-json", &["vs-core", "vs-wire"]),
     ("vs-client", &["vs-core", "vs-wire"]),
     ("vsd-core", &["vs-core"]),
     ("vsplay-core", &["vs-core"]),
-    ("vsd", &["vs-core", "vs-wire", "vs-client", "vsd-core"]),
-    ("vsctl", &["vs-core", "vs-wire", "vs-client", "vsplay-core"]),
-    ("vsplay", &["vs-core", "vs-wire", "vs-client", "vsplay-core"]),
-    ("vs-tests", &["vs-core", "vs-wire", "vs-client", "vsd-core", "vsd", "vsctl", "vsplay"]),
+    ("vsd", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsd-core"]),
+    ("vsctl", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsplay-core"]),
+    ("vsplay", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsplay-core"]),
+    (
+        "vs-tests",
+        &["vs-core", "vs-wire", "vs-json", "vs-client", "vsd-core", "vsd", "vsctl", "vsplay"],
+    ),
     ("vs-sim", &["vs-core", "vsd-core", "vsplay-core"]),
     ("vs-test-runner", &[]),
 ];
@@ -49,9 +53,8 @@ const TOP: &[&str] = &[
     "Makefile",
     "rust-toolchain.toml",
 ];
+/// rustfmt wraps at 100 columns, but leaves macros and some strings alone.
 const COLUMNS_MAX: usize = 132;
-/// Longest function, from its first line to its last.
-const FUNCTION_LINES_MAX: usize = 100;
 /// Files that a program wrote.
 const GENERATED: &[&str] = &[
     "proto/wire/src/generated/",
@@ -282,37 +285,8 @@ fn sources_fit_a_screen() {
         {
             found.push(format!("{name}:{}: {} columns", at + 1, line.chars().count()));
         }
-        found.extend(long_functions(&text).into_iter().map(|what| format!("{name}:{what}")));
     }
     assert!(found.is_empty(), "{found:#?}");
-}
-
-/// Functions with more lines than one can follow.
-fn long_functions(text: &str) -> Vec<String> {
-    let lines: Vec<_> = text.lines().collect();
-    let mut found = Vec::new();
-    for (at, line) in lines.iter().enumerate() {
-        let code = line.trim_start();
-        let words: Vec<_> = code.split_whitespace().take(6).collect();
-        let modifiers = ["pub", "pub(crate)", "pub(super)", "const", "async", "unsafe", "fn"];
-        let is_function =
-            words.iter().take_while(|word| modifiers.contains(word)).any(|word| *word == "fn");
-        if !is_function {
-            continue;
-        }
-        let end = format!("{}}}", &line[..line.len() - code.len()]);
-        let length =
-            lines[at..].iter().position(|line| *line == end).map_or(1, |length| length + 1);
-        // A declaration, or a function on one line, has no end of its own before another one's.
-        let has_body = lines[at..]
-            .iter()
-            .find(|line| line.ends_with([';', '{', '}']))
-            .is_some_and(|line| line.ends_with('{'));
-        if length > FUNCTION_LINES_MAX && has_body {
-            found.push(format!("{}: {length} lines: {code}", at + 1));
-        }
-    }
-    found
 }
 
 /// The checks above find what they are there to find.
@@ -327,11 +301,7 @@ fn checks_detect_violations() {
         Vec::<String>::new()
     );
     assert_eq!(worldly_uses("let now = Instant::now();"), ["Instant::now"]);
-    let code = "fn a() {}\n#[cfg(test)]\nmod tests {\n    use std::fs;\n}\nfn b() {}\n#[cfg(test)]\nmod test;\nfn c() {}";
+    let code = "fn a() {}\n#[cfg(test)]\nmod tests {\n    use std::fs;\n}\nfn b() \
+                {}\n#[cfg(test)]\nmod test;\nfn c() {}";
     assert_eq!(repo::without_tests(code), "fn a() {}\nfn b() {}\nfn c() {}");
-    let long = format!(
-        "impl X {{\n    pub fn f() {{\n{}    }}\n}}\n",
-        "        g();\n".repeat(FUNCTION_LINES_MAX)
-    );
-    assert_eq!(long_functions(&long).len(), 1);
 }

@@ -1,4 +1,5 @@
-//! Who may do what: accounts, roles, tokens, links, sessions of browsers, limits, quotas and the audit log.
+//! Who may do what: accounts, roles, tokens, links, sessions of browsers, limits, quotas and the
+//! audit log.
 
 use std::{
     collections::BTreeSet,
@@ -28,21 +29,15 @@ use vs_tests::{
     storage::{Video, list_chunks},
     wait::{TIMEOUT, wait_for},
 };
-use vsd_core::{
-    access::routes::{Need, ROUTES, find_route},
-    meta::table::Scope,
-};
+use vsd_core::access::routes::{ROUTES, find_route};
 
 /// Each may do all that those before it may.
 const CALLERS: [&str; 5] = ["nobody", "viewer", "uploader", "operator", "admin"];
 /// What a node serves beside the `.proto` files and `openapi.json`.
-const UNDESCRIBED: [&str; 9] = [
+const UNDESCRIBED: [&str; 6] = [
     "/grpc.health.v1.Health/Check",
     "/grpc.health.v1.Health/Watch",
     "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
-    "GET /ping",
-    "GET /livez",
-    "GET /readyz",
     "GET /chunk/{asset}/{hash}",
     "HEAD /chunk/{asset}/{hash}",
     "PUT /chunk/{asset}/{hash}",
@@ -90,28 +85,36 @@ fn rpcs() -> Vec<String> {
     methods.collect()
 }
 
-/// Every RPC as its path, and every HTTP route as method and path.
-fn all_routes() -> Vec<String> {
+/// Every RPC as its path, and every HTTP route as method and path, each with the name of what it
+/// needs. The OpenAPI file says that of its routes, and `ROUTES` of the others.
+fn all_routes() -> Vec<(String, Option<String>)> {
     let file = repo::text("proto/openapi.json").expect("the file is text");
     let file: Value = serde_json::from_str(&file).expect("it is JSON");
-    let described = file["paths"].as_object().expect("paths are an object").iter().flat_map(
-        |(path, methods)| {
-            program::keys(methods)
-                .into_iter()
-                .map(move |method| format!("{} {path}", method.to_uppercase()))
-        },
-    );
-    let mut routes: Vec<_> =
-        described.chain(rpcs()).chain(UNDESCRIBED.map(str::to_owned)).collect();
-    // it ends the sessions that the others need
-    routes.sort_by_key(|route| route == "POST /logout");
+
+    let mut routes = Vec::new();
+    for (path, methods) in file["paths"].as_object().expect("paths are an object") {
+        for (method, route) in methods.as_object().expect("methods are an object") {
+            let need = route["x-permission"].as_str().map(str::to_owned);
+            routes.push((format!("{} {path}", method.to_uppercase()), need));
+        }
+    }
+    for route in rpcs().into_iter().chain(UNDESCRIBED.map(str::to_owned)) {
+        let need = line_of(&route).map(|(_, need)| need);
+        routes.push((route, need));
+    }
+
+    // It ends the sessions that the others need.
+    routes.sort_by_key(|(route, _)| route == "POST /logout");
     routes
 }
 
-fn line_of(route: &str) -> Option<(&'static str, Need)> {
-    route
-        .split_once(' ')
-        .map_or_else(|| find_route(None, route), |(method, path)| find_route(Some(method), path))
+/// The line of `ROUTES` for a route, and the name of what it needs.
+fn line_of(route: &str) -> Option<(&'static str, String)> {
+    let (line, need) = match route.split_once(' ') {
+        Some((method, path)) => find_route(Some(method), path)?,
+        None => find_route(None, route)?,
+    };
+    Some((line, need.to_string()))
 }
 
 /// Calls an RPC of any kind with one empty message, and waits for the head of the answer.
@@ -187,14 +190,15 @@ fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
 }
 
 /// The first of [`CALLERS`] that has what a line of the table needs.
-fn lowest_caller(need: Need) -> Option<&'static str> {
+fn lowest_caller(need: &str) -> Option<&'static str> {
     Some(match need {
-        Need::Nothing => "nobody",
-        Need::Account | Need::Play | Need::Download | Need::Scope(Scope::Read) => "viewer",
-        Need::Scope(Scope::Upload) => "uploader",
-        Need::Scope(Scope::Metrics | Scope::Operate) => "operator",
-        Need::Scope(Scope::Admin) => "admin",
-        Need::Node => return None,
+        "nothing" => "nobody",
+        "account" | "play" | "download" | "read" => "viewer",
+        "upload" => "uploader",
+        "metrics" | "operate" => "operator",
+        "admin" => "admin",
+        "node" => return None,
+        other => panic!("`{other}` is no need"),
     })
 }
 
@@ -209,18 +213,16 @@ fn every_route_is_in_the_table_and_serves_only_the_roles_that_it_names() {
     let (mut unused, mut wrong) =
         (ROUTES.iter().flat_map(|(_, lines)| *lines).collect::<BTreeSet<_>>(), Vec::new());
     let mut served = Vec::new();
-    for route in all_routes() {
-        let line = line_of(&route);
+    for (route, need) in all_routes() {
         let is_internal = NOT_FOR_CLIENTS.iter().any(|service| route.starts_with(service));
         assert_eq!(
-            line.is_none(),
+            need.is_none(),
             is_internal,
             "{route} needs a line in vsd/core/src/access/routes.rs"
         );
-        unused.remove(&line.map_or("", |(line, _)| line));
-        let lowest = CALLERS
-            .iter()
-            .position(|name| Some(*name) == line.and_then(|(_, need)| lowest_caller(need)));
+        unused.remove(&line_of(&route).map_or("", |(line, _)| line));
+        let lowest =
+            CALLERS.iter().position(|name| Some(*name) == need.as_deref().and_then(lowest_caller));
         for (rank, (name, token)) in CALLERS.iter().zip(&tokens).enumerate() {
             let expected = match token {
                 _ if lowest.is_some_and(|lowest| rank >= lowest) => Verdict::Served,
@@ -720,8 +722,9 @@ fn requests_bandwidth_and_uploads_are_limited_for_each_token_and_address() {
         [(); 2].map(|()| Issued::by(library.admin(), &["token", "create"]).secret);
     let mut upload = TcpStream::connect(library.tunnel.addr()).expect("the port is open");
     let head = format!(
-        "POST /upload HTTP/1.1\r\nhost: localhost\r\nauthorization: Bearer {greedy}\r\nexpect: 100-continue\r\n\
-         content-type: multipart/form-data; boundary=b\r\ncontent-length: 1000\r\n\r\n"
+        "POST /upload HTTP/1.1\r\nhost: localhost\r\nauthorization: Bearer {greedy}\r\nexpect: \
+         100-continue\r\ncontent-type: multipart/form-data; boundary=b\r\ncontent-length: \
+         1000\r\n\r\n"
     );
     let mut answer = [0; 12];
     upload

@@ -1,5 +1,7 @@
 //! Accounts and permissions, TLS, and encryption at rest.
 
 mod access;
+mod browsers;
 mod encryption;
+mod links;
 mod tls;

@@ -1,4 +1,5 @@
-//! TLS: the first start on a network, join tokens, running clusters that move to it, certificates, clocks and ways back in.
+//! TLS: the first start on a network, join tokens, running clusters that move to it, certificates,
+//! clocks and ways back in.
 
 use std::{
     fs, io,
@@ -52,7 +53,8 @@ fn node_on(ip: &str, folder: &Path) -> (Node, Tools) {
     (node, tools)
 }
 
-/// A handshake as a browser makes it that trusts this certificate: it checks the name and the dates.
+/// A handshake as a browser makes it that trusts this certificate: it checks the name and the
+/// dates.
 fn handshake(addr: &str, trusted_pem: &str) -> io::Result<()> {
     let mut roots = RootCertStore::empty();
     roots
@@ -374,21 +376,19 @@ fn a_cluster_of_an_earlier_release_moves_to_tls_and_starts_again() {
 }
 
 #[test]
-fn a_node_of_an_earlier_release_is_opened_to_a_network_and_gives_up_its_way_back_only_on_purpose() {
-    for (build, can_go_back) in [("cf8cab9", false), ("1c6f023", true)] {
+fn a_node_of_an_earlier_release_is_opened_to_a_network_and_keeps_its_way_back() {
+    for (build, can_go_back) in [("cf8cab9", false), ("1c6f023", false), ("e94d0a2", true)] {
         let (stored, expected) = unpack(build, "one-node");
         let (mut node, tools) = node_on("0.0.0.0", stored.path());
         fs::rename(stored.path().join("n1"), node.data_dir()).expect("the folder is moved");
-        if can_go_back {
-            let refused = node.vsd(&["serve"]);
-            node.add_setting(
-                refused.fails(3, "VS-E0301").says(&["cannot go back"]).after("--set "),
-            );
-        }
         node.restart();
         assert_requires_tls(tools.endpoint());
         let _ = log_in(&tools, &text(&node.data_dir().join("admin.token"))).ok();
         assert_reads_stored(&tools, &expected);
+        assert_eq!(
+            tools.vsctl(&["cluster", "upgrade", "status", "-o", "json"]).ok().json()["can_go_back"],
+            can_go_back
+        );
     }
 }
 

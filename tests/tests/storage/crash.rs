@@ -11,7 +11,8 @@ use vs_tests::{
 
 /// Bytes that the first run sends before it is killed.
 const SENT_FIRST: u64 = 10 << 20;
-/// Bytes of calls that are not the file's, and of those that were in flight when the first run was killed.
+/// Bytes of calls that are not the file's, and of those that were in flight when the first run was
+/// killed.
 const OVERHEAD: u64 = 4 << 20;
 const KILLS: u32 = 3;
 

@@ -155,7 +155,8 @@ fn a_read_only_directory_is_still_served() {
     drop(node);
 }
 
-/// Another program fills the disk: chunks are refused until there is space, everything else continues.
+/// Another program fills the disk: chunks are refused until there is space, everything else
+/// continues.
 #[test]
 fn a_full_disk_can_still_be_read_and_videos_removed() {
     let mut node = Node::start(&[]);

@@ -1,5 +1,5 @@
-//! `vsd fsck` and `vsd inspect` on data directories of a real node: what they find and fix, and that checking changes
-//! nothing.
+//! `vsd fsck` and `vsd inspect` on data directories of a real node: what they find and fix, and
+//! that checking changes nothing.
 
 use std::{
     collections::BTreeMap,
@@ -198,7 +198,7 @@ fn traces_of_a_crash_are_normal_and_damage_is_fixed_where_possible() {
     }
     assert_eq!(snapshot(&node.data_dir()), before);
     let fixed = fsck(&node, &["--fix"]).ok();
-    assert!(fixed.out().contains("mended") && fixed.out().contains("sealed"), "{fixed}");
+    assert!(fixed.out().contains("fixed") && fixed.out().contains("sealed"), "{fixed}");
     let clean = fsck(&node, &["--deep", "--json"]).ok();
     assert_eq!(clean.json()["findings"], Value::Array(vec![]), "{clean}");
 

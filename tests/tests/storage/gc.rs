@@ -83,7 +83,8 @@ fn chunks_that_another_video_uses_are_kept() {
     cluster.assert_raft_safety();
 }
 
-/// A video in the trash is restored. A purged one is stored as a new video, at whatever point garbage collection is.
+/// A video in the trash is restored. A purged one is stored as a new video, at whatever point
+/// garbage collection is.
 #[test]
 fn a_removed_file_can_be_uploaded_again_at_any_time() {
     let (mut cluster, tools) = cluster();

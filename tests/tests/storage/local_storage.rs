@@ -103,7 +103,8 @@ fn a_snapshot_that_finds_no_space_does_not_stop_the_node() {
     node.assert_alive();
 }
 
-/// A node with its chunks on this file system, and the ids of an asset that is live and of one that is dead.
+/// A node with its chunks on this file system, and the ids of an asset that is live and of one that
+/// is dead.
 fn node_on(mount: impl Fn(&Path) -> Option<Mount>) -> Option<(Node, Mount, [u64; 2])> {
     let mut node = Node::start(&[]);
     let dir = node.work_dir().join("disk");
@@ -119,8 +120,8 @@ fn node_on(mount: impl Fn(&Path) -> Option<Mount>) -> Option<(Node, Mount, [u64;
     Some((node, mount, [900_000, dead]))
 }
 
-/// Puts chunks until the disk is full or `count` are there, of which every fourth stays. Then compacts, and returns the
-/// used bytes of the disk before and after.
+/// Puts chunks until the disk is full or `count` are there, of which every fourth stays. Then
+/// compacts, and returns the used bytes of the disk before and after.
 fn fill_and_compact(
     node: &Node,
     mount: &Mount,

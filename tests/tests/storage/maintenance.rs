@@ -1,4 +1,5 @@
-//! Scrub and compaction, and the commands that show and control them: `vsctl scrub`, `compact`, `chunk`.
+//! Scrub and compaction, and the commands that show and control them: `vsctl scrub`, `compact`,
+//! `chunk`.
 
 use nix::sys::signal::Signal;
 use serde_json::Value;

@@ -106,6 +106,7 @@ pub(crate) fn completions(args: &CompletionsArgs, vsctl: &Command) -> anyhow::Re
         output::write_bytes(&docs::completion(vsctl, shell))?;
         return Ok(Exit::Ok);
     }
+
     let shells = Shells::builtins();
     let completer = shells.completer(name).context("a shell without dynamic completion")?;
     let mut script = Vec::new();
@@ -125,6 +126,7 @@ static PAGES: Schema =
 /// Writes the manual pages of `vsctl`.
 pub(crate) fn man(args: &ManArgs, vsctl: &Command, app: &App) -> anyhow::Result<Exit> {
     PAGES.check(&app.style)?;
+
     let pages = docs::man_pages(vsctl)?;
     if !app.dry_run {
         docs::write_all(&args.dir, &pages).map_err(|error| {
@@ -132,6 +134,7 @@ pub(crate) fn man(args: &ManArgs, vsctl: &Command, app: &App) -> anyhow::Result<
                 .because(error)
         })?;
     }
+
     let rows: Vec<_> = pages
         .iter()
         .map(|(path, _)| PageRow { path: args.dir.join(path).display().to_string() })
@@ -158,6 +161,7 @@ struct VersionRow {
 
 static VERSION: Schema = Schema { id: "version", keys: keys::<VersionRow>, columns: &[] };
 
+/// Prints the version of `vsctl`.
 pub(crate) fn version(app: &App) -> anyhow::Result<Exit> {
     let row = VersionRow {
         name: "vsctl",

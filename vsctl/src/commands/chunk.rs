@@ -1,4 +1,5 @@
-//! `vsctl chunk …`: the chunks that one node holds, where they are on its disks, and whether they are intact.
+//! `vsctl chunk …`: the chunks that one node holds, where they are on its disks, and whether they
+//! are intact.
 
 use std::collections::HashSet;
 
@@ -106,7 +107,8 @@ pub(crate) struct ShowArgs {
 #[command(after_help = VERIFY_AFTER_HELP)]
 pub(crate) struct VerifyArgs {
     /// Hashes of chunks, or videos: all their chunks
-    #[arg(value_name = "HASH|VIDEO", required_unless_present = "all", add = ArgValueCompleter::new(completion::videos))]
+    #[arg(value_name = "HASH|VIDEO", required_unless_present = "all")]
+    #[arg(add = ArgValueCompleter::new(completion::videos))]
     what: Vec<String>,
     /// Everything that the node holds
     #[arg(long, conflicts_with = "what")]
@@ -123,10 +125,12 @@ fn hash_prefix(text: &str) -> Result<String, String> {
     }
 }
 
+/// Whether the text can be the start of a chunk's hash.
 pub(crate) fn is_hash_prefix(text: &str) -> bool {
     (PREFIX_MIN..=64).contains(&text.len()) && text.bytes().all(|digit| digit.is_ascii_hexdigit())
 }
 
+/// Runs a subcommand of `vsctl chunk`.
 pub(crate) async fn run(command: ChunkCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         ChunkCommand::Ls(args) => match &args.video {
@@ -141,25 +145,31 @@ pub(crate) async fn run(command: ChunkCommand, app: &App) -> anyhow::Result<Exit
 async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     CHUNKS.check(&app.style)?;
     let at = NodeConnection::open(&args.node, app).await?;
-    let (mut items, mut page_token) = (Vec::new(), args.page_token.clone().unwrap_or_default());
-    // the server may return a short page, because it scans a limited number of chunks at a time
-    while let left @ 1.. =
-        app.list_limit(args.limit).saturating_sub(u32::try_from(items.len()).unwrap_or(u32::MAX))
-    {
-        let page = v1::ListChunksRequest {
+
+    let limit = app.list_limit(args.limit);
+    let mut items = Vec::new();
+    let mut page_token = args.page_token.clone().unwrap_or_default();
+    // The server may return a short page, because it scans a limited number of chunks at a time.
+    loop {
+        let left = limit.saturating_sub(u32::try_from(items.len()).unwrap_or(u32::MAX));
+        if left == 0 {
+            break;
+        }
+        let request = v1::ListChunksRequest {
             prefix: String::new(),
             asset: args.asset.map(|asset| asset.0),
             damaged: args.damaged,
             limit: left.min(PAGE_ITEMS_MAX),
             page_token,
         };
-        let page = app.call_node("ListChunks", at.client.admin().list_chunks(page)).await?;
+        let page = app.call_node("ListChunks", at.client.admin().list_chunks(request)).await?;
         items.extend(page.items.iter().map(|chunk| ChunkRow::new(chunk, at.node)));
         page_token = page.next_page_token;
         if page_token.is_empty() {
             break;
         }
     }
+
     let next = Some(page_token).filter(|token| !token.is_empty());
     output::list(&app.style, &CHUNKS, &items, next.as_deref())?;
     app.print_next_page(next.as_deref());
@@ -173,6 +183,8 @@ async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn ls_of_video(video: &str, args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
     VIDEO_CHUNKS.check(&app.style)?;
+
+    // The page token is the index of the next chunk in play order.
     let token = args.page_token.as_deref().unwrap_or("0");
     let invalid = || {
         Failure::new(ErrorCode::Invalid, format!("`{token}` is not a page token"))
@@ -180,9 +192,11 @@ async fn ls_of_video(video: &str, args: &LsArgs, app: &App) -> anyhow::Result<Ex
     };
     let from: usize = token.parse().map_err(|_| invalid())?;
     let limit = usize::try_from(app.list_limit(args.limit)).unwrap_or(usize::MAX);
+
     let (asset, chunks) = chunks_of(video, app).await?;
     let at = NodeConnection::open(&args.node, app).await?;
-    let (mut items, mut next) = (Vec::new(), None);
+    let mut items = Vec::new();
+    let mut next = None;
     let mut checked = from;
     for some in chunks.get(from..).unwrap_or_default().chunks(limit.clamp(1, VERIFY_CHUNKS)) {
         let names = some.iter().map(|chunk| name(asset, chunk.chunk.hash)).collect();
@@ -202,6 +216,7 @@ async fn ls_of_video(video: &str, args: &LsArgs, app: &App) -> anyhow::Result<Ex
             break;
         }
     }
+
     output::list(&app.style, &VIDEO_CHUNKS, &items, next.as_deref())?;
     app.print_next_page(next.as_deref());
     Ok(Exit::Ok)
@@ -211,7 +226,7 @@ fn name(asset: AssetId, hash: Hash) -> v1::ChunkName {
     v1::ChunkName { asset: asset.0, hash: hash.0.to_vec() }
 }
 
-/// All chunks of a video in play order, track by track.
+/// All stored chunks of a video in play order, track by track.
 async fn chunks_of(video: &str, app: &App) -> Result<(AssetId, Vec<TrackChunk>), Failure> {
     let name = app.resolve_video(video).await?;
     let manifest = app.load_manifest(&name).await?;
@@ -225,7 +240,8 @@ pub(crate) async fn find_by_prefix(
     at: &NodeConnection,
     app: &App,
 ) -> Result<Vec<v1::ChunkInfo>, Failure> {
-    let (mut found, mut page_token) = (Vec::new(), String::new());
+    let mut found = Vec::new();
+    let mut page_token = String::new();
     loop {
         let prefix = prefix.to_ascii_lowercase();
         let asset = asset.map(|asset| asset.0);
@@ -249,6 +265,7 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
     CHUNKS.check(&app.style)?;
     let at = NodeConnection::open(&args.node, app).await?;
     let found = find_by_prefix(&args.hash, args.asset, &at, app).await?;
+
     let chunk = match found.as_slice() {
         [] => {
             return Err(Failure::new(
@@ -273,6 +290,7 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
                 .into());
         }
     };
+
     output::item(&app.style, &CHUNKS, &ChunkRow::new(chunk, at.node), render_text)?;
     Ok(Exit::Ok)
 }
@@ -306,12 +324,14 @@ struct VerifyResult {
 async fn verify(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     CHUNKS.check(&app.style)?;
     let at = NodeConnection::open(&args.node, app).await?;
+
     let mut names = Vec::new();
     for what in &args.what {
         names.extend(resolve_chunks(what, &at, app).await?);
     }
     let mut known = HashSet::new();
     names.retain(|name| known.insert((name.asset, name.hash.clone())));
+
     let reporter = app.progress_reporter();
     let mut verified = VerifyResult::default();
     {
@@ -335,18 +355,14 @@ async fn verify(args: VerifyArgs, app: &App) -> anyhow::Result<Exit> {
         }
     }
     drop(reporter);
-    if app.style.is_for_people() {
-        if !verified.bad.is_empty() {
-            output::list(&app.style, &CHUNKS, &verified.bad, None)?;
-        } else {
-            let size = human::bytes(&app.style, verified.intact_bytes);
-            output::write(&format!(
-                "✓ {} chunks intact on {}  {size}\n",
-                verified.intact, at.node
-            ))?;
-        }
-    } else {
+
+    if !app.style.is_for_people() {
         output::list(&app.style, &CHUNKS, &verified.rows, None)?;
+    } else if verified.bad.is_empty() {
+        let size = human::bytes(&app.style, verified.intact_bytes);
+        output::write(&format!("✓ {} chunks intact on {}  {size}\n", verified.intact, at.node))?;
+    } else {
+        output::list(&app.style, &CHUNKS, &verified.bad, None)?;
     }
     verified.check(at.node)?;
     Ok(Exit::Ok)
@@ -366,6 +382,7 @@ async fn resolve_chunks(
                 .map(|chunk| v1::ChunkName { asset: chunk.asset, hash: chunk.hash })
                 .collect());
         }
+        // Only a prefix of the shortest length may also be the id of a video.
         if what.len() > PREFIX_MIN {
             return Err(Failure::new(
                 ErrorCode::NotFound,
@@ -415,6 +432,7 @@ async fn verify_some(
     let mut answers =
         app.call_node("VerifyChunks", at.client.admin().verify_chunks(request)).await?;
     let keep = !app.style.is_for_people();
+
     loop {
         let message = tokio::time::timeout(app.call_timeout(), answers.message()).await;
         let slow =
@@ -441,6 +459,7 @@ impl VerifyResult {
             ChunkState::Unreadable => self.unreadable += 1,
             _ => self.damaged += 1,
         }
+
         let is_bad = chunk.state() != ChunkState::Intact;
         if is_bad {
             self.bad.push(row.clone());
@@ -451,11 +470,13 @@ impl VerifyResult {
         is_bad
     }
 
+    /// Fails with `Integrity` unless all chunks are intact.
     fn check(&self, node: NodeId) -> Result<(), Failure> {
         let all = self.intact + self.damaged + self.missing + self.unreadable;
         if self.intact == all {
             return Ok(());
         }
+
         let counts =
             [(self.damaged, "damaged"), (self.missing, "missing"), (self.unreadable, "unreadable")];
         let counts = counts
@@ -463,6 +484,7 @@ impl VerifyResult {
             .filter(|(count, _)| *count > 0)
             .map(|(count, what)| format!("{count} {what}"));
         let what = format!("{} of {all} chunks on {node}", counts.collect::<Vec<_>>().join(", "));
+
         let mut failure = Failure::new(ErrorCode::Integrity, what);
         let line = |row: &ChunkRow| format!("{}  {}  {}", row.hash, row.asset, row.state);
         failure.why.extend(self.bad.iter().take(NAMED_MAX).map(line));

@@ -1,25 +1,23 @@
 //! `vsctl cluster …`: the Raft group of the metadata.
 
-use std::path::PathBuf;
 use std::{
     io::{self, IsTerminal},
     ops::ControlFlow,
+    path::PathBuf,
     time::Duration,
 };
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::{
-    connect::{Client, follow::watch_cluster},
-    json::{
-        cluster::{ClusterRow, MemberRow, fault_tolerance},
-        values::node_name,
-    },
-};
+use vs_client::{connect::follow::watch_cluster, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
     unit::{format_hms, human_duration},
+};
+use vs_json::{
+    cluster::{ClusterRow, MemberRow, fault_tolerance},
+    values::{Timestamp, node_name},
 };
 use vs_wire::v1;
 
@@ -139,6 +137,7 @@ pub(crate) struct SnapshotArgs {
 #[command(after_help = VERIFY_AFTER_HELP)]
 pub(crate) struct VerifyArgs {}
 
+/// Runs a subcommand of `vsctl cluster`.
 pub(crate) async fn run(command: ClusterCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         ClusterCommand::Status(StatusArgs {}) => show(app).await,
@@ -195,14 +194,16 @@ async fn watch(app: &App) -> anyhow::Result<Exit> {
     CLUSTER_WATCH.check(&app.style)?;
     let is_table = app.style.is_for_people() && app.style.columns.is_empty();
     let redraw = is_table && io::stdout().is_terminal();
-    let (mut has_state, mut result) = (false, Ok(()));
+
+    let mut has_state = false;
+    let mut result = Ok(());
     let mut attempts_left = app.cluster().endpoints().len();
     watch_cluster(app.cluster(), |state| {
         let written = match state {
             Err(failure) => {
                 attempts_left = attempts_left.saturating_sub(1);
                 if !has_state && attempts_left == 0 {
-                    // no endpoint has ever answered
+                    // No endpoint has ever answered.
                     Err(failure.into())
                 } else {
                     app.print_message(&format!("{failure}; retrying"));
@@ -239,7 +240,7 @@ row! {
     struct WatchRow(state: &v1::ClusterState) {
         #[serde(flatten)]
         cluster: ClusterRow = ClusterRow::new(state),
-        at: Option<String> = timestamp(state.at_ms),
+        at: Option<Timestamp> = timestamp(state.at_ms),
         age_ms: Option<u64> = state.age_ms,
         elections: u64 = state.elections,
         last_election_ms: Option<u64> = state.last_election_ms,
@@ -261,6 +262,7 @@ async fn members(app: &App) -> anyhow::Result<Exit> {
     MEMBERSHIPS.check(&app.style)?;
     let answer = app.status().await?;
     app.print_staleness(answer.age_ms);
+
     let node = |id| answer.nodes.iter().find(|node| node.id == id);
     let members = answer.cluster.iter().flat_map(|cluster| &cluster.members);
     let rows: Vec<_> = members.map(|member| MembershipRow::new(member, node(member.id))).collect();
@@ -270,12 +272,15 @@ async fn members(app: &App) -> anyhow::Result<Exit> {
 
 async fn transfer(args: TransferArgs, app: &App) -> anyhow::Result<Exit> {
     TRANSFERS.check(&app.style)?;
+
     let request =
         v1::TransferLeadershipRequest { to: args.node.map(|node| node.0), dry_run: app.dry_run };
-    let transfer =
-        |client: Client, request| async move { client.admin().transfer_leadership(request).await };
+    let transfer = rpc!(admin.transfer_leadership);
     let answer = app.mutate_long_running("TransferLeadership", request, transfer).await?;
-    let (from, to, term) = (node_name(answer.from), node_name(answer.to), answer.term);
+
+    let from = node_name(answer.from);
+    let to = node_name(answer.to);
+    let term = answer.term;
     output::item(&app.style, &TRANSFERS, &TransferRow::new(&answer), |_, _| {
         match (app.dry_run, answer.from == answer.to) {
             (_, true) => format!("{to} leads already, term {term}\n"),
@@ -294,18 +299,24 @@ async fn transfer(args: TransferArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
     SNAPSHOTS.check(&app.style)?;
+
     let request =
         v1::TakeSnapshotRequest { node: args.node.map(|node| node.0), dry_run: app.dry_run };
-    let ask = |client: Client, request| async move { client.admin().take_snapshot(request).await };
+    let ask = rpc!(admin.take_snapshot);
     let items = app.query_long_running("TakeSnapshot", request, ask).await?.items;
+
     let names = |failed: bool| {
-        let nodes = items.iter().filter(move |taken| taken.why.is_empty() != failed);
+        let nodes = items.iter().filter(move |taken| {
+            let has_failed = !taken.why.is_empty();
+            has_failed == failed
+        });
         nodes.map(|taken| NodeId(taken.node).to_string()).collect::<Vec<_>>()
     };
     if app.dry_run {
         app.print_plan(&format!("plan: make a snapshot on {}", names(false).join(" ")));
         return Ok(Exit::Ok);
     }
+
     let rows: Vec<_> = items.iter().map(SnapshotRow::new).collect();
     output::list(&app.style, &SNAPSHOTS, &rows, None)?;
     match names(true).as_slice() {
@@ -321,17 +332,20 @@ async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn verify(app: &App) -> anyhow::Result<Exit> {
     REPLICAS.check(&app.style)?;
-    let ask =
-        |client: Client, request| async move { client.admin().verify_replicas(request).await };
+
+    let ask = rpc!(admin.verify_replicas);
     let answer =
         app.query_long_running("VerifyReplicas", v1::VerifyReplicasRequest {}, ask).await?;
     let rows: Vec<_> = answer.items.iter().map(ReplicaRow::new).collect();
     output::list(&app.style, &REPLICAS, &rows, None)?;
+
     let names = |same: Option<bool>| {
         let nodes = answer.items.iter().filter(move |replica| replica.same == same);
         nodes.map(|replica| NodeId(replica.node).to_string()).collect::<Vec<_>>()
     };
-    let (same, different, unknown) = (names(Some(true)), names(Some(false)), names(None));
+    let same = names(Some(true));
+    let different = names(Some(false));
+    let unknown = names(None);
     let index = answer.index;
     if !different.is_empty() {
         let failure = Failure::new(
@@ -340,7 +354,10 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
         );
         return Err(failure
             .because(format!("compared at index {index}"))
-            .hint("keep its data directory, and start the node with an empty one: `vsd serve --join HOST:PORT`")
+            .hint(
+                "keep its data directory, and start the node with an empty one: `vsd serve --join \
+                 HOST:PORT`",
+            )
             .into());
     }
     if !unknown.is_empty() {
@@ -350,6 +367,7 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
             .because(format!("{} are identical at index {index}", same.join(" ")))
             .into());
     }
+
     app.print_message(&format!("✓ metadata is identical on {} at index {index}", same.join(" ")));
     Ok(Exit::Ok)
 }
@@ -404,7 +422,8 @@ voters 3 · quorum 2 · can lose 1 · last election 02:14:09 ago
         (state.leader, state.last_election_ms, state.age_ms) = (None, None, Some(75_000));
         assert_eq!(
             footer(&state),
-            "no leader · voters 3 · quorum 2 · read-only until a leader is elected · as of 1m15s ago"
+            "no leader · voters 3 · quorum 2 · read-only until a leader is elected · as of 1m15s \
+             ago"
         );
         let keys =
             "leader term quorum voters members at age_ms elections last_election_ms epoch nodes";

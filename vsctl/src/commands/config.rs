@@ -1,4 +1,5 @@
-//! `vsctl config …`: settings of this client, where each came from, and the defaults in the configuration file.
+//! `vsctl config …`: settings of this client, where each came from, and the defaults in the
+//! configuration file.
 
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -143,6 +144,7 @@ struct PathRow {
 
 static PATHS: Schema = Schema { id: "path", keys: keys::<PathRow>, columns: &[] };
 
+/// Runs a subcommand of `vsctl config`.
 pub(crate) fn run(command: ConfigCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         ConfigCommand::View(args) => view(&args, app),
@@ -171,8 +173,9 @@ fn effective_settings(app: &App) -> Vec<SettingRow> {
             SettingRow { key: "context", value: Value::Null, origin: Some("default".to_owned()) }
         }
     };
-    let (endpoints, timeout, color) =
-        (&connection.endpoints, &connection.timeout, &connection.color);
+    let endpoints = &connection.endpoints;
+    let timeout = &connection.timeout;
+    let color = &connection.color;
     vec![
         context,
         SettingRow::new("endpoints", endpoints, endpoints.value.join(",")),
@@ -216,6 +219,7 @@ fn change(
 ) -> anyhow::Result<Exit> {
     let mut file = ConfigFile::open()?;
     if let Some(context) = context {
+        // This fails if there is no such context.
         file.config()?.context(context)?;
     }
     edit(&mut file, context)?;

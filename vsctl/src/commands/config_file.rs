@@ -16,14 +16,14 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     hash::Hash,
     text::sanitize,
-    token::Token,
-    token::redact,
+    token::{Token, redact},
 };
 
 use crate::app::App;
 
 const LOGIN_KEYS: [&str; 3] = ["cluster", "authority", "token"];
 
+/// The configuration file while it is edited. Nothing is written before [`Self::save`].
 #[derive(Debug)]
 pub(crate) struct ConfigFile {
     path: PathBuf,
@@ -46,7 +46,8 @@ impl ConfigFile {
         let document = text.parse().map_err(|error: toml_edit::TomlError| {
             Failure::new(ErrorCode::Config, format!("{}: {error}", path.display()))
         })?;
-        // a link, as into a repository of dotfiles, stays one
+
+        // The path is resolved so that a link, such as into a repository of dotfiles, stays a link.
         Ok(Self { path: path.canonicalize().unwrap_or(path), document })
     }
 
@@ -75,6 +76,7 @@ impl ConfigFile {
             }
             _ => value(text),
         };
+
         let whole = self.document.as_table_mut();
         let table = match context {
             Some(name) => subtable(subtable(whole, "contexts", true)?, name, false)?,
@@ -99,6 +101,7 @@ impl ConfigFile {
         self.check()
     }
 
+    /// Stores a token in a context, with the cluster and the certificate authority that it is for.
     pub(super) fn set_login(
         &mut self,
         context: &str,
@@ -106,12 +109,13 @@ impl ConfigFile {
         authority: Hash,
     ) -> Result<(), Failure> {
         let values = [token.cluster.to_string(), authority.to_string(), token.reveal()];
-        LOGIN_KEYS
-            .iter()
-            .zip(values)
-            .try_for_each(|(key, value)| self.set(Some(context), key, &value))
+        for (key, value) in LOGIN_KEYS.iter().zip(values) {
+            self.set(Some(context), key, &value)?;
+        }
+        Ok(())
     }
 
+    /// Removes what [`Self::set_login`] stores.
     pub(super) fn unset_login(&mut self, context: &str) -> Result<(), Failure> {
         LOGIN_KEYS.iter().try_for_each(|key| self.unset(Some(context), key))
     }
@@ -126,6 +130,7 @@ impl ConfigFile {
         }
     }
 
+    /// Removes a context. A missing one is no error.
     pub(crate) fn remove_context(&mut self, name: &str) {
         if let Some(contexts) = self.document.get_mut("contexts").and_then(Item::as_table_like_mut)
         {
@@ -150,6 +155,7 @@ impl ConfigFile {
         let fail = |error: std::io::Error| file_error(&self.path, "write", &error);
         let folder = self.path.parent().unwrap_or(Path::new("."));
         fs::create_dir_all(folder).map_err(fail)?;
+
         let temporary = self.path.with_extension(format!("toml.{}", std::process::id()));
         let mut options = fs::OpenOptions::new();
         let mut file = options
@@ -159,6 +165,7 @@ impl ConfigFile {
             .mode(0o600)
             .open(&temporary)
             .map_err(fail)?;
+
         let written = file.write_all(self.text().as_bytes()).and_then(|()| file.sync_all());
         written.and_then(|()| fs::rename(&temporary, &self.path)).map_err(|error| {
             let _ = fs::remove_file(&temporary);
@@ -241,8 +248,9 @@ mod tests {
         file.set(Some("b"), "endpoints", "h:2,h:3").unwrap();
         file.set(None, "timeout", "5s").unwrap();
         file.use_context(Some("b"));
-        let expected = "# mine\ncurrent = \"b\" # this one\n\n[contexts.a]\nendpoints = [\"h:1\"]\n\n[contexts.b]\n\
-                        endpoints = [\"h:2\", \"h:3\"]\n\n[defaults]\ntimeout = \"5s\"\n";
+        let expected = "# mine\ncurrent = \"b\" # this one\n\n[contexts.a]\nendpoints = \
+                        [\"h:1\"]\n\n[contexts.b]\nendpoints = [\"h:2\", \
+                        \"h:3\"]\n\n[defaults]\ntimeout = \"5s\"\n";
         assert_eq!(file.text(), expected);
         file.unset(None, "timeout").unwrap();
         file.save().unwrap();

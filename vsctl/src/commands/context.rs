@@ -4,12 +4,14 @@ use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
 use serde::Serialize;
 use serde_json::Value;
-use vs_client::cli::{
-    Origin, OutputFormat,
-    config_file::{Config, ContextSettings, check_context_name},
-    flags::Program,
+use vs_client::{
+    cli::{
+        Origin, OutputFormat,
+        config_file::{Config, ContextSettings, check_context_name},
+        flags::Program,
+    },
+    connect::tls::Credentials,
 };
-use vs_client::connect::tls::Credentials;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::ClusterId,
@@ -142,6 +144,7 @@ fn show_current(context: &Value, _: &Style) -> String {
     if context["current"] == true { "*".to_owned() } else { String::new() }
 }
 
+/// Runs a subcommand of `vsctl context`.
 pub(crate) async fn run(command: ContextCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         ContextCommand::Ls(LsArgs {}) => ls(app),
@@ -153,10 +156,11 @@ pub(crate) async fn run(command: ContextCommand, app: &App) -> anyhow::Result<Ex
 }
 
 fn ls(app: &App) -> anyhow::Result<Exit> {
-    // loads the file itself, because the command must work when the current context is invalid
+    // The file is loaded here, because the command must work when the current context is invalid.
     let config = Config::load(Program::Vsctl)?;
     let chosen = app.connection.context.as_ref().filter(|context| context.origin != Origin::File);
     let current = chosen.map(|context| context.value.as_str()).or(config.current_name());
+
     let row = |(name, settings): (&String, &ContextSettings)| ContextRow {
         name: name.clone(),
         current: Some(name.as_str()) == current,
@@ -177,22 +181,26 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     check_context_name(&args.name).map_err(|why| Failure::new(ErrorCode::Invalid, why))?;
     let mut file = ConfigFile::open()?;
     let config = file.config()?;
-    let (is_first, known) = (config.contexts().is_empty(), config.contexts().get(&args.name));
+    let is_first = config.contexts().is_empty();
+    let known = config.contexts().get(&args.name);
     let before = known.and_then(|context| context.endpoints.as_deref()).unwrap_or_default();
     let shares_addr = |addrs: &[String]| {
         args.endpoints.split(',').any(|addr| addrs.iter().any(|known| known == addr.trim()))
     };
-    // with other nodes altogether, another cluster may be meant
+
+    // If all addresses are new, another cluster may be meant.
     if !shares_addr(before) {
         if let Some(cluster) = known.and_then(|context| context.cluster) {
             app.print_message(&format!(
-                "! all addresses are new, so the context forgets cluster {}; `vsctl status` shows which one answers",
+                "! all addresses are new, so the context forgets cluster {}; `vsctl status` shows \
+                 which one answers",
                 cluster.short()
             ));
         }
         file.unset_login(&args.name)?;
     }
-    // a new name for the nodes of the current context keeps its log-in
+
+    // A new context for the nodes of the current one gets a copy of its log-in.
     let current = config.current_name().and_then(|name| config.contexts().get(name));
     let current = current.filter(|current| {
         before.is_empty() && current.endpoints.as_deref().is_some_and(shares_addr)
@@ -202,6 +210,7 @@ fn add(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     {
         file.set_login(&args.name, &token, authority)?;
     }
+
     file.set(Some(&args.name), "endpoints", &args.endpoints)?;
     if args.make_current || is_first {
         file.use_context(Some(&args.name));
@@ -235,6 +244,7 @@ async fn accept(app: &App) -> anyhow::Result<Exit> {
             .hint("name one, without --endpoint: `vsctl context accept --context NAME`")
             .into());
     };
+
     let (file, cluster) = match app.connection.authority() {
         Some(_) => with_answering_authority(name, app).await?,
         None => with_answering_cluster(name, app).await?,
@@ -245,19 +255,21 @@ async fn accept(app: &App) -> anyhow::Result<Exit> {
     Ok(Exit::Ok)
 }
 
-/// After a command has succeeded: notes the cluster in a context that names none. The file may be read-only.
+/// Notes the id of the cluster in a context that has none yet, once a command has connected. A
+/// failure is only logged, since the file may be read-only.
 pub(crate) async fn pin_on_first_use(app: &App) {
     let Origin::Context(name) = &app.connection.endpoints.origin else { return };
-    if app.connection.pinned_cluster().is_none()
-        && app.cluster().has_connected()
-        && !app.dry_run
-        && let Err(failure) =
-            with_answering_cluster(name, app).await.and_then(|(file, _)| file.save())
-    {
+    if app.connection.pinned_cluster().is_some() || !app.cluster().has_connected() || app.dry_run {
+        return;
+    }
+
+    let saved = with_answering_cluster(name, app).await.and_then(|(file, _)| file.save());
+    if let Err(failure) = saved {
         tracing::info!(%failure, "cannot note the cluster in the context");
     }
 }
 
+/// The configuration file, not saved yet, with the id of the cluster that answers, and that id.
 async fn with_answering_cluster(context: &str, app: &App) -> Result<(ConfigFile, String), Failure> {
     let cluster = app.stale_status().await?.cluster_id;
     let mut file = ConfigFile::open()?;
@@ -265,32 +277,35 @@ async fn with_answering_cluster(context: &str, app: &App) -> Result<(ConfigFile,
     Ok((file, cluster))
 }
 
-/// The token stays if the cluster knows it.
+/// The configuration file, not saved yet, with the certificate authority that answers, and words
+/// that name the cluster. The token is kept if the cluster knows it.
 async fn with_answering_authority(
     context: &str,
     app: &App,
 ) -> Result<(ConfigFile, String), Failure> {
     let authority = match confirm_authority(&app.connection.endpoints.value, app).await {
         Err(failure) if failure.code == ErrorCode::Untrusted => {
-            app.confirm(&format!(
-                "{}: forget the token, and go on without encryption?",
-                failure.what
-            ))
-            .await?;
+            app.confirm(&format!("{}: forget the token, and go on without TLS?", failure.what))
+                .await?;
             let (mut file, cluster) = with_answering_cluster(context, app).await?;
-            ["authority", "token"].iter().try_for_each(|key| file.unset(Some(context), key))?;
+            file.unset(Some(context), "authority")?;
+            file.unset(Some(context), "token")?;
             return Ok((file, cluster));
         }
         offered => offered?,
     };
+
     let mut file = ConfigFile::open()?;
     file.set(Some(context), "authority", &authority.to_string())?;
-    Credentials::of_client(authority, app.connection.token().filter(|_| !app.dry_run).as_ref())
-        .install();
+
+    // A dry run does not send the token to the new authority's nodes.
+    let token = app.connection.token().filter(|_| !app.dry_run);
+    Credentials::of_client(authority, token.as_ref()).install();
     match identity(app).await {
         Ok(identity) => file.set(Some(context), "cluster", &identity.cluster_id)?,
         Err(failure) if failure.code == ErrorCode::Unauthenticated => {
-            ["cluster", "token"].iter().try_for_each(|key| file.unset(Some(context), key))?;
+            file.unset(Some(context), "cluster")?;
+            file.unset(Some(context), "token")?;
             app.print_message("! log in again: `vsctl login`");
         }
         Err(failure) => return Err(failure),

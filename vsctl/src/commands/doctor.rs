@@ -7,16 +7,17 @@ use futures::future::join_all;
 use vs_client::{
     cli::complete_hint,
     connect::{Client, channel::call},
-    json::values::{node_name, non_empty},
+    rpc,
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
     unit::human_duration,
 };
+use vs_json::values::{node_name, non_empty};
 use vs_wire::v1;
 
-use super::node::find::{PING_TIMEOUT, fetch_nodes};
+use super::node::find::{NodeArgs, NodeConnection, PING_TIMEOUT, fetch_nodes};
 use crate::{
     app::{App, now_ms},
     output::{
@@ -69,31 +70,32 @@ static CHECKS: Schema = Schema {
     ],
 };
 
+/// Runs the checks of the cluster, then those of all nodes at once.
 pub(crate) async fn run(DoctorArgs { fix }: DoctorArgs, app: &App) -> anyhow::Result<Exit> {
     CHECKS.check(&app.style)?;
+
     let request = v1::CheckRequest { fix: fix && !app.dry_run };
-    let check =
-        |client: Client, request| async move { client.operations().check_cluster(request).await };
-    let mut rows: Vec<_> = app
-        .query("CheckCluster", request, check)
-        .await?
-        .items
-        .into_iter()
-        .map(|check| CheckRow::new(check, None))
-        .collect();
+    let check = rpc!(operations.check_cluster);
+    let cluster_checks = app.query("CheckCluster", request, check).await?.items;
+    let mut rows: Vec<_> =
+        cluster_checks.into_iter().map(|check| CheckRow::new(check, None)).collect();
+
     let nodes = fetch_nodes(app).await?;
-    let each = nodes.iter().filter(|node| node.state != "out").map(async |node| {
-        let checks = check_node(node, request)
+    // This connection is only a fallback for a node whose advertised address cannot be reached.
+    let answering = NodeConnection::open(&NodeArgs { node: None }, app).await.ok();
+    let each = nodes.iter().filter(|node| !node.is_removed()).map(async |node| {
+        let checks = check_node(node, answering.as_ref(), request)
             .await
             .unwrap_or_else(|failure| vec![not_checked(node, &failure)]);
         checks.into_iter().map(|check| CheckRow::new(check, Some(node.id)))
     });
     rows.extend(join_all(each).await.into_iter().flatten());
+
     if app.style.is_plain() {
-        output::write(&render_text(&rows, app))
+        output::write(&render_text(&rows, app))?;
     } else {
-        output::list(&app.style, &CHECKS, &rows, None)
-    }?;
+        output::list(&app.style, &CHECKS, &rows, None)?;
+    }
     Ok(if rows.iter().any(|row| row.status == "failed") { Exit::Failed } else { Exit::Ok })
 }
 
@@ -107,12 +109,39 @@ fn finding(name: &str, status: &str, detail: String, remedy: &str) -> v1::Check 
     }
 }
 
+/// Connects to a node, and returns the result of the check `reachable` too. `answering` is the node
+/// at the endpoint of this command.
+async fn connect(
+    node: &v1::NodeInfo,
+    answering: Option<&NodeConnection>,
+) -> Result<(Client, v1::Check), Failure> {
+    let connected = Client::connect(std::slice::from_ref(&node.addr), PING_TIMEOUT).await;
+    match (connected, answering.filter(|answering| answering.node.0 == node.id)) {
+        (Ok(client), _) => {
+            Ok((client, finding("reachable", "ok", format!("it answers at {}", node.addr), "")))
+        }
+        (Err(_), Some(NodeConnection { client, .. })) => {
+            let detail = format!(
+                "it answers at {}, but from here not at its node.advertise, {}",
+                client.addr(),
+                node.addr
+            );
+            let remedy = "browsers do not mind; vsplay and `vsctl download` need that address, so \
+                          turn on the router's hairpin NAT";
+            Ok((client.clone(), finding("reachable", "warning", detail, remedy)))
+        }
+        (Err(failure), None) => Err(failure),
+    }
+}
+
 async fn check_node(
     node: &v1::NodeInfo,
+    answering: Option<&NodeConnection>,
     request: v1::CheckRequest,
 ) -> Result<Vec<v1::Check>, Failure> {
-    let client = Client::connect(std::slice::from_ref(&node.addr), PING_TIMEOUT).await?;
+    let (client, reachable) = connect(node, answering).await?;
     let answer = call(NODE_TIMEOUT, client.operations().check_node(request)).await?;
+
     let off_ms = now_ms().abs_diff(answer.now_ms);
     let status = match off_ms {
         CLOCK_FAIL_MS.. => "failed",
@@ -126,10 +155,7 @@ async fn check_node(
         format!("it differs from this machine's by {off}"),
         "on both: `timedatectl set-ntp true`",
     );
-    Ok([finding("reachable", "ok", format!("it answers at {}", node.addr), ""), clock]
-        .into_iter()
-        .chain(answer.items)
-        .collect())
+    Ok([reachable, clock].into_iter().chain(answer.items).collect())
 }
 
 fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
@@ -152,6 +178,7 @@ fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
 fn render_text(rows: &[CheckRow], app: &App) -> String {
     let mut text = String::new();
     for status in ["failed", "warning", "ok"] {
+        // A check that passes is listed only if `--fix` has changed something.
         for row in rows.iter().filter(|row| {
             row.status == status && (status != "ok" || row.detail.starts_with("fixed:"))
         }) {
@@ -162,13 +189,12 @@ fn render_text(rows: &[CheckRow], app: &App) -> String {
                 " ".repeat(9 - status.len()),
                 sanitize(&row.detail)
             );
-            text.extend(
-                row.remedy
-                    .iter()
-                    .map(|remedy| format!("{:9}→ {}\n", "", sanitize(&complete_hint(remedy)))),
-            );
+            if let Some(remedy) = &row.remedy {
+                text += &format!("{:9}→ {}\n", "", sanitize(&complete_hint(remedy)));
+            }
         }
     }
+
     let count = |status: &str| rows.iter().filter(|row| row.status == status).count();
     text + &format!(
         "{} checks: {} ok, {} with a warning, {} failed\n",

@@ -38,6 +38,7 @@ row! {
 
 static VOTERS: Schema = Schema { id: "voters", keys: keys::<VotersRow>, columns: &[] };
 
+/// Runs `vsctl cluster explain`.
 pub(super) async fn run(args: ExplainArgs, app: &App) -> anyhow::Result<Exit> {
     let row = VotersRow::new(match args.nodes {
         Some(voters) => voters.into(),
@@ -62,7 +63,8 @@ quorum   A change counts once it is on the disks of {quorum}. Any two such group
 split    Only a side with {quorum} or more goes on writing. Without a quorum,
          playback and --stale reads still work.
 lying    None may lie about metadata: Raft believes its members. A Byzantine
-         protocol needs 3f+1 voters for f liars, and would survive {byzantine_protocol_survives_lying} here.
+         protocol needs 3f+1 voters for f liars, and would survive \
+         {byzantine_protocol_survives_lying} here.
          `vsctl cluster verify` finds a copy that differs by accident.
 chunks   A node that sends wrong bytes is found out by their SHA-256, and counts
          as failed. What videos survive: `vsctl lab redundancy`.

@@ -1,6 +1,6 @@
 //! `vsctl show --fragments`: the fragment index of a track.
 
-use vs_client::connect::Client;
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     media::index::PAGE_SEGMENTS,
@@ -35,8 +35,10 @@ static FRAGMENTS: Schema = Schema {
     ],
 };
 
+/// Lists the fragments of a video or audio track.
 pub(super) async fn list(video: &str, track: &str, app: &App) -> anyhow::Result<Exit> {
     FRAGMENTS.check(&app.style)?;
+
     let video = app.resolve_video(video).await?;
     let manifest = app.load_manifest(&video).await?;
     let track =
@@ -44,20 +46,16 @@ pub(super) async fn list(video: &str, track: &str, app: &App) -> anyhow::Result<
             Failure::new(ErrorCode::NotFound, format!("no video or audio track `{track}`"))
                 .hint(format!("list the tracks: `vsctl show {}`", manifest.id))
         })?;
+
     let mut rows = Vec::new();
     for page in 0..track.segments.div_ceil(PAGE_SEGMENTS) {
         let request =
             v1::GetFragmentsRequest { asset: manifest.asset.0, track: track.name.clone(), page };
-        let get =
-            |client: Client, request| async move { client.meta().get_fragments(request).await };
-        rows.extend(
-            app.query("GetFragments", request, get)
-                .await?
-                .fragments
-                .into_iter()
-                .map(FragmentRow::new),
-        );
+        let get = rpc!(meta.get_fragments);
+        let fragments = app.query("GetFragments", request, get).await?.fragments;
+        rows.extend(fragments.into_iter().map(FragmentRow::new));
     }
+
     output::list(&app.style, &FRAGMENTS, &rows, None)?;
     Ok(Exit::Ok)
 }

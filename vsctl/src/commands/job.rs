@@ -1,11 +1,15 @@
-//! `vsctl job …`: background jobs of the cluster. Other commands that start a job wait for it with the same functions.
+//! `vsctl job …`: background jobs of the cluster. Other commands that start a job wait for it with
+//! the same functions.
 
-use std::time::Duration;
+use std::{
+    collections::{HashMap, HashSet},
+    time::{Duration, Instant},
+};
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use serde_json::Value;
-use vs_client::{cli::OutputFormat, connect::Client, json::cluster::JobRow};
+use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::JobId,
@@ -13,7 +17,11 @@ use vs_core::{
     text::sanitize,
     unit::{human_bytes, human_duration},
 };
-use vs_wire::v1::{self, JobAction};
+use vs_json::cluster::JobRow;
+use vs_wire::{
+    JobStatus,
+    v1::{self, JobAction},
+};
 
 use crate::{
     app::App,
@@ -30,6 +38,9 @@ use crate::{
         node::MoveStats,
     },
 };
+
+/// How often a waiting command asks for the progress.
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -167,9 +178,11 @@ struct JobArg {
     job: JobId,
 }
 
+/// Runs a subcommand of `vsctl job`.
 pub(crate) async fn run(command: JobCommand, app: &App) -> anyhow::Result<Exit> {
     let schema = if matches!(command, JobCommand::Logs(_)) { &JOB_EVENTS } else { &JOBS };
     schema.check(&app.style)?;
+
     match command {
         JobCommand::Logs(args) => logs(args.job.job, app).await,
         JobCommand::Retry(args) => control(args.job.job, JobAction::Retry, app).await,
@@ -184,17 +197,23 @@ pub(crate) async fn run(command: JobCommand, app: &App) -> anyhow::Result<Exit> 
 
 /// All jobs, including finished ones.
 pub(crate) async fn fetch_jobs(app: &App) -> Result<Vec<v1::Job>, Failure> {
-    let (mut jobs, mut page_token) = (Vec::new(), String::new());
+    let mut jobs = Vec::new();
+    let mut page_token = String::new();
     loop {
         let request = v1::ListJobsRequest {
             consistency: app.consistency(),
             limit: PAGE_ITEMS_MAX,
             page_token,
         };
-        let list = |client: Client, request| async move { client.admin().list_jobs(request).await };
+        let list = rpc!(admin.list_jobs);
         let page = app.query("ListJobs", request, list).await?;
-        app.print_staleness(page.age_ms.filter(|_| jobs.is_empty()));
+
+        // The age of a stale answer is printed for the first page only.
+        if jobs.is_empty() {
+            app.print_staleness(page.age_ms);
+        }
         jobs.extend(page.items);
+
         page_token = page.next_page_token;
         if page_token.is_empty() {
             return Ok(jobs);
@@ -214,12 +233,17 @@ async fn ls(args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 async fn show(job: JobId, app: &App) -> anyhow::Result<Exit> {
-    output::item(&app.style, &JOBS, &JobRow::new(&fetch_job(job, app).await?), render_text)?;
+    let job = fetch_job(job, app).await?;
+    output::item(&app.style, &JOBS, &JobRow::new(&job), render_text)?;
+    for reason in &job.waiting {
+        app.print_message(&format!("! waiting: {}", sanitize(reason)));
+    }
     Ok(Exit::Ok)
 }
 
 fn render_text(job: &Value, style: &Style) -> String {
-    let (done, total) = (number(job, "chunks_done"), number(job, "chunks_total"));
+    let done = number(job, "chunks_done");
+    let total = number(job, "chunks_total");
     let mut lines = vec![
         format!(
             "{}  {}  {}  {}",
@@ -231,6 +255,7 @@ fn render_text(job: &Value, style: &Style) -> String {
         format!("  progress  {}, {done}/{total} chunks", show_progress(job, style)),
         format!("  began     {}", human::when_of(job, "began_at", style)),
     ];
+
     if job["rate_bytes_per_s"].is_u64() {
         let left = human::length(number(job, "eta_ms"));
         lines.push(format!("  rate      {}, {left} left", show_rate(job, style)));
@@ -238,6 +263,7 @@ fn render_text(job: &Value, style: &Style) -> String {
     if job["after"].is_string() {
         lines.push(format!("  after     {}", text(job, "after")));
     }
+
     let (key, label) =
         if job["ended_at"].is_string() { ("ended_at", "ended") } else { ("updated_at", "as of") };
     lines.push(format!("  {label:<9} {}", human::when_of(job, key, style)));
@@ -256,10 +282,12 @@ async fn watch(id: JobId, app: &App) -> anyhow::Result<Exit> {
     Ok(exit_code(&job, app)?)
 }
 
+/// Pauses, resumes, cancels or restarts a job.
 async fn control(id: JobId, action: JobAction, app: &App) -> anyhow::Result<Exit> {
     let request = v1::ControlJobRequest { job: id.0, action: action.into(), dry_run: app.dry_run };
-    let ask = |client: Client, request| async move { client.admin().control_job(request).await };
+    let ask = rpc!(admin.control_job);
     let job = app.mutate("ControlJob", request, ask).await?;
+
     let (plan, done) = match action {
         JobAction::Pause => {
             ("pause", format!("{id} is paused\n  resume it: vsctl job resume {id}"))
@@ -278,19 +306,15 @@ async fn control(id: JobId, action: JobAction, app: &App) -> anyhow::Result<Exit
     Ok(Exit::Ok)
 }
 
-/// How often a waiting command asks for the progress.
-pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(500);
-
+/// One job, with its events.
 pub(crate) async fn fetch_job(job: JobId, app: &App) -> Result<v1::Job, Failure> {
     let request = v1::GetJobRequest { job: job.0, consistency: app.consistency() };
-    app.query("GetJob", request, |client: Client, request| async move {
-        client.admin().get_job(request).await
-    })
-    .await
+    app.query("GetJob", request, rpc!(admin.get_job)).await
 }
 
+/// Whether a job has ended, with or without success. A paused job has not ended.
 pub(crate) fn is_finished(job: &v1::Job) -> bool {
-    matches!(job.state.as_str(), "done" | "failed" | "cancelled")
+    job.status().is_over()
 }
 
 /// Waits until a job has ended or is paused.
@@ -298,30 +322,59 @@ pub(crate) async fn wait_for_job(id: JobId, app: &App) -> Result<v1::Job, Failur
     app.set_interrupt_message(Some(format!("interrupted; the job goes on: vsctl job watch {id}")));
     let reporter = app.progress_reporter();
     let task = reporter.task(&id.to_string());
+
+    let mut holdups = Holdups::default();
     let job = loop {
         let job = fetch_job(id, app).await?;
-        task.start_stage(
-            "running",
-            &format!("{id} {}", job.kind),
-            job.bytes_done,
-            job.bytes_total,
-            "bytes",
-        );
-        let last = job.log.last().map(|line| &line.text);
-        update_progress(
-            &task,
-            (job.bytes_done, job.bytes_total),
-            job.bytes_per_s,
-            job.eta_ms,
-            last,
-        );
-        if is_finished(&job) || job.state == "paused" {
+        for line in holdups.lasting(&job.waiting, Instant::now()) {
+            task.suspend(|| app.print_message(&format!("! waiting: {}", sanitize(line))));
+        }
+
+        show_job_progress(&task, id, &job);
+
+        if is_finished(&job) || job.status() == JobStatus::Paused {
             break job;
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     };
+
     app.set_interrupt_message(None);
     Ok(job)
+}
+
+fn show_job_progress(task: &ProgressTask, id: JobId, job: &v1::Job) {
+    let label = format!("{id} {}", job.kind);
+    task.start_stage("running", &label, job.bytes_done, job.bytes_total, "bytes");
+
+    let progress = (job.bytes_done, job.bytes_total);
+    let last_event = job.log.last().map(|line| &line.text);
+    update_progress(task, progress, job.bytes_per_s, job.eta_ms, last_event);
+}
+
+/// What a job has waited for, so that each reason is printed once.
+#[derive(Debug, Default)]
+struct Holdups {
+    first_seen: HashMap<String, Instant>,
+    printed: HashSet<String>,
+}
+
+impl Holdups {
+    /// Most reasons pass within a moment, and are not worth a line.
+    const WORTH_A_LINE: Duration = Duration::from_secs(3);
+
+    /// Those of the current reasons that have lasted, and were not returned before.
+    fn lasting<'a>(&mut self, reasons: &'a [String], now: Instant) -> Vec<&'a String> {
+        self.first_seen.retain(|reason, _| reasons.contains(reason));
+
+        let mut lasting = Vec::new();
+        for reason in reasons {
+            let since = *self.first_seen.entry(reason.clone()).or_insert(now);
+            if now - since >= Self::WORTH_A_LINE && self.printed.insert(reason.clone()) {
+                lasting.push(reason);
+            }
+        }
+        lasting
+    }
 }
 
 /// Shows the progress, with the rate and the time left, or why the job waits.
@@ -336,6 +389,7 @@ pub(crate) fn update_progress(
     if let (None, Some(why)) = (bytes_per_s, why) {
         return task.note(why);
     }
+
     let rate = bytes_per_s.map(|rate| format!("{}/s", human_bytes(rate)));
     let left = eta_ms.map(|ms| format!("{} left", human_duration(Duration::from_millis(ms))));
     task.note(&rate.into_iter().chain(left).collect::<Vec<_>>().join(", "));
@@ -344,14 +398,11 @@ pub(crate) fn update_progress(
 /// The exit code of a command that has waited for a job.
 pub(crate) fn exit_code(job: &v1::Job, app: &App) -> Result<Exit, Failure> {
     let id = JobId(job.id);
-    let conflict = |hint: &str| {
-        Failure::new(ErrorCode::Conflict, format!("{id} is {}", job.state))
-            .hint(format!("{hint} {id}`"))
-    };
-    match job.state.as_str() {
-        "done" => Ok(Exit::Ok),
-        "paused" => Err(conflict("resume it: `vsctl job resume")),
-        "cancelled" => Err(conflict("restart it: `vsctl job retry")),
+    let conflict = || Failure::new(ErrorCode::Conflict, format!("{id} is {}", job.state));
+    match job.status() {
+        JobStatus::Done => Ok(Exit::Ok),
+        JobStatus::Paused => Err(conflict().hint(format!("resume it: `vsctl job resume {id}`"))),
+        JobStatus::Cancelled => Err(conflict().hint(format!("restart it: `vsctl job retry {id}`"))),
         _ => {
             app.print_message(&format!(
                 "{id} failed: {}\n  see its events: vsctl job logs {id}",
@@ -362,7 +413,7 @@ pub(crate) fn exit_code(job: &v1::Job, app: &App) -> Result<Exit, Failure> {
     }
 }
 
-/// What a finished job has moved.
+/// What a job has moved, and how long it has run.
 pub(crate) fn move_stats(job: &v1::Job) -> MoveStats {
     MoveStats {
         chunks: job.chunks_done,

@@ -5,19 +5,17 @@ use std::{collections::BTreeMap, pin::pin, time::Duration};
 use clap::Args;
 use clap_complete::ArgValueCompleter;
 use futures::{Stream, StreamExt, future::join_all, stream};
-use vs_client::{
-    connect::{Client, FailoverClient},
-    json::values::{node_name, timestamp},
-};
+use vs_client::connect::{Client, FailoverClient};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
     limit::PAGE_ITEMS_MAX,
     text::{sanitize, shell_quote},
 };
+use vs_json::values::{Timestamp, node_name, timestamp};
 use vs_wire::v1;
 
-use super::node::find::{PING_TIMEOUT, fetch_nodes, find_node};
+use super::node::find::{PING_TIMEOUT, fetch_nodes, find_member};
 use crate::{
     app::App,
     completion,
@@ -35,9 +33,8 @@ const MEMBERS_INTERVAL: Duration = Duration::from_secs(3);
 
 /// Show the last log lines of all nodes, or of one
 #[derive(Args, Debug)]
-#[command(
-    after_help = "Examples:\n  vsctl logs\n  vsctl logs n2 --follow\n\nA node keeps its last 2000 lines since it started."
-)]
+#[command(after_help = "Examples:\n  vsctl logs\n  vsctl logs n2 --follow\n\nA node keeps its \
+                        last 2000 lines since it started.")]
 pub(crate) struct LogsArgs {
     /// Which node [default: all]
     #[arg(value_name = "NODE", add = ArgValueCompleter::new(completion::nodes))]
@@ -54,6 +51,7 @@ pub(crate) struct EventsArgs {
     pub(crate) tail: TailArgs,
 }
 
+// The options that `logs` and `events` share.
 #[derive(Args, Debug)]
 pub(crate) struct TailArgs {
     /// Go on until interrupted
@@ -66,9 +64,10 @@ pub(crate) struct TailArgs {
 }
 
 row! {
+    /// A log line of a node, or an event of the cluster.
     pub(super) struct LineRow(line: v1::Line, node: Option<u64>) {
         seq: u64 = line.seq,
-        at: Option<String> = timestamp(line.at_ms),
+        at: Option<Timestamp> = timestamp(line.at_ms),
         #[serde(skip)]
         at_ms: u64 = line.at_ms,
         node: Option<String> = node.map(node_name),
@@ -91,8 +90,9 @@ static LINES: Schema = Schema {
 };
 
 impl LineRow {
+    /// The line for people, with its time in whole seconds.
     pub(super) fn text(&self, style: &Style) -> String {
-        let at = timestamp(self.at_ms / 1_000 * 1_000).unwrap_or_default();
+        let at = timestamp(self.at_ms / 1_000 * 1_000).map(|at| at.to_string()).unwrap_or_default();
         let origin = self.node.as_ref().map(|node| {
             format!(
                 "{node} {}{} ",
@@ -117,7 +117,9 @@ impl LineRow {
 struct Source {
     node: Option<u64>,
     client: FailoverClient,
+    /// The sequence number of the last line that was read. `None` before the first answer.
     after: Option<u64>,
+    /// Whether the last request failed.
     is_silent: bool,
 }
 
@@ -131,14 +133,11 @@ impl Source {
         }
     }
 
+    /// Fetches the last `first_lines` lines the first time, and afterwards those that are new.
     async fn next(&mut self, first_lines: u32, timeout: Duration) -> Result<Vec<LineRow>, Failure> {
-        let (node, request) = (
-            self.node,
-            v1::TailRequest {
-                after: self.after,
-                limit: self.after.map_or(first_lines, |_| PAGE_ITEMS_MAX),
-            },
-        );
+        let node = self.node;
+        let limit = if self.after.is_some() { PAGE_ITEMS_MAX } else { first_lines };
+        let request = v1::TailRequest { after: self.after, limit };
         let list = |client: Client, request| async move {
             if node.is_some() {
                 client.operations().list_logs(request).await
@@ -152,50 +151,53 @@ impl Source {
     }
 }
 
-/// A node that is not listed stays: the list may be older than the last one.
+/// Follows nodes that have joined, moved or left. A node that is not listed is kept, because the
+/// list may be older than the previous one.
 fn update_members(sources: &mut Vec<Source>, nodes: &[v1::NodeInfo]) {
     for node in nodes {
         match sources.iter().position(|source| source.node == Some(node.id)) {
-            Some(at) if node.state == "out" => drop(sources.remove(at)),
+            Some(at) if node.is_removed() => {
+                sources.remove(at);
+            }
             Some(at) if !sources[at].client.endpoints().contains(&node.addr) => {
                 sources[at] = Source::log_of(node, sources[at].after)
             }
-            None if node.state != "out" => sources.push(Source::log_of(node, Some(0))),
+            None if !node.is_removed() => sources.push(Source::log_of(node, Some(0))),
             _ => {}
         }
     }
 }
 
+/// Runs `vsctl events`.
 pub(crate) async fn events(args: EventsArgs, app: &App) -> anyhow::Result<Exit> {
     let source =
         Source { node: None, client: app.cluster().clone(), after: None, is_silent: false };
     tail(vec![source], stream::pending(), &args.tail, app.call_timeout(), app).await
 }
 
+/// Runs `vsctl logs`.
 pub(crate) async fn logs(args: LogsArgs, app: &App) -> anyhow::Result<Exit> {
     let all = fetch_nodes(app).await?;
     let nodes = match args.node {
-        Some(node) => vec![find_node(&all, node)?],
-        None => all.iter().filter(|node| node.state != "out").collect(),
+        Some(node) => vec![find_member(&all, node)?],
+        None => all.iter().filter(|node| !node.is_removed()).collect(),
     };
+
     let members = stream::repeat(()).filter_map(|()| async {
         tokio::time::sleep(MEMBERS_INTERVAL).await;
         let mut nodes = fetch_nodes(app).await.ok()?;
         nodes.retain(|node| {
-            args.node.is_none_or(|wanted| wanted.0 == node.id && node.state != "out")
+            args.node.is_none_or(|wanted| wanted.0 == node.id && !node.is_removed())
         });
         Some(nodes)
     });
-    tail(
-        nodes.into_iter().map(|node| Source::log_of(node, None)).collect(),
-        members,
-        &args.tail,
-        PING_TIMEOUT,
-        app,
-    )
-    .await
+
+    let sources = nodes.into_iter().map(|node| Source::log_of(node, None)).collect();
+    tail(sources, members, &args.tail, PING_TIMEOUT, app).await
 }
 
+/// Prints the last lines of the sources, and with `--follow` polls for more. `members` yields the
+/// current list of nodes from time to time.
 async fn tail(
     mut sources: Vec<Source>,
     members: impl Stream<Item = Vec<v1::NodeInfo>>,
@@ -209,16 +211,21 @@ async fn tail(
             .hint("use `-o jsonl`")
             .into());
     }
-    let (mut is_first, mut members) = (true, pin!(members));
+
+    let mut is_first = true;
+    let mut members = pin!(members);
     loop {
         let answers =
             join_all(sources.iter_mut().map(|source| source.next(args.limit, timeout))).await;
-        let (mut rows, is_hopeless) = (Vec::new(), is_first && answers.iter().all(Result::is_err));
+        let has_never_answered = is_first && answers.iter().all(Result::is_err);
+        let mut rows = Vec::new();
         for (source, answer) in sources.iter_mut().zip(answers) {
             let was_silent = std::mem::replace(&mut source.is_silent, answer.is_err());
             match answer {
                 Ok(lines) => rows.extend(lines),
-                Err(failure) if is_hopeless || failure.code.exit_status() == Exit::NotAllowed => {
+                Err(failure)
+                    if has_never_answered || failure.code.exit_status() == Exit::NotAllowed =>
+                {
                     return Err(failure.into());
                 }
                 Err(failure) if !was_silent => app.print_message(&format!(
@@ -229,18 +236,21 @@ async fn tail(
                 Err(_) => {}
             }
         }
+
         if sources.len() > 1 {
             rows.sort_by_key(|row| row.at_ms);
         }
-        let rows =
-            &rows[if is_first { rows.len().saturating_sub(args.limit as usize) } else { 0 }..];
-        match () {
-            () if app.style.is_for_people() && app.style.columns.is_empty() => {
-                output::write(&String::from_iter(rows.iter().map(|row| row.text(&app.style))))
-            }
-            () if is_first => output::list(&app.style, &LINES, rows, None),
-            () => output::append(&app.style, &LINES, rows),
-        }?;
+        // Each source sent up to `limit` lines at first, and the limit is for all of them together.
+        let skipped = if is_first { rows.len().saturating_sub(args.limit as usize) } else { 0 };
+        let rows = &rows[skipped..];
+        if app.style.is_for_people() && app.style.columns.is_empty() {
+            output::write(&String::from_iter(rows.iter().map(|row| row.text(&app.style))))?;
+        } else if is_first {
+            output::list(&app.style, &LINES, rows, None)?;
+        } else {
+            output::append(&app.style, &LINES, rows)?;
+        }
+
         if !args.follow {
             return Ok(if sources.iter().any(|source| source.is_silent) {
                 Exit::Partial
@@ -249,6 +259,7 @@ async fn tail(
             });
         }
         is_first = false;
+        // This is also the pause between two polls.
         if let Ok(Some(nodes)) = tokio::time::timeout(POLL_INTERVAL, members.next()).await {
             update_members(&mut sources, &nodes);
         }

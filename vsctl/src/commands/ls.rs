@@ -7,18 +7,15 @@ use std::{
 };
 
 use clap::Args;
-use serde_json::Value;
-use vs_client::{
-    cli::OutputFormat,
-    connect::Client,
-    json::{
-        filter::{Filter, Sort},
-        query::{PageToken, Query, row},
-    },
-};
+use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{Exit, Failure},
     limit::PAGE_ITEMS_MAX,
+};
+use vs_json::{
+    filter::{Filter, Sort},
+    query::{PageToken, Query},
+    video::VideoRow,
 };
 use vs_wire::v1;
 
@@ -74,11 +71,13 @@ pub(crate) struct LsArgs {
 }
 
 impl LsArgs {
+    /// The arguments that list everything in the trash.
     pub(super) fn whole_trash() -> Self {
         Self { filter: "status=trashed".to_owned(), limit: Some(u32::MAX), ..Self::default() }
     }
 }
 
+/// Runs `vsctl ls` and `vsctl find`.
 pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     VIDEOS.check(&app.style)?;
     let query = Query {
@@ -90,52 +89,58 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     if args.watch {
         return watch(&query, app).await;
     }
+
     let listed = query.fetch(|request| fetch_page(request, app)).await?;
     app.print_staleness(listed.age_ms);
     let next = listed.next.map(|token| token.to_text());
+    let rows: Vec<_> = listed.items.iter().map(VideoRow::new).collect();
     if args.posters {
         super::posters::draw(&listed.items, app).await?;
     } else {
-        output::list(&app.style, &VIDEOS, &listed.items, next.as_deref())?;
+        output::list(&app.style, &VIDEOS, &rows, next.as_deref())?;
     }
     app.print_next_page(next.as_deref());
+
     if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty()
     {
-        app.print_message(match args.words.is_empty() {
-            true => "no videos yet; upload one: `vsctl upload FILE`",
-            false => "no video has all these words",
-        });
+        if args.words.is_empty() {
+            app.print_message("no videos yet; upload one: `vsctl upload FILE`");
+        } else {
+            app.print_message("no video has all these words");
+        }
     }
     Ok(Exit::Ok)
 }
 
-/// Redraws the list on a terminal. Otherwise writes the changed videos, or the whole list again if the format is a document.
+/// Redraws the list on a terminal. Otherwise writes the changed videos, or the whole list again if
+/// the format is a document.
 async fn watch(query: &Query, app: &App) -> anyhow::Result<Exit> {
     let redraw = app.style.is_for_people() && io::stdout().is_terminal();
-    let mut known: Option<HashMap<String, Value>> = None;
+    let mut known: Option<HashMap<String, VideoRow>> = None;
     loop {
-        let items = query.fetch(|request| fetch_page(request, app)).await?.items;
-        let is_new = |item: &&Value| {
-            let id = item["id"].as_str().unwrap_or_default();
-            known.as_ref().is_none_or(|known| known.get(id) != Some(item))
-        };
-        let changed: Vec<_> = items.iter().filter(is_new).cloned().collect();
+        let videos = query.fetch(|request| fetch_page(request, app)).await?.items;
+        let items: Vec<_> = videos.iter().map(VideoRow::new).collect();
+
+        let mut changed = Vec::new();
+        for (video, row) in videos.iter().zip(&items) {
+            if known.as_ref().is_none_or(|known| known.get(&video.id) != Some(row)) {
+                changed.push(row.clone());
+            }
+        }
         let is_first = known.is_none();
-        let fewer = known.as_ref().is_some_and(|known| known.len() > items.len());
-        if redraw && (is_first || fewer || !changed.is_empty()) {
+        let has_shrunk = known.as_ref().is_some_and(|known| known.len() > items.len());
+        let has_changed = has_shrunk || !changed.is_empty();
+
+        if redraw && (is_first || has_changed) {
             output::write(CLEAR)?;
             output::list(&app.style, &VIDEOS, &items, None)?;
-        } else if is_first || (app.style.is_document() && (fewer || !changed.is_empty())) {
+        } else if is_first || (app.style.is_document() && has_changed) {
             output::list(&app.style, &VIDEOS, &items, None)?;
         } else if !changed.is_empty() && !redraw {
             output::append(&app.style, &VIDEOS, &changed)?;
         }
-        known = Some(
-            items
-                .into_iter()
-                .map(|item| (item["id"].as_str().unwrap_or_default().to_owned(), item))
-                .collect(),
-        );
+
+        known = Some(videos.into_iter().map(|video| video.id).zip(items).collect());
         tokio::time::sleep(WATCH_INTERVAL).await;
     }
 }
@@ -144,7 +149,7 @@ async fn fetch_page(
     request: v1::ListVideosRequest,
     app: &App,
 ) -> Result<v1::ListVideosResponse, Failure> {
-    let list = |client: Client, request| async move { client.meta().list_videos(request).await };
+    let list = rpc!(meta.list_videos);
     app.query(
         "ListVideos",
         v1::ListVideosRequest { consistency: app.consistency(), ..request },
@@ -155,10 +160,11 @@ async fn fetch_page(
 
 /// Every video that matches, newest first.
 pub(crate) async fn all_videos(filter: &Filter, app: &App) -> Result<Vec<v1::Video>, Failure> {
-    let (mut videos, mut token) = (Vec::new(), String::new());
+    let mut videos = Vec::new();
+    let mut token = String::new();
     loop {
         let page = fetch_page(filter.request(PAGE_ITEMS_MAX, token), app).await?;
-        videos.extend(page.items.into_iter().filter(|video| filter.matches(video, &row(video))));
+        videos.extend(page.items.into_iter().filter(|video| filter.matches(video)));
         token = page.next_page_token;
         if token.is_empty() {
             return Ok(videos);

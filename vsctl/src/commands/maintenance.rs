@@ -1,5 +1,5 @@
-//! `vsctl scrub …` and `vsctl compact …`: show, start, pause and stop maintenance of the nodes' disks, which otherwise runs by
-//! itself.
+//! `vsctl scrub …` and `vsctl compact …`: show, start, pause and stop maintenance of the nodes'
+//! disks, which otherwise runs by itself.
 
 use std::time::Duration;
 
@@ -143,6 +143,7 @@ pub(crate) struct CompactStartArgs {
     garbage_percent: Option<u32>,
 }
 
+/// Runs a subcommand of `vsctl scrub`.
 pub(crate) async fn scrub(command: ScrubCommand, app: &App) -> anyhow::Result<Exit> {
     const JOB: MaintenanceJob = MaintenanceJob::Scrub;
     match command {
@@ -157,6 +158,7 @@ pub(crate) async fn scrub(command: ScrubCommand, app: &App) -> anyhow::Result<Ex
     }
 }
 
+/// Runs a subcommand of `vsctl compact`.
 pub(crate) async fn compact(command: CompactCommand, app: &App) -> anyhow::Result<Exit> {
     const JOB: MaintenanceJob = MaintenanceJob::Compact;
     match command {
@@ -232,7 +234,10 @@ async fn status(job: MaintenanceJob, node: &NodeArgs, app: &App) -> anyhow::Resu
         let at = at?;
         Ok::<_, Failure>((at.node, fetch_status(job, &at, app).await?))
     };
-    let (mut rows, mut notes, mut exit) = (Vec::new(), Vec::new(), Exit::Ok);
+
+    let mut rows = Vec::new();
+    let mut notes: Vec<String> = Vec::new();
+    let mut exit = Exit::Ok;
     for answer in join_all(nodes.into_iter().map(fetch)).await {
         match answer {
             Ok((node, items)) => {
@@ -251,9 +256,12 @@ async fn status(job: MaintenanceJob, node: &NodeArgs, app: &App) -> anyhow::Resu
             }
         }
     }
+
     output::list(&app.style, job.schema(), &rows, None)?;
     if app.style.format == OutputFormat::Table {
-        notes.iter().for_each(|note| app.print_message(note));
+        for note in &notes {
+            app.print_message(note);
+        }
     }
     Ok(exit)
 }
@@ -278,6 +286,8 @@ async fn control(
     job.schema().check(&app.style)?;
     let at = NodeConnection::open(node, app).await?;
     let items = send_action(job, action, garbage_percent, &at, app).await?;
+
+    // The plan of a compaction has printed its own rows already.
     let is_compaction_plan =
         app.dry_run && (job, action) == (MaintenanceJob::Compact, CareAction::Start);
     if !app.style.is_for_people() && !is_compaction_plan {
@@ -309,27 +319,31 @@ async fn send_action(
 }
 
 fn action_message(job: MaintenanceJob, action: CareAction, changed: bool, node: NodeId) -> String {
-    let (noun, command) = (job.noun(), job.command_name());
+    let noun = job.noun();
+    let command = job.command_name();
     match (action, changed) {
         (CareAction::Start, true) => {
             format!(
-                "✓ the {noun} of {node} has started\n  watch it: vsctl {command} status --node {node}"
+                "✓ the {noun} of {node} has started\n  watch it: vsctl {command} status --node \
+                 {node}"
             )
         }
         (CareAction::Start, false) => {
             format!(
-                "the {noun} of {node} runs already\n  watch it: vsctl {command} status --node {node}"
+                "the {noun} of {node} runs already\n  watch it: vsctl {command} status --node \
+                 {node}"
             )
         }
         (CareAction::Pause, true) => format!(
-            "✓ the {noun} of {node} is paused, also after restarts\n  resume it: vsctl {command} resume --node {node}"
+            "✓ the {noun} of {node} is paused, also after restarts\n  resume it: vsctl {command} \
+             resume --node {node}"
         ),
         (CareAction::Pause, false) => format!("the {noun} of {node} is paused already"),
         (CareAction::Resume, true) => format!("✓ the {noun} of {node} goes on"),
         (CareAction::Resume, false) => format!("the {noun} of {node} was not paused"),
         (_, true) => format!(
-            "✓ the {noun} of {node} is stopped; the next begins when it is due\n  \
-             prevent that: vsctl {command} pause --node {node}"
+            "✓ the {noun} of {node} is stopped; the next begins when it is due\n  prevent that: \
+             vsctl {command} pause --node {node}"
         ),
         (_, false) => format!("no {noun} of {node} is under way"),
     }
@@ -346,14 +360,16 @@ fn print_dry_run(
     match (job, action) {
         (MaintenanceJob::Scrub, CareAction::Start) => {
             for status in &answer.items {
-                let (chunks, size) =
-                    (status.chunks_total, human::bytes(&app.style, status.bytes_total));
-                let (dir, rate) = (DirId(status.dir), status.bytes_per_s_max);
+                let chunks = status.chunks_total;
+                let size = human::bytes(&app.style, status.bytes_total);
+                let dir = DirId(status.dir);
+                let rate = status.bytes_per_s_max;
                 let seconds = Duration::from_secs(status.bytes_total.div_ceil(rate.max(1)));
                 let about = human_duration(seconds);
                 let rate = human_bytes(rate);
                 app.print_plan(&format!(
-                    "plan: check {chunks} chunks, {size}, on {node} {dir} at {rate}/s: about {about}"
+                    "plan: check {chunks} chunks, {size}, on {node} {dir} at {rate}/s: about \
+                     {about}"
                 ));
             }
         }
@@ -364,9 +380,10 @@ fn print_dry_run(
                 return output::list(&app.style, &COMPACTION_CANDIDATES, &rows, None);
             }
             for plan in &answer.plan {
-                let [moved, freed] =
-                    [plan.move_bytes, plan.free_bytes].map(|bytes| human::bytes(&app.style, bytes));
-                let (dir, superblock) = (DirId(plan.dir), plan.superblock);
+                let moved = human::bytes(&app.style, plan.move_bytes);
+                let freed = human::bytes(&app.style, plan.free_bytes);
+                let dir = DirId(plan.dir);
+                let superblock = plan.superblock;
                 app.print_plan(&format!(
                     "plan: superblock {superblock} of {node} {dir}: move {moved}, free {freed}"
                 ));
@@ -387,7 +404,8 @@ fn print_dry_run(
     Ok(())
 }
 
-/// Waits until these scrubs have ended, and returns the status of each directory. Fails when one was paused or stopped.
+/// Waits until these scrubs have ended, and returns the status of each chunk directory. Fails if
+/// one was paused or stopped.
 async fn wait_until_done(
     at: &NodeConnection,
     started: &[v1::CareStatus],
@@ -397,21 +415,18 @@ async fn wait_until_done(
     app.set_interrupt_message(Some(format!(
         "interrupted; the scrub goes on: vsctl scrub status --node {node}"
     )));
+
     let reporter = app.progress_reporter();
     let tasks: Vec<ProgressTask> = started
         .iter()
         .map(|status| {
-            let task = reporter.task(&format!("{node} {}", DirId(status.dir)));
-            task.start_stage(
-                "checking",
-                &format!("{node} {}", DirId(status.dir)),
-                0,
-                status.bytes_total,
-                "bytes",
-            );
+            let label = format!("{node} {}", DirId(status.dir));
+            let task = reporter.task(&label);
+            task.start_stage("checking", &label, 0, status.bytes_total, "bytes");
             task
         })
         .collect();
+
     let items = loop {
         let items = fetch_status(MaintenanceJob::Scrub, at, app).await?;
         let mut running = 0;
@@ -436,8 +451,10 @@ async fn wait_until_done(
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     };
-    drop((tasks, reporter));
+    drop(tasks);
+    drop(reporter);
     app.set_interrupt_message(None);
+
     if items.iter().any(|status| status.last.as_ref().is_some_and(|last| !last.whole)) {
         return Err(Failure::new(ErrorCode::Conflict, format!("the scrub of {node} was stopped"))
             .hint(format!("start it again: `vsctl scrub start --node {node}`"))
@@ -457,6 +474,7 @@ async fn scrub_and_wait(node: &NodeArgs, app: &App) -> anyhow::Result<Exit> {
     let at = NodeConnection::open(node, app).await?;
     let started = send_action(JOB, CareAction::Start, None, &at, app).await?;
     let items = wait_until_done(&at, &started, app).await?;
+
     let damaged: u64 = items.iter().filter_map(|status| Some(status.last.as_ref()?.damaged)).sum();
     if app.style.is_for_people() {
         output::write(
@@ -465,6 +483,7 @@ async fn scrub_and_wait(node: &NodeArgs, app: &App) -> anyhow::Result<Exit> {
     } else {
         output::list(&app.style, JOB.schema(), &JOB.rows(&items, at.node), None)?;
     }
+
     if damaged == 0 {
         return Ok(Exit::Ok);
     }
@@ -488,8 +507,9 @@ async fn scrub_and_wait(node: &NodeArgs, app: &App) -> anyhow::Result<Exit> {
 /// `✓ n1 d1: 428 chunks checked, all intact  1.3 GiB  12s`.
 fn scrub_summary(status: &v1::CareStatus, node: NodeId, app: &App) -> String {
     let last = status.last.unwrap_or_default();
-    let (dir, chunks, size) =
-        (DirId(status.dir), last.chunks, human::bytes(&app.style, last.bytes));
+    let dir = DirId(status.dir);
+    let chunks = last.chunks;
+    let size = human::bytes(&app.style, last.bytes);
     let took_ms = last.ended_at_ms.unwrap_or(last.began_at_ms).saturating_sub(last.began_at_ms);
     let took = human_duration(Duration::from_millis(took_ms));
     let (mark, damaged) = match last.damaged {

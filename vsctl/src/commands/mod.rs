@@ -2,6 +2,7 @@
 
 pub(crate) mod about;
 pub(crate) mod access;
+mod added_tracks;
 pub(crate) mod backup;
 pub(crate) mod chunk;
 pub(crate) mod cluster;
@@ -23,6 +24,7 @@ mod posters;
 pub(crate) mod rebalance;
 pub(crate) mod redundancy;
 pub(crate) mod repair;
+mod reprocess;
 pub(crate) mod settings;
 pub(crate) mod shortcuts;
 pub(crate) mod show;

@@ -1,8 +1,9 @@
-//! Asks the cluster what a change of nodes would move, shows it, and checks whether there is enough disk space.
+//! Asks the cluster what a change of nodes would move, shows it, and checks whether there is enough
+//! disk space.
 
 use std::time::Duration;
 
-use vs_client::{cli::OutputFormat, connect::Client};
+use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -34,10 +35,10 @@ pub(crate) struct RebalancePlan {
 }
 
 impl RebalancePlan {
+    /// Asks the cluster what these changes would move. Nothing is changed.
     pub(crate) async fn fetch(changes: Vec<NodeChange>, app: &App) -> Result<Self, Failure> {
         let request = v1::PlanLayoutRequest { changes: changes.clone() };
-        let plan =
-            |client: Client, request| async move { client.admin().plan_layout(request).await };
+        let plan = rpc!(admin.plan_layout);
         let answer = app.query_long_running("PlanLayout", request, plan).await?;
         Ok(Self { changes, adds: false, answer })
     }
@@ -69,7 +70,8 @@ impl RebalancePlan {
         if words.is_empty() { "as it is".to_owned() } else { words.join(", ") }
     }
 
-    /// `plan: +n6 (150 virtual nodes, weight 1.0) → 8 035 chunks, 15.7 GiB move; n1 2 011 n2 1 998`.
+    /// The plan in one line, such as `plan: +n6 (150 virtual nodes, weight 1.0) → 8 035 chunks,
+    /// 15.7 GiB move; n1 2 011 n2 1 998`.
     pub(crate) fn summary(&self, style: &Style) -> String {
         match self.answer.chunks {
             0 => format!("plan: {} → nothing moves", self.describe_changes()),
@@ -94,17 +96,18 @@ impl RebalancePlan {
         )
     }
 
-    /// What moves on or off the other nodes. Signs are left out when all of them send, or all receive.
+    /// What moves on or off the other nodes. Signs are left out when all of them send, or all
+    /// receive.
     fn others(&self) -> String {
         let is_about = |node: &PlannedNode| {
             node.newcomer || self.changes.iter().any(|change| change.node == node.node)
         };
         let others: Vec<_> = self.answer.nodes.iter().filter(|node| !is_about(node)).collect();
-        let (sends, receives) =
-            (others.iter().any(|n| n.chunks_out > 0), others.iter().any(|n| n.chunks_in > 0));
+        let sends = others.iter().any(|node| node.chunks_out > 0);
+        let receives = others.iter().any(|node| node.chunks_in > 0);
+
         let moves = |node: &&PlannedNode| {
-            let (chunks_in, chunks_out) = (node.chunks_in, node.chunks_out);
-            let numbers = match (sends && receives, chunks_in, chunks_out) {
+            let numbers = match (sends && receives, node.chunks_in, node.chunks_out) {
                 (_, 0, 0) => return None,
                 (false, chunks_in, chunks_out) => group_digits(chunks_in + chunks_out),
                 (true, chunks_in, 0) => format!("+{}", group_digits(chunks_in)),
@@ -164,20 +167,16 @@ impl RebalancePlan {
         with_nodes: bool,
         line: impl FnOnce(&Style) -> String,
     ) -> anyhow::Result<()> {
-        output::item(
-            &app.style,
-            &REBALANCE_PLAN,
-            &RebalancePlanRow::new(&self.answer),
-            |_, style| {
-                let rows: Vec<_> = self.answer.nodes.iter().map(PlannedNodeRow::new).collect();
-                let nodes = if with_nodes {
-                    output::table(style, &PLANNED_NODES, &rows)
-                } else {
-                    String::new()
-                };
-                nodes + &line(style) + "\n"
-            },
-        )?;
+        let row = RebalancePlanRow::new(&self.answer);
+        output::item(&app.style, &REBALANCE_PLAN, &row, |_, style| {
+            let rows: Vec<_> = self.answer.nodes.iter().map(PlannedNodeRow::new).collect();
+            let nodes = if with_nodes {
+                output::table(style, &PLANNED_NODES, &rows)
+            } else {
+                String::new()
+            };
+            nodes + &line(style) + "\n"
+        })?;
         self.print_eta(app);
         Ok(())
     }
@@ -211,6 +210,7 @@ fn changed(change: &NodeChange, planned: Option<&PlannedNode>) -> String {
         }
         NodeWish::In | NodeWish::Unspecified => {}
     }
+
     let zone = change.zone.as_ref().map(|zone| format!("zone {}", sanitize(zone)));
     let weight =
         change.weight_milli.map(|_| format!("weight {} ({})", weight_of(node), virtual_of(node)));
@@ -221,7 +221,7 @@ fn virtual_of(node: &PlannedNode) -> String {
     format!("{} virtual nodes", planned_virtual_nodes(node))
 }
 
-/// With at least one decimal, as in tables.
+/// The weight with at least one decimal, as in tables.
 fn weight_of(node: &PlannedNode) -> String {
     format!("{:?}", f64::from(node.weight_milli) / f64::from(DEFAULT_WEIGHT_MILLI))
 }
@@ -285,7 +285,8 @@ mod tests {
         };
         let shown =
             line(&[set], 11, 11 << 20, &[node(1, 9, 2), half, node(3, 2, 0), node(4, 0, 0)]);
-        let expected = "plan: n2: zone b, weight 0.5 (75 virtual nodes) → 11 chunks, 11.0 MiB move; n1 +9 -2 n3 +2";
+        let expected = "plan: n2: zone b, weight 0.5 (75 virtual nodes) → 11 chunks, 11.0 MiB \
+                        move; n1 +9 -2 n3 +2";
         assert_eq!(shown, expected);
         let still = line(&[], 5, 5 << 20, &[node(1, 0, 5), node(2, 5, 0)]);
         assert_eq!(still, "plan: as it is → 5 chunks, 5.0 MiB move; n1 -5 n2 +5");

@@ -1,12 +1,14 @@
-//! `vsctl rebalance …`: shows and controls moving data to where the current layout has it, which otherwise runs by itself.
+//! `vsctl rebalance …`: shows and controls the move of data to where the current layout places it.
+//! That move also starts without any command.
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use vs_client::{connect::Client, json::cluster::RebalanceRow};
+use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
     text::sanitize,
 };
+use vs_json::cluster::RebalanceRow;
 use vs_wire::v1::{self, RebalanceAction};
 
 use super::move_plan::RebalancePlan;
@@ -92,6 +94,7 @@ pub(crate) struct ResumeArgs {}
 #[command(after_help = STOP_AFTER_HELP)]
 pub(crate) struct StopArgs {}
 
+/// Runs a subcommand of `vsctl rebalance`.
 pub(crate) async fn run(command: RebalanceCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         RebalanceCommand::Status(StatusArgs {}) => status(app).await,
@@ -102,20 +105,16 @@ pub(crate) async fn run(command: RebalanceCommand, app: &App) -> anyhow::Result<
     }
 }
 
+/// How far the move is, and what it waits for.
 pub(crate) async fn fetch_status(app: &App) -> Result<v1::RebalanceStatusResponse, Failure> {
-    let ask =
-        |client: Client, request| async move { client.admin().rebalance_status(request).await };
+    let ask = rpc!(admin.rebalance_status);
     app.query("RebalanceStatus", v1::RebalanceStatusRequest { forwarded: false }, ask).await
 }
 
 async fn status(app: &App) -> anyhow::Result<Exit> {
     REBALANCE.check(&app.style)?;
-    output::item(
-        &app.style,
-        &REBALANCE,
-        &RebalanceRow::new(&fetch_status(app).await?),
-        render_text,
-    )?;
+    let row = RebalanceRow::new(&fetch_status(app).await?);
+    output::item(&app.style, &REBALANCE, &row, render_text)?;
     Ok(Exit::Ok)
 }
 
@@ -123,10 +122,12 @@ fn render_text(status: &Value, style: &Style) -> String {
     let behind = match number(status, "assets_behind") {
         0 => "all data is in place".to_owned(),
         behind => {
-            let (behind, epoch) = (group_digits(behind), number(status, "oldest_epoch"));
+            let behind = group_digits(behind);
+            let epoch = number(status, "oldest_epoch");
             format!("{behind} assets still placed by older layouts, the oldest from epoch {epoch}")
         }
     };
+
     let mut lines = vec![
         format!("rebalance  {} on {}", text(status, "state"), text(status, "leader")),
         format!("layout     epoch {} · {behind}", number(status, "epoch")),
@@ -135,14 +136,16 @@ fn render_text(status: &Value, style: &Style) -> String {
     lines.join("\n") + "\n"
 }
 
+/// Starts, pauses, resumes or stops the move.
 async fn send_action(action: RebalanceAction, app: &App) -> anyhow::Result<Exit> {
     let schema = if app.dry_run { &REBALANCE_PLAN } else { &REBALANCE };
     schema.check(&app.style)?;
+
     let request =
         v1::OrderRebalanceRequest { action: action.into(), dry_run: app.dry_run, forwarded: false };
-    let ask =
-        |client: Client, request| async move { client.admin().order_rebalance(request).await };
+    let ask = rpc!(admin.order_rebalance);
     let answer = app.mutate("OrderRebalance", request, ask).await?;
+
     if app.dry_run {
         let plan = RebalancePlan::fetch(Vec::new(), app).await?;
         let state = sanitize(&answer.state);
@@ -157,6 +160,7 @@ async fn send_action(action: RebalanceAction, app: &App) -> anyhow::Result<Exit>
         })?;
         return Ok(Exit::Ok);
     }
+
     app.print_message(match action {
         RebalanceAction::Pause => "✓ the move is paused\n  resume it: vsctl rebalance resume",
         RebalanceAction::Resume => "✓ the move goes on\n  watch it: vsctl rebalance status",

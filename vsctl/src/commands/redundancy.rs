@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, HashSet};
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::{cli::OutputFormat, connect::Client, json::video::RedundancyRow};
+use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{Exit, Failure},
     layout::Scheme,
     limit::{PAGE_ITEMS_MAX, STRIPE_DATA, STRIPE_PARITY},
     text::sanitize,
 };
+use vs_json::video::RedundancyRow;
 use vs_wire::v1;
 
 use super::upload::options::Redundancy;
@@ -115,6 +116,7 @@ pub(crate) struct RecommendArgs {}
 #[command(after_help = EFFICIENCY_AFTER_HELP)]
 pub(crate) struct EfficiencyArgs {}
 
+/// Runs a subcommand of `vsctl redundancy`.
 pub(crate) async fn run(command: RedundancyCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         RedundancyCommand::Show(args) => show(args, app).await,
@@ -133,8 +135,7 @@ async fn page(
 ) -> Result<v1::ListRedundancyResponse, Failure> {
     let request =
         v1::ListRedundancyRequest { consistency: app.consistency(), video, limit, page_token };
-    let list =
-        |client: Client, request| async move { client.meta().list_redundancy(request).await };
+    let list = rpc!(meta.list_redundancy);
     app.query("ListRedundancy", request, list).await
 }
 
@@ -144,7 +145,8 @@ async fn fetch_redundancy(
     from: String,
     app: &App,
 ) -> Result<(Vec<v1::RedundancyInfo>, String), Failure> {
-    let (mut items, mut token) = (Vec::new(), from);
+    let mut items = Vec::new();
+    let mut token = from;
     loop {
         let left = u32::try_from(limit - items.len()).unwrap_or(u32::MAX);
         let page = page(String::new(), left.min(PAGE_ITEMS_MAX), token, app).await?;
@@ -167,6 +169,7 @@ async fn show(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
         })
         .await;
     }
+
     let limit = usize::try_from(app.list_limit(args.limit)).unwrap_or(usize::MAX);
     let (items, next) = fetch_redundancy(limit, args.page_token.unwrap_or_default(), app).await?;
     let rows: Vec<_> = items.iter().map(RedundancyRow::new).collect();
@@ -184,15 +187,11 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
             redundancy: scheme.to_string(),
             dry_run: app.dry_run,
         };
-        let set =
-            |client: Client, request| async move { client.meta().set_redundancy(request).await };
-        let planned = app
-            .query(
-                "SetRedundancy",
-                v1::SetRedundancyRequest { dry_run: true, ..request.clone() },
-                set,
-            )
-            .await?;
+        let set = rpc!(meta.set_redundancy);
+
+        // A dry run tells first whether other videos share the bytes and would change too.
+        let dry_run = v1::SetRedundancyRequest { dry_run: true, ..request.clone() };
+        let planned = app.query("SetRedundancy", dry_run, set).await?;
         if !planned.shared_with.is_empty() {
             let others = sanitize(&planned.shared_with.join(", "));
             app.print_message(&format!(
@@ -203,6 +202,7 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
                 app.confirm("change them all?").await?;
             }
         }
+
         let info =
             if app.dry_run { planned } else { app.mutate("SetRedundancy", request, set).await? };
         let mut done = change_message(
@@ -221,7 +221,8 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
 /// `Big Buck Bunny (8f3c2a1e): erasure, replicate(3) becomes erasure(3+2)`.
 fn change_message(info: &v1::RedundancyInfo, becomes: &str) -> String {
     let RedundancyRow { scheme, wanted, .. } = RedundancyRow::new(info);
-    let (now, target) = (scheme.unwrap_or_default(), wanted.unwrap_or_default());
+    let now = scheme.unwrap_or_default();
+    let target = wanted.unwrap_or_default();
     let step = if now == target {
         format!("is {now} already")
     } else {
@@ -237,15 +238,16 @@ fn change_message(info: &v1::RedundancyInfo, becomes: &str) -> String {
     )
 }
 
-/// Does the same to several videos. After a failure it goes on with the others. `has_messages` says that `act` has printed
-/// messages for people, so that the videos are written only in other formats.
+/// Does the same to several videos, and continues after a failure. If `has_messages`, `act` has
+/// told people the result, so rows are written only in other formats.
 async fn for_each_video(
     typed: &[String],
     app: &App,
     has_messages: bool,
     act: impl AsyncFn(String) -> Result<v1::RedundancyInfo, Failure>,
 ) -> anyhow::Result<Exit> {
-    let (mut rows, mut failures) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut failures = Vec::new();
     for typed in typed {
         let result = match app.resolve_video(typed).await {
             Ok(name) => act(name).await,
@@ -256,6 +258,7 @@ async fn for_each_video(
             Err(failure) => failures.push(failure),
         }
     }
+
     let is_shown = has_messages && app.style.is_plain();
     if !is_shown && (!rows.is_empty() || failures.is_empty()) {
         output::list(&app.style, &REDUNDANCIES, &rows, None)?;
@@ -269,6 +272,8 @@ async fn recommend(app: &App) -> anyhow::Result<Exit> {
     items.retain(|info| info.wanted != info.scheme);
     let rows: Vec<_> = items.iter().map(RedundancyRow::new).collect();
     output::list(&app.style, &REDUNDANCIES, &rows, None)?;
+
+    // Videos that share an asset count once.
     let mut assets = HashSet::new();
     items.retain(|info| assets.insert(info.asset));
     let now = items.iter().map(|info| info.physical_bytes).sum::<u64>();
@@ -308,7 +313,7 @@ async fn efficiency(app: &App) -> anyhow::Result<Exit> {
 
 /// Every scheme in use, and the two of the policy.
 fn usage_by_scheme(items: &[v1::RedundancyInfo]) -> Vec<(Scheme, SchemeUsage)> {
-    let numbers = |scheme: Scheme| match scheme {
+    let sort_key = |scheme: Scheme| match scheme {
         Scheme::Replicate(n) => (0, n),
         Scheme::Erasure { data, .. } => (1, data),
     };
@@ -318,14 +323,15 @@ fn usage_by_scheme(items: &[v1::RedundancyInfo]) -> Vec<(Scheme, SchemeUsage)> {
         Scheme::Erasure { data: stripe(STRIPE_DATA), parity: stripe(STRIPE_PARITY) },
     ];
     let mut by_scheme: BTreeMap<_, _> =
-        policy.map(|scheme| (numbers(scheme), (scheme, SchemeUsage::default()))).into();
+        policy.map(|scheme| (sort_key(scheme), (scheme, SchemeUsage::default()))).into();
+
     let mut assets = HashSet::new();
     for info in items {
         let Ok(scheme) = vs_wire::scheme_from_wire(info.scheme) else { continue };
         let (_, usage) =
-            by_scheme.entry(numbers(scheme)).or_insert((scheme, SchemeUsage::default()));
+            by_scheme.entry(sort_key(scheme)).or_insert((scheme, SchemeUsage::default()));
         usage.videos += 1;
-        // videos that share an asset share its bytes
+        // Videos that share an asset share its bytes.
         if assets.insert(info.asset) {
             usage.logical_bytes += info.logical_bytes;
             usage.physical_bytes += info.physical_bytes;

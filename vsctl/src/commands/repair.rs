@@ -1,9 +1,11 @@
-//! `vsctl repair …`: shows and controls the repair of missing and damaged chunks, which otherwise runs by itself.
+//! `vsctl repair …`: shows and controls the repair of missing and damaged chunks, which otherwise
+//! runs by itself.
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use vs_client::{connect::Client, json::cluster::RepairRow};
+use vs_client::rpc;
 use vs_core::{error::Exit, text::sanitize};
+use vs_json::cluster::RepairRow;
 use vs_wire::v1::{self, RepairAction};
 
 use crate::{
@@ -75,6 +77,7 @@ pub(crate) struct PauseArgs {}
 #[command(after_help = RESUME_AFTER_HELP)]
 pub(crate) struct ResumeArgs {}
 
+/// Runs a subcommand of `vsctl repair`.
 pub(crate) async fn run(command: RepairCommand, app: &App) -> anyhow::Result<Exit> {
     REPAIR.check(&app.style)?;
     match command {
@@ -86,7 +89,7 @@ pub(crate) async fn run(command: RepairCommand, app: &App) -> anyhow::Result<Exi
 }
 
 async fn status(app: &App) -> anyhow::Result<Exit> {
-    let ask = |client: Client, request| async move { client.admin().repair_status(request).await };
+    let ask = rpc!(admin.repair_status);
     let answer =
         app.query("RepairStatus", v1::RepairStatusRequest { forwarded: false }, ask).await?;
     output::item(&app.style, &REPAIR, &RepairRow::new(&answer), render_text)?;
@@ -97,13 +100,14 @@ fn render_text(repair: &Value, style: &Style) -> String {
     let chunks = match human::time_ms(repair, "last_pass_at") {
         None => "not checked yet".to_owned(),
         Some(_) => {
-            let [healthy, degraded, missing] =
-                ["chunks_healthy", "chunks_degraded", "chunks_missing"]
-                    .map(|key| number(repair, key));
+            let healthy = number(repair, "chunks_healthy");
+            let degraded = number(repair, "chunks_degraded");
+            let missing = number(repair, "chunks_missing");
             let at = human::when_of(repair, "last_pass_at", style);
             format!("{healthy} healthy · {degraded} degraded · {missing} missing  ({at})")
         }
     };
+
     let mut lines = vec![
         format!("repair    {} on {}", text(repair, "state"), text(repair, "leader")),
         format!("chunks    {chunks}"),
@@ -115,8 +119,9 @@ fn render_text(repair: &Value, style: &Style) -> String {
 async fn send_action(action: RepairAction, app: &App) -> anyhow::Result<Exit> {
     let request =
         v1::OrderRepairRequest { action: action.into(), dry_run: app.dry_run, forwarded: false };
-    let ask = |client: Client, request| async move { client.admin().order_repair(request).await };
+    let ask = rpc!(admin.order_repair);
     let answer = app.mutate("OrderRepair", request, ask).await?;
+
     let (plan, done) = match action {
         RepairAction::Pause => {
             ("pause repair", "repair is paused\n  resume it: vsctl repair resume")

@@ -1,7 +1,7 @@
 //! `vsctl settings …`: settings of the whole cluster.
 
 use clap::{Args, Subcommand};
-use vs_client::connect::Client;
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     unit::{parse_duration, parse_rate},
@@ -11,7 +11,7 @@ use vs_wire::v1;
 use crate::{
     app::{App, millis},
     output,
-    tables::setting::{BYTES_PER_SECOND, MILLISECONDS, SETTINGS, SettingRow, quantity},
+    tables::setting::{BYTES_PER_SECOND, MILLISECONDS, SETTINGS, SWITCH, SettingRow, quantity},
 };
 
 const AFTER_HELP: &str = "\
@@ -66,7 +66,7 @@ pub(crate) struct GetArgs {
 pub(crate) struct SetArgs {
     /// As `settings ls` names it
     name: String,
-    /// The new value with its unit, as in 30d or 50MiB/s; a count has none
+    /// The new value with its unit, as in 30d or 50MiB/s; a count; or on or off
     value: String,
 }
 
@@ -78,6 +78,7 @@ pub(crate) struct ResetArgs {
     name: String,
 }
 
+/// Runs a subcommand of `vsctl settings`.
 pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<Exit> {
     SETTINGS.check(&app.style)?;
     let setting = match command {
@@ -93,6 +94,7 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
         }
         SettingsCommand::Reset(args) => set(args.name, None, app).await?,
     };
+
     let row = SettingRow::new(&setting);
     output::item(&app.style, &SETTINGS, &row, |_, style| {
         output::table(style, &SETTINGS, std::slice::from_ref(&row))
@@ -100,9 +102,10 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
     Ok(Exit::Ok)
 }
 
+/// All settings of the cluster.
 pub(super) async fn fetch_settings(app: &App) -> anyhow::Result<Vec<v1::Setting>> {
     let request = v1::ListSettingsRequest { consistency: app.consistency() };
-    let list = |client: Client, request| async move { client.admin().list_settings(request).await };
+    let list = rpc!(admin.list_settings);
     Ok(app.query("ListSettings", request, list).await?.items)
 }
 
@@ -111,28 +114,31 @@ async fn find(name: &str, app: &App) -> anyhow::Result<v1::Setting> {
         Failure::new(ErrorCode::NotFound, format!("no setting `{name}`"))
             .hint("list them: `vsctl settings ls`")
     };
-    Ok(fetch_settings(app)
-        .await?
-        .into_iter()
-        .find(|setting| setting.name == name)
-        .ok_or_else(unknown)?)
+    let settings = fetch_settings(app).await?;
+    Ok(settings.into_iter().find(|setting| setting.name == name).ok_or_else(unknown)?)
 }
 
 /// Parses a value in the unit of the setting, and checks its range.
 fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
     let v1::Setting { name, unit, default, min, max, .. } = setting;
     let invalid = |why: String, better: &str| {
-        // without a space, which would make two arguments of it
+        // A space would split the suggested value into two arguments.
         let better = better.replace(' ', "");
         Failure::new(ErrorCode::Invalid, why).hint(format!("`vsctl settings set {name} {better}`"))
     };
+
     let parsed = match unit.as_str() {
         MILLISECONDS => parse_duration(text).map(millis).map_err(|error| error.to_string()),
         BYTES_PER_SECOND => parse_rate(text).map_err(|error| error.to_string()),
+        SWITCH => match text {
+            "on" | "true" | "1" => Ok(1),
+            "off" | "false" | "0" => Ok(0),
+            _ => Err(format!("`{text}` is neither `on` nor `off`")),
+        },
         _ => text.parse().map_err(|_| format!("`{text}` is not a number; write it like `1000`")),
     };
     let number = parsed.map_err(|why| {
-        // usually only the unit is missing
+        // Usually only the unit is missing.
         let better = match (text.parse::<u64>(), unit.as_str()) {
             (Ok(_), MILLISECONDS) => format!("{text}s"),
             (Ok(_), BYTES_PER_SECOND) => format!("{text}MiB/s"),
@@ -140,6 +146,7 @@ fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
         };
         invalid(why, &better)
     })?;
+
     if (*min..=*max).contains(&number) {
         return Ok(number);
     }
@@ -148,13 +155,14 @@ fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
     Err(invalid(range, &quantity(number.clamp(*min, *max), unit)))
 }
 
+/// Changes a setting, or resets it to its default if `value` is `None`.
 pub(super) async fn set(
     name: String,
     value: Option<u64>,
     app: &App,
 ) -> anyhow::Result<v1::Setting> {
     let request = v1::SetSettingRequest { name, value, dry_run: app.dry_run };
-    let set = |client: Client, request| async move { client.admin().set_setting(request).await };
+    let set = rpc!(admin.set_setting);
     let setting = app.mutate("SetSetting", request, set).await?;
     if app.dry_run {
         app.print_plan(&format!("plan: set {} as follows", setting.name));

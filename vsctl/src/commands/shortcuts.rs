@@ -1,11 +1,11 @@
-//! Short ways to what `vsctl video …` does: `rename`, `edit`, `tag`, `trash`, `restore` and `purge`.
+//! Short forms of `vsctl video …`: `rename`, `edit`, `tag`, `trash`, `restore` and `purge`.
 
 use std::collections::BTreeMap;
 
 use clap::Subcommand;
 use clap_complete::ArgValueCompleter;
-use vs_client::json::video::tag_text;
 use vs_core::error::Exit;
+use vs_json::video::tag_text;
 
 use super::{
     ls::{self, LsArgs},
@@ -33,9 +33,8 @@ pub(crate) enum Shortcut {
         /// The new title
         title: String,
     },
-    #[command(
-        after_help = "Examples:\n  vsctl edit 8f3 --title Heat\n  vsctl edit @last --description \"Rome, May\""
-    )]
+    #[command(after_help = "Examples:\n  vsctl edit 8f3 --title Heat\n  vsctl edit @last \
+                            --description \"Rome, May\"")]
     Edit(EditArgs),
     /// Tag a video, or list all tags
     #[command(
@@ -77,6 +76,7 @@ pub(crate) struct TagChanges {
     untag: Vec<String>,
 }
 
+/// Runs the `vsctl video` command that a shortcut stands for.
 pub(crate) async fn run(shortcut: Shortcut, app: &App) -> anyhow::Result<Exit> {
     let command = match shortcut {
         Shortcut::Rename { id, title } => {
@@ -111,8 +111,8 @@ static TAGS: Schema = Schema {
 async fn list_tags(app: &App) -> anyhow::Result<Exit> {
     TAGS.check(&app.style)?;
     let mut counts = BTreeMap::new();
-    for tag in ls::all_videos(&Default::default(), app).await?.iter().flat_map(|video| &video.tags)
-    {
+    let videos = ls::all_videos(&Default::default(), app).await?;
+    for tag in videos.iter().flat_map(|video| &video.tags) {
         *counts.entry(tag_text(&tag.key, &tag.value)).or_default() += 1;
     }
     let rows: Vec<_> = counts.into_iter().map(|(tag, videos)| TagRow::new(tag, videos)).collect();

@@ -1,14 +1,13 @@
 //! `vsctl show`: one video in detail.
 
+use std::time::Duration;
+
 use clap::Args;
 use clap_complete::ArgValueCompleter;
 use serde_json::Value;
-use vs_client::{
-    cli::OutputFormat,
-    connect::Client,
-    json::{values::non_empty, video::VideoDetailRow},
-};
-use vs_core::error::Exit;
+use vs_client::{cli::OutputFormat, rpc};
+use vs_core::{error::Exit, unit::format_hms};
+use vs_json::{values::non_empty, video::VideoDetailRow};
 use vs_wire::v1;
 
 use super::fragments;
@@ -21,7 +20,7 @@ use crate::{
         schema::{Schema, keys},
         style::Style,
     },
-    tables::video::{VIDEOS, show_tags, truncation_note},
+    tables::video::{VIDEOS, show_tags, track_details, truncation_note},
 };
 
 const AFTER_HELP: &str = "\
@@ -43,16 +42,19 @@ pub(crate) struct ShowArgs {
 
 static VIDEO: Schema = Schema { id: "id", keys: keys::<VideoDetailRow>, columns: VIDEOS.columns };
 
+/// Runs `vsctl show`.
 pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
     if let Some(track) = &args.fragments {
         return fragments::list(&args.id, track, app).await;
     }
+
     VIDEO.check(&app.style)?;
     let video = app.resolve_video(&args.id).await?;
     let request = v1::GetVideoRequest { video, consistency: app.consistency(), measure: true };
-    let get = |client: Client, request| async move { client.meta().get_video(request).await };
+    let get = rpc!(meta.get_video);
     let mut detail = app.query("GetVideo", request, get).await?;
     app.print_staleness(detail.age_ms);
+
     let video = detail.video.take().unwrap_or_default();
     output::item(&app.style, &VIDEO, &VideoDetailRow::new(&detail, video), render_text)?;
     Ok(Exit::Ok)
@@ -75,6 +77,10 @@ fn render_text(video: &Value, style: &Style) -> String {
         format!("  file        {}", text(video, "file_name")),
         format!("  asset       a{}  sha256 {}", number(video, "asset"), text(video, "sha256")),
     ];
+
+    if human::time_ms(video, "recorded_at").is_some() {
+        lines.push(format!("  recorded    {}", text(video, "recorded_at")));
+    }
     let truncation = truncation_note(number(video, "duration_ms"), number(video, "missing_ms"));
     lines.extend(truncation.map(|note| format!("  incomplete  {note}")));
     if let Some(viewers) = video["viewers"].as_array() {
@@ -85,11 +91,10 @@ fn render_text(video: &Value, style: &Style) -> String {
         };
         lines.push(format!("  private     for its owner{names}"));
     }
-    let optional = [("owner", "owner"), ("description", "description"), ("note", "note")];
-    for (key, label) in
-        optional.into_iter().filter(|(key, _)| !text(video, key).starts_with(human::NOTHING))
-    {
-        lines.push(format!("  {label:<11} {}", text(video, key)));
+    for key in ["owner", "description", "note"] {
+        if video[key].as_str().is_some_and(|value| !value.is_empty()) {
+            lines.push(format!("  {key:<11} {}", text(video, key)));
+        }
     }
     if human::time_ms(video, "purge_at").is_some() {
         lines.push(format!("  gone        {}", human::when_of(video, "purge_at", style)));
@@ -97,36 +102,51 @@ fn render_text(video: &Value, style: &Style) -> String {
     if let Some(tags) = non_empty(&show_tags(video, style)) {
         lines.push(format!("  tags        {tags}"));
     }
-    let redundancy = &video["redundancy"];
-    if redundancy.is_object() {
-        let [healthy, degraded, missing] =
-            ["healthy", "degraded", "missing"].map(|key| number(redundancy, key));
-        let replicas =
-            [("stand_ins", "replicas on handoff nodes"), ("owed", "replicas to be restored")];
-        let replicas = replicas.map(|(key, what)| (number(redundancy, key), what));
-        let replicas = replicas.iter().filter(|(count, _)| *count > 0);
-        let replicas: String = replicas.map(|(count, what)| format!(", {count} {what}")).collect();
-        lines.push(format!(
-            "  chunks      {healthy} healthy, {degraded} degraded, {missing} missing{replicas}"
-        ));
-        if redundancy["note"].is_string() {
-            lines.push(format!("              {}", text(redundancy, "note")));
-        }
+
+    if video["redundancy"].is_object() {
+        lines.extend(redundancy_lines(&video["redundancy"]));
     }
     if video["source"].is_object() {
         lines.extend(source_lines(&video["source"], style));
     }
     lines.extend(abridged(&video["tracks"], style, |track| track_line(track, style)));
+    lines.extend(abridged(&video["hidden_tracks"], style, |track| track_line(track, style)));
+
+    for chapter in video["chapters"].as_array().into_iter().flatten() {
+        let start = format_hms(Duration::from_millis(number(chapter, "start_ms")));
+        lines.push(format!("  chapter     {start}  {}", text(chapter, "title")));
+    }
     lines.join("\n") + "\n"
 }
 
-/// A line for each stream or track, but of many of one kind only the first few.
+fn redundancy_lines(redundancy: &Value) -> Vec<String> {
+    let healthy = number(redundancy, "healthy");
+    let degraded = number(redundancy, "degraded");
+    let missing = number(redundancy, "missing");
+    let mut chunks =
+        format!("  chunks      {healthy} healthy, {degraded} degraded, {missing} missing");
+    for (key, what) in
+        [("stand_ins", "replicas on handoff nodes"), ("owed", "replicas to be restored")]
+    {
+        let count = number(redundancy, key);
+        if count > 0 {
+            chunks += &format!(", {count} {what}");
+        }
+    }
+
+    let mut lines = vec![chunks];
+    if redundancy["note"].is_string() {
+        lines.push(format!("              {}", text(redundancy, "note")));
+    }
+    lines
+}
+
+/// A line for each stream or track. Of many of one kind, only the first few are listed.
 fn abridged(items: &Value, style: &Style, line: impl Fn(&Value) -> String) -> Vec<String> {
     const SHOWN: usize = 3;
     let mut lines = Vec::new();
-    for run in
-        items.as_array().map_or(&[][..], Vec::as_slice).chunk_by(|a, b| a["kind"] == b["kind"])
-    {
+    let items = items.as_array().map_or(&[][..], Vec::as_slice);
+    for run in items.chunk_by(|a, b| a["kind"] == b["kind"]) {
         let shown = if run.len() > 2 * SHOWN && style.format != OutputFormat::Wide {
             SHOWN
         } else {
@@ -171,13 +191,16 @@ fn source_lines(source: &Value, style: &Style) -> Vec<String> {
 fn track_line(track: &Value, style: &Style) -> String {
     let from = match track["transcoded_from"].as_str() {
         Some(_) => format!("  from {}", text(track, "transcoded_from")),
+        None if track["derived_from"][0].is_string() => "  derived, not stored".to_owned(),
         None => String::new(),
     };
+    let details =
+        non_empty(&track_details(track)).map(|words| format!("  {words}")).unwrap_or_default();
     format!(
-        "  track       {:<10} {:<8} {:<8} {:<22} {:>14}  {:>10}{from}",
+        "  track       {:<10} {:<8} {:<8} {:<22} {:>14}  {:>10}{from}{details}",
         text(track, "name"),
         text(track, "kind"),
-        // a container has many names
+        // A container has several names, separated by commas.
         text(track, "codec").split(',').next().unwrap_or_default(),
         describe(track),
         human::bitrate(number(track, "bitrate_bps")),
@@ -244,9 +267,10 @@ mod tests {
             Some(v1::Redundancy { healthy: 3, degraded: 1, owed: 2, ..v1::Redundancy::default() });
         let detail = v1::VideoDetail { tracks: vec![sound], redundancy, ..Default::default() };
         let row = VideoDetailRow::new(&detail, video);
-        let keys = "id title status duration_ms views scheme logical_bytes physical_bytes created_at tracks description \
-                    tags file_name revision note purge_at asset sha256 source redundancy width height missing_ms \
-                    file_modified_at last_viewed_at owner viewers";
+        let keys = "id title status duration_ms views scheme logical_bytes physical_bytes \
+                    created_at tracks description tags file_name revision note purge_at asset \
+                    sha256 source redundancy width height missing_ms file_modified_at \
+                    last_viewed_at owner viewers hidden_tracks";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -1,11 +1,13 @@
-//! `vsctl df`: what was uploaded, what is stored of it, and what the disks have left. `vsctl status` shows the same.
+//! `vsctl df`: what was uploaded, what is stored of it, and what the disks have left. `vsctl
+//! status` shows the same.
 
 use std::time::Duration;
 
 use clap::Args;
 use serde_json::Value;
-use vs_core::{error::Exit, text::copies_on_nodes, unit::human_duration};
-use vs_wire::v1;
+use vs_core::{error::Exit, state::NodeState, text::copies_on_nodes, unit::human_duration};
+use vs_json::values::Timestamp;
+use vs_wire::v1::{self, ShrinkState};
 
 use crate::{
     app::App,
@@ -25,12 +27,13 @@ const REPLICAS: usize = 3;
 #[command(after_help = "Examples:\n  vsctl df\n  vsctl df -o json")]
 pub(crate) struct DfArgs {}
 
-/// A figure of all nodes that were not removed.
+/// Adds up a figure over all nodes that were not removed.
 fn sum(status: &v1::StatusResponse, figure: fn(&v1::NodeInfo) -> u64) -> u64 {
-    status.nodes.iter().filter(|node| node.state != "out").map(figure).sum()
+    status.nodes.iter().filter(|node| !node.is_removed()).map(figure).sum()
 }
 
 row! {
+    /// The disk space of the library and its nodes.
     pub(super) struct SpaceRow(status: &v1::StatusResponse, space: v1::LibrarySpace) {
         uploaded_bytes: u64 = space.uploaded_bytes,
         stored_bytes: u64 = status.physical_bytes,
@@ -41,19 +44,37 @@ row! {
         chunk_bytes: u64 = sum(status, |node| node.chunk_bytes),
         metadata_bytes: u64 = sum(status, |node| node.metadata_bytes),
         reserve_bytes: u64 = sum(status, |node| node.reserve_bytes),
-        available_bytes: u64 = sum(status, |node| node.disk_room_bytes.filter(|_| node.state != "down").unwrap_or(0)),
+        available_bytes: u64 = sum(status, |node| {
+            node.disk_room_bytes.filter(|_| node.status() != NodeState::Down).unwrap_or(0)
+        }),
         disk_bytes: u64 = sum(status, |node| node.disk_total_bytes),
         trash_bytes: u64 = space.trash_bytes,
-        trash_until: Option<String> = timestamp(space.trash_until_ms),
-        /// Chunks of purged videos, and copies that have moved. Unknown while uploads write chunks that no video has yet.
+        trash_until: Option<Timestamp> = timestamp(space.trash_until_ms),
+        /// Chunks of purged videos, and copies that have moved. Unknown while uploads write chunks
+        /// that no video has yet.
         unneeded_bytes: Option<u64> = (status.open_sessions == 0)
             .then(|| sum(status, |node| node.chunk_bytes).saturating_sub(status.physical_bytes)),
         reclaim_delay_ms: u64 = space.reclaim_delay_ms,
+        /// About how much comes back when the originals that are still stored are derived.
+        shrinkable_bytes: u64 = space.shrinkable_bytes,
+        shrink_state: Option<&'static str> = shrink_state_name(space.shrink_state()),
+    }
+}
+
+/// `None` for a server that does not shrink.
+fn shrink_state_name(state: ShrinkState) -> Option<&'static str> {
+    match state {
+        ShrinkState::Unspecified => None,
+        ShrinkState::Running => Some("on"),
+        ShrinkState::Paused => Some("paused"),
+        ShrinkState::Off => Some("off"),
+        ShrinkState::AwaitsUpgrade => Some("awaits_upgrade"),
     }
 }
 
 static SPACE: Schema = Schema { id: "available_bytes", keys: keys::<SpaceRow>, columns: &[] };
 
+/// Runs `vsctl df`.
 pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
     SPACE.check(&app.style)?;
     let status = app.status().await?;
@@ -63,29 +84,33 @@ pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
     Ok(Exit::Ok)
 }
 
-/// When unneeded chunks are deleted. They wait for `drop.delay`, and before that possibly for an earlier wait to end.
+/// When unneeded chunks are deleted. They wait for `drop.delay`, and before that possibly for an
+/// earlier wait to end.
 pub(super) fn reclaim_time(delay_ms: u64) -> String {
     let delay = Duration::from_millis(delay_ms);
     format!("in about {} to {} (drop.delay)", human_duration(delay), human_duration(delay * 2))
 }
 
+/// The text of a [`SpaceRow`] for people.
 pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
     let size = |key| human::bytes(style, number(row, key));
     let mut stored = format!(
-        "stored    {} = {} originals + {} playable tracks",
+        "stored    {} = {} playable tracks + {} for originals",
         size("stored_bytes"),
-        size("original_bytes"),
-        size("track_bytes")
+        size("track_bytes"),
+        size("original_bytes")
     );
     if number(row, "redundancy_bytes") > 0 {
         stored += &format!(" + {} copies and parity", size("redundancy_bytes"));
     }
+    // In a small cluster, say so if each node holds a copy of everything.
     if let Ok(nodes @ 1..REPLICAS) = usize::try_from(number(row, "nodes"))
         && number(row, "stored_bytes")
             == number(row, "nodes") * (number(row, "original_bytes") + number(row, "track_bytes"))
     {
         stored += &format!(" · {}", copies_on_nodes(nodes));
     }
+
     let parts = ["chunk_bytes", "metadata_bytes", "reserve_bytes"];
     let used = human::bytes(style, parts.iter().map(|key| number(row, key)).sum());
     let [chunks, metadata, reserves] = parts.map(size);
@@ -99,15 +124,25 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
             size("disk_bytes")
         ),
     ];
+
     if number(row, "trash_bytes") > 0 {
         let until = human::when_of(row, "trash_until", style);
         lines
             .push(format!("trash     {} come back {until}, or after a purge", size("trash_bytes")));
     }
+    if number(row, "shrinkable_bytes") > 0 {
+        let when = match row["shrink_state"].as_str() {
+            Some("paused") => "when the paused shrink job is resumed: `vsctl job ls`",
+            Some("off") => "with `vsctl settings set originals.derive on`",
+            Some("awaits_upgrade") => "after the upgrade: `vsctl cluster upgrade status`",
+            _ => "as stored originals are derived: `vsctl job ls`",
+        };
+        lines.push(format!("shrinks   about {} come back {when}", size("shrinkable_bytes")));
+    }
     if number(row, "unneeded_bytes") > 0 {
         let when = reclaim_time(number(row, "reclaim_delay_ms"));
         lines.push(format!(
-            "unneeded  {} of purged or moved chunks come back {when}",
+            "unneeded  {} of purged, moved or derived chunks come back {when}",
             size("unneeded_bytes")
         ));
     }

@@ -4,14 +4,13 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::{Map, Value};
-use vs_client::{
-    cli::complete_hint,
-    json::{
-        cluster::{ClusterRow, NodeRow, fault_tolerance},
-        video::status_names,
-    },
-};
+use vs_client::cli::complete_hint;
 use vs_core::{error::Exit, id::NodeId, text::sanitize, unit::human_duration};
+use vs_json::{
+    cluster::{ClusterRow, NodeRow, fault_tolerance},
+    values::Timestamp,
+    video::status_names,
+};
 use vs_wire::v1;
 
 use super::{
@@ -46,11 +45,12 @@ row! {
     struct StatusRow(answer: &v1::StatusResponse, endpoint: String, nodes: Vec<NodeRow>) {
         cluster_id: String = answer.cluster_id.clone(),
         version: String = answer.version.clone(),
-        started_at: Option<String> = timestamp(answer.started_at_ms),
+        started_at: Option<Timestamp> = timestamp(answer.started_at_ms),
         endpoint: String = endpoint,
         cluster: Option<ClusterRow> = answer.cluster.as_ref().map(ClusterRow::new),
         elections: Option<u64> = answer.cluster.as_ref().map(|cluster| cluster.elections),
-        last_election_ms: Option<u64> = answer.cluster.as_ref().and_then(|cluster| cluster.last_election_ms),
+        last_election_ms: Option<u64> =
+            answer.cluster.as_ref().and_then(|cluster| cluster.last_election_ms),
         nodes: Vec<NodeRow> = nodes,
         nodes_down: usize = answer.nodes.iter().filter(|node| node.state == DOWN).count(),
         videos: Map<String, Value> = count_videos(answer),
@@ -71,11 +71,13 @@ fn count_videos(answer: &v1::StatusResponse) -> Map<String, Value> {
 
 static STATUS: Schema = Schema { id: "cluster_id", keys: keys::<StatusRow>, columns: &[] };
 
+/// Runs `vsctl status`.
 pub(crate) async fn run(app: &App) -> anyhow::Result<Exit> {
     STATUS.check(&app.style)?;
     let mut answer = app.status().await?;
     answer.nodes.retain(|node| !node.hidden);
     app.print_staleness(answer.age_ms);
+
     let row =
         StatusRow::new(&answer, app.cluster().addr(), rows_with_latency(&answer.nodes, app).await);
     let cluster = answer.cluster.unwrap_or_default();
@@ -95,6 +97,7 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
         text(row, "endpoint")
     )];
     lines.push(show_quorum(cluster));
+
     let nodes = row["nodes"].as_array().cloned().unwrap_or_default();
     lines.push(format!("nodes     {}", count_nodes(&nodes)));
     let videos = row["videos"].as_object().into_iter().flatten();
@@ -107,6 +110,7 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
     ));
     lines.extend(space_lines(&row["space"], style));
     lines.push(format!("uploads   {} in flight", number(row, "open_sessions")));
+
     let mut text = lines.join("\n") + "\n\n" + &output::table(style, &NODES, &nodes);
     let notes = row["notes"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let notes: String =
@@ -117,8 +121,11 @@ fn render_text(row: &Value, cluster: &v1::ClusterState, style: &Style) -> String
     text
 }
 
+/// One line on the leader, the voters and the elections.
 pub(super) fn show_quorum(cluster: &v1::ClusterState) -> String {
-    let (voters, quorum, term) = (cluster.voters, cluster.quorum, cluster.term);
+    let voters = cluster.voters;
+    let quorum = cluster.quorum;
+    let term = cluster.term;
     let leader = match cluster.leader {
         Some(leader) => format!("{} leads term {term}", NodeId(leader)),
         None => format!("no leader in term {term}"),
@@ -136,12 +143,14 @@ pub(super) fn show_quorum(cluster: &v1::ClusterState) -> String {
 fn count_nodes(nodes: &[Value]) -> String {
     let mut states: Vec<(String, Vec<String>)> = Vec::new();
     for node in nodes {
-        let (state, id) = (text(node, "state"), text(node, "id"));
+        let state = text(node, "state");
+        let id = text(node, "id");
         match states.iter_mut().find(|(known, _)| *known == state) {
             Some((_, ids)) => ids.push(id),
             None => states.push((state, vec![id])),
         }
     }
+
     let shown = |(state, ids): &(String, Vec<String>)| match state.as_str() {
         "up" => format!("{} up", ids.len()),
         _ => format!("{} {state} ({})", ids.len(), ids.join(" ")),
@@ -208,7 +217,7 @@ quorum    n1 leads term 2 · voters 3 · quorum 2 · can lose 0 · 4 elections s
 nodes     2 up · 1 down (n3)
 videos    3 ready · 1 trashed
 uploaded  1.0 GiB
-stored    9.0 GiB = 1.0 GiB originals + 2.0 GiB playable tracks + 6.0 GiB copies and parity
+stored    9.0 GiB = 2.0 GiB playable tracks + 1.0 GiB for originals + 6.0 GiB copies and parity
 on disk   0 B = 0 B chunks + 0 B metadata + 0 B reserves
 free      0 B for chunks, on disks of 0 B
 uploads   0 in flight

@@ -1,4 +1,5 @@
-//! `vsctl top`: nodes, consensus, jobs, videos and events on one live screen. It reads stale, so it also works without a quorum.
+//! `vsctl top`: nodes, consensus, jobs, videos and events on one live screen. It reads stale, so it
+//! also works without a quorum.
 
 use std::{
     io::{self, IsTerminal},
@@ -16,17 +17,14 @@ use ratatui::{
 };
 use tokio::sync::{mpsc, watch};
 use unicode_width::UnicodeWidthStr;
-use vs_client::{
-    cli::OutputFormat,
-    connect::Client,
-    json::{
-        cluster::{JobRow, MemberRow},
-        video::VideoRow,
-    },
-};
+use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::{counted, sanitize},
+};
+use vs_json::{
+    cluster::{JobRow, MemberRow},
+    video::VideoRow,
 };
 use vs_wire::v1;
 
@@ -52,14 +50,14 @@ Keys: 1 to 5 or tab enlarge a pane, 0 shows all, arrows scroll, q quits.";
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 const REFRESH_TIMEOUT: Duration = Duration::from_secs(5);
 const PANES: [&str; 5] = ["Nodes", "Consensus", "Jobs", "Videos", "Events"];
-/// Of jobs, videos and events.
+/// The most jobs, videos and events to fetch.
 const ROWS_MAX: u32 = 100;
 /// Columns and lines of `--once` without a terminal.
 const DEFAULT_SIZE: (u16, u16) = (120, 40);
 /// A pane with its frame and two lines.
 const PANE_LINES_MIN: u16 = 4;
 const NOTES_MAX: usize = 3;
-/// They fit into 80 columns.
+/// The columns of the nodes' table that fit into a terminal of 80 columns.
 const NODE_COLUMNS: [&str; 6] = ["id", "addr", "state", "disk", "chunks", "latency"];
 
 /// Watch nodes, jobs, videos and events live
@@ -78,13 +76,14 @@ struct Screen {
     failure: Option<String>,
 }
 
+/// Which pane is enlarged, if any, and how far it is scrolled.
 #[derive(Clone, Copy, Debug, Default)]
 struct Focus {
     pane: Option<usize>,
     scroll: u16,
 }
 
-/// Gives the terminal back however the command ends.
+/// Restores the terminal however the command ends.
 struct RawTerminal(ratatui::DefaultTerminal);
 
 impl Drop for RawTerminal {
@@ -93,22 +92,29 @@ impl Drop for RawTerminal {
     }
 }
 
+/// Runs `vsctl top`.
 pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<Exit> {
-    if !app.style.is_for_people() || !once && !io::stdout().is_terminal() {
+    let can_draw = app.style.is_for_people() && (once || io::stdout().is_terminal());
+    if !can_draw {
         return Err(Failure::new(ErrorCode::Invalid, "`top` draws on a terminal")
             .hint("`vsctl top --once` prints a frame, `vsctl status --json` data")
             .into());
     }
+
     let first = Box::pin(fetch(app)).await?;
     if once {
         return output::write(&first.to_text()).map(|()| Exit::Ok);
     }
+
+    // If a refresh fails, the last screen stays, with a note.
     let (screens, mut screen) = watch::channel(first);
     let refresh = async {
         loop {
             tokio::time::sleep(REFRESH_INTERVAL).await;
             match tokio::time::timeout(REFRESH_TIMEOUT, Box::pin(fetch(app))).await {
-                Ok(Ok(fresh)) => drop(screens.send_replace(fresh)),
+                Ok(Ok(fresh)) => {
+                    screens.send_replace(fresh);
+                }
                 Ok(Err(failure)) => screens.send_modify(|old| old.failure = Some(failure.what)),
                 Err(_) => {
                     screens.send_modify(|old| old.failure = Some("no node answers".to_owned()))
@@ -116,22 +122,32 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
             }
         }
     };
-    let (mut terminal, mut focus, (sender, mut events)) =
-        (RawTerminal(ratatui::try_init()?), Focus::default(), mpsc::channel(1));
+
+    let mut terminal = RawTerminal(ratatui::try_init()?);
+    let mut focus = Focus::default();
+    // Reading the keyboard blocks, so it has its own thread.
+    let (sender, mut events) = mpsc::channel(1);
     std::thread::spawn(move || {
         while event::read().is_ok_and(|event| sender.blocking_send(event).is_ok()) {}
     });
+
     let mut refresh = std::pin::pin!(refresh);
     loop {
         terminal.0.draw(|frame| {
             screen.borrow_and_update().draw(focus, app.style.color, frame.buffer_mut())
         })?;
-        let event = tokio::select! { () = &mut refresh => None, _ = screen.changed() => continue, event = events.recv() => event };
+
+        let event = tokio::select! {
+            () = &mut refresh => None,
+            _ = screen.changed() => continue,
+            event = events.recv() => event,
+        };
         let key = match event {
             Some(Event::Key(key)) => key,
             Some(_) => continue,
             None => return Ok(Exit::Ok),
         };
+
         focus = match key.code {
             KeyCode::Char('c') if key.modifiers == KeyModifiers::CONTROL => {
                 return Ok(Exit::Interrupted);
@@ -160,25 +176,24 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
 }
 
 async fn fetch(app: &App) -> Result<Screen, Failure> {
-    let (consistency, limit) = (v1::Consistency::Stale.into(), ROWS_MAX);
+    let consistency = v1::Consistency::Stale.into();
+    let limit = ROWS_MAX;
     let jobs = v1::ListJobsRequest { consistency, limit, ..Default::default() };
     let videos =
         v1::ListVideosRequest { consistency, limit, newest_first: true, ..Default::default() };
     let (mut status, jobs, videos, events) = tokio::try_join!(
         app.stale_status(),
-        app.query("ListJobs", jobs, |client: Client, request| async move {
-            client.admin().list_jobs(request).await
-        }),
-        app.query("ListVideos", videos, |client: Client, request| async move {
-            client.meta().list_videos(request).await
-        }),
+        app.query("ListJobs", jobs, rpc!(admin.list_jobs)),
+        app.query("ListVideos", videos, rpc!(meta.list_videos)),
         app.query(
             "ListEvents",
             v1::TailRequest { after: None, limit },
-            |client: Client, request| async move { client.operations().list_events(request).await }
+            rpc!(operations.list_events)
         ),
     )?;
     status.nodes.retain(|node| !node.hidden);
+
+    // The tables are made without colour, which is added when they are drawn.
     let style = &Style {
         color: false,
         format: OutputFormat::Table,
@@ -195,19 +210,14 @@ async fn fetch(app: &App) -> Result<Screen, Failure> {
         counted(status.open_sessions, "upload"),
     );
     let notes = status.notes.iter().take(NOTES_MAX).map(|note| format!("! {}", sanitize(note)));
+
+    let node_style = Style { columns: NODE_COLUMNS.map(str::to_owned).into(), ..style.clone() };
+    let nodes = rows_with_latency(&status.nodes, app).await;
+    let members: Vec<_> =
+        cluster.members.iter().map(|member| MemberRow::new(member, cluster.leader)).collect();
     let panes = [
-        output::table(
-            &Style { columns: NODE_COLUMNS.map(str::to_owned).into(), ..style.clone() },
-            &NODES,
-            &rows_with_latency(&status.nodes, app).await,
-        ),
-        output::table(
-            style,
-            &MEMBERS,
-            &Vec::from_iter(
-                cluster.members.iter().map(|member| MemberRow::new(member, cluster.leader)),
-            ),
-        ),
+        output::table(&node_style, &NODES, &nodes),
+        output::table(style, &MEMBERS, &members),
         if jobs.items.is_empty() {
             "none".to_owned()
         } else {
@@ -226,19 +236,22 @@ async fn fetch(app: &App) -> Result<Screen, Failure> {
 impl Screen {
     fn draw(&self, focus: Focus, color: bool, to: &mut Buffer) {
         let mut area = to.area;
+        // Cuts lines off the top of what is left of the area.
         let mut take = |lines: u16| {
             let taken = Rect { height: lines.min(area.height), ..area };
-            (area.y, area.height) = (taken.bottom(), area.height - taken.height);
+            area.y = taken.bottom();
+            area.height -= taken.height;
             taken
         };
+
         let failure = self
             .failure
             .as_ref()
             .map(|what| format!("! this is the last state seen: {}", sanitize(what)));
-        self.header
-            .iter()
-            .chain(&failure)
-            .for_each(|text| painted(text, color).render(take(1), to));
+        for text in self.header.iter().chain(&failure) {
+            painted(text, color).render(take(1), to);
+        }
+
         let left = to.area.bottom() - take(0).y;
         for (nth, lines) in
             self.heights(focus, left).into_iter().enumerate().filter(|(_, lines)| *lines > 0)
@@ -254,32 +267,39 @@ impl Screen {
         }
     }
 
-    /// Panes get their least height in order, and then a line each until they show all. Those that do not fit are left out.
+    /// Shares `left` lines among the panes. Each gets its least height, in order, and one that does
+    /// not fit is left out. The rest goes line by line to the shortest pane that needs more.
     fn heights(&self, focus: Focus, mut left: u16) -> [u16; 5] {
         if let Some(pane) = focus.pane {
             return std::array::from_fn(|nth| if nth == pane { left } else { 0 });
         }
+
         let wanted = self
             .panes
             .each_ref()
             .map(|text| u16::try_from(text.lines().count() + 2).unwrap_or(u16::MAX));
         let mut heights = wanted.map(|lines| {
             let least = lines.min(PANE_LINES_MIN);
-            left.checked_sub(least).map_or(0, |rest| {
-                left = rest;
-                least
-            })
+            if least > left {
+                return 0;
+            }
+            left -= least;
+            least
         });
+
         for _ in 0..left {
             let growing = heights
                 .iter_mut()
                 .zip(wanted)
                 .filter(|(lines, wanted)| (1..*wanted).contains(*lines));
-            growing.map(|(lines, _)| lines).min().into_iter().for_each(|lines| *lines += 1);
+            if let Some(shortest) = growing.map(|(lines, _)| lines).min() {
+                *shortest += 1;
+            }
         }
         heights
     }
 
+    /// One frame as plain text, for `--once`.
     fn to_text(&self) -> String {
         let size = crossterm::terminal::size()
             .ok()
@@ -287,26 +307,24 @@ impl Screen {
         let (columns, lines) = size.unwrap_or(DEFAULT_SIZE);
         let mut buffer = Buffer::empty(Rect::new(0, 0, columns, lines.saturating_sub(1)));
         self.draw(Focus::default(), false, &mut buffer);
-        let line = |cells: &[ratatui::buffer::Cell]| {
-            // the cell behind a wide character is part of it
-            let is_covered =
-                std::iter::once(false).chain(cells.iter().map(|cell| cell.symbol().width() > 1));
-            String::from_iter(
-                cells
-                    .iter()
-                    .zip(is_covered)
-                    .filter(|(_, is_covered)| !is_covered)
-                    .map(|(cell, _)| cell.symbol()),
-            )
-            .trim_end()
-            .to_owned()
-        };
-        Vec::from_iter(buffer.content.chunks(columns.into()).map(line))
-            .join("\n")
-            .trim_end()
-            .to_owned()
-            + "\n"
+
+        let lines: Vec<_> = buffer.content.chunks(columns.into()).map(line_text).collect();
+        lines.join("\n").trim_end().to_owned() + "\n"
     }
+}
+
+/// The text of one line of a buffer, without spaces at its end.
+fn line_text(cells: &[ratatui::buffer::Cell]) -> String {
+    let mut text = String::new();
+    // The cell after a wide character is covered by it.
+    let mut is_covered = false;
+    for cell in cells {
+        if !is_covered {
+            text.push_str(cell.symbol());
+        }
+        is_covered = cell.symbol().width() > 1;
+    }
+    text.trim_end().to_owned()
 }
 
 fn painted(text: &str, color: bool) -> Line<'_> {

@@ -5,15 +5,20 @@ use std::path::Path;
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use serde_json::Value;
-use vs_client::{connect::Client, json::video::TrackRow};
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::JobId,
     media::rendition::Rendition,
+    text::sanitize,
 };
+use vs_json::{values::non_empty, video::TrackRow};
 use vs_wire::v1;
 
-use super::{job, upload::sidecars::read_sidecar};
+use super::{
+    job,
+    upload::sidecars::{parse_encoding, read::read_sidecar},
+};
 use crate::{
     app::App,
     completion,
@@ -22,6 +27,7 @@ use crate::{
         human::{self, number},
         schema::{Column, Schema, keys, row},
     },
+    tables::video::track_details,
 };
 
 const AFTER_HELP: &str = "\
@@ -80,12 +86,16 @@ pub(crate) struct AddArgs {
     /// Of subtitles [default: by the file's name]
     #[arg(long, value_name = "CODE")]
     language: Option<String>,
+    /// Of subtitles not in Unicode [default: detected]
+    #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
+    encoding: Option<&'static encoding_rs::Encoding>,
     /// Wait until the renditions are made
     #[arg(long)]
     wait: bool,
 }
 
 impl TrackCommand {
+    /// Whether the command lasts until the renditions are made.
     pub(crate) fn waits(&self) -> bool {
         matches!(self, Self::Add(AddArgs { wait: true, .. }))
     }
@@ -105,8 +115,20 @@ static TRACKS: Schema = Schema {
         })
         .right(),
         Column::bytes("bytes", "SIZE"),
+        Column::custom("derived_from", "DERIVED FROM", |track, _| show_sources(track)),
+        Column::custom("title", "DETAILS", |track, _| {
+            non_empty(&track_details(track)).unwrap_or(human::NOTHING.to_owned())
+        }),
     ],
 };
+
+fn show_sources(track: &Value) -> String {
+    if track["derived_from"][0].is_string() {
+        human::comma_separated(track, "derived_from")
+    } else {
+        human::NOTHING.to_owned()
+    }
+}
 
 fn show_picture(track: &Value) -> String {
     track["width"]
@@ -118,11 +140,14 @@ row! {
     struct ChangeRow(tracks: Vec<String>, job: Option<JobId>) {
         tracks: Vec<String> = tracks,
         job: Option<String> = job.map(|job| job.to_string()),
+        /// A removed track still takes its space, because the original is rebuilt from it.
+        hidden: bool = false,
     }
 }
 
 static CHANGES: Schema = Schema { id: "job", keys: keys::<ChangeRow>, columns: &[] };
 
+/// Runs a subcommand of `vsctl track`.
 pub(crate) async fn run(command: TrackCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         TrackCommand::Ls(video) => {
@@ -139,36 +164,45 @@ pub(crate) async fn run(command: TrackCommand, app: &App) -> anyhow::Result<Exit
     }
 }
 
-async fn add(AddArgs { video, what, language, wait }: AddArgs, app: &App) -> anyhow::Result<Exit> {
+async fn add(
+    AddArgs { video, what, language, encoding, wait }: AddArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
     CHANGES.check(&app.style)?;
-    let sidecar = (what.contains(['.', '/']) || language.is_some())
-        .then(|| read_sidecar(Path::new(&what), language.as_deref()));
+
+    // The argument is a file if it looks like a path or comes with a language, and otherwise a list
+    // of renditions.
+    let sidecar = (what.contains(['.', '/']) || language.is_some() || encoding.is_some())
+        .then(|| read_sidecar(Path::new(&what), language.as_deref(), encoding));
     let sidecar = sidecar.transpose().map_err(|why| {
         Failure::new(ErrorCode::LocalFile, format!("cannot add {what}"))
             .because(why)
             .hint("give subtitles (.srt, .vtt, .ass) or a poster")
     })?;
+    if let Some(notice) = sidecar.as_ref().and_then(|read| read.notice.as_ref()) {
+        app.print_message(&sanitize(&format!("note: {what}: {notice}")));
+    }
     let nothing = if sidecar.is_some() {
         "has this file"
     } else {
         "has these renditions, or no source that is large enough"
     };
+
     let request = v1::AddTrackRequest {
         video: app.resolve_video(&video.id).await?,
         renditions: what,
-        sidecar,
+        sidecar: sidecar.map(|read| read.message),
         dry_run: app.dry_run,
     };
-    let added = app
-        .mutate("AddTrack", request, |client: Client, request| async move {
-            client.meta().add_track(request).await
-        })
-        .await?;
-    let (names, job) = (added.tracks.join(", "), added.job.map(JobId));
+    let added = app.mutate("AddTrack", request, rpc!(meta.add_track)).await?;
+
+    let names = added.tracks.join(", ");
+    let job = added.job.map(JobId);
     let exit = match job.filter(|_| wait) {
         Some(job) => job::exit_code(&job::wait_for_job(job, app).await?, app)?,
         None => Exit::Ok,
     };
+
     match job {
         _ if exit != Exit::Ok => {}
         _ if names.is_empty() => app.print_message(&format!("nothing to add: the video {nothing}")),
@@ -187,24 +221,36 @@ async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
         track: track.clone(),
         dry_run: true,
     };
-    let remove = |client: Client, request| async move { client.meta().remove_track(request).await };
-    app.query("RemoveTrack", request.clone(), remove).await?;
+    let remove = rpc!(meta.remove_track);
+    // The dry run reports errors before the user is asked.
+    let is_hidden = app.query("RemoveTrack", request.clone(), remove).await?.hidden;
     if !app.dry_run {
         if Rendition::from_name(&track).is_none() {
-            app.confirm(&format!("remove track {track} for good, from all videos of this file?"))
-                .await?;
+            let gain = if is_hidden { ", although that frees nothing" } else { "" };
+            app.confirm(&format!(
+                "remove track {track} for good, from all videos of this file{gain}?"
+            ))
+            .await?;
         }
         app.mutate("RemoveTrack", v1::RemoveTrackRequest { dry_run: false, ..request }, remove)
             .await?;
     }
-    let undo = if Rendition::from_name(&track).is_some() {
-        "\n  if browsers need it: vsctl track add ID none"
+
+    let hidden_note = if is_hidden {
+        "\n  nothing is freed: the original is rebuilt from this track, so it is only hidden"
     } else {
         ""
     };
+    let undo = if Rendition::from_name(&track).is_some() {
+        format!("\n  if browsers need it: vsctl track add {} none", human::shell_quote(video))
+    } else {
+        String::new()
+    };
     app.print_change(
-        &format!("remove {track}"),
-        &format!("removed {track}{}", undo.replace("ID", &human::shell_quote(video))),
+        &format!("remove {track}{hidden_note}"),
+        &format!("removed {track}{hidden_note}{undo}"),
     );
-    output::data(&app.style, &CHANGES, &ChangeRow::new(vec![track], None)).map(|()| Exit::Ok)
+
+    let row = ChangeRow { hidden: is_hidden, ..ChangeRow::new(vec![track], None) };
+    output::data(&app.style, &CHANGES, &row).map(|()| Exit::Ok)
 }

@@ -1,15 +1,14 @@
-//! `vsctl cluster upgrade …`: how far an upgrade is, and whether there is a way back.
+//! `vsctl cluster upgrade …`: how far an upgrade is, and whether nodes can still go back to the
+//! previous release.
 
 use clap::Subcommand;
 use serde_json::{Map, Value};
-use vs_client::{
-    connect::Client,
-    json::values::{node_name, timestamp},
-};
+use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
     limit::FIRST_HELD_VERSION,
 };
+use vs_json::values::{Timestamp, node_name, timestamp};
 use vs_wire::v1;
 
 use crate::{
@@ -21,19 +20,17 @@ use crate::{
     },
 };
 
-/// Follow an upgrade, or end the way back
+/// Show the state of an upgrade, or make it final
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade finish")]
 pub(crate) enum UpgradeCommand {
     /// Show the versions, and until when nodes can go back
-    #[command(
-        after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade status -o json"
-    )]
+    #[command(after_help = "Examples:\n  vsctl cluster upgrade status\n  vsctl cluster upgrade \
+                            status -o json")]
     Status,
     /// Raise the cluster version now; asks first
-    #[command(
-        after_help = "Examples:\n  vsctl cluster upgrade finish\n  vsctl cluster upgrade finish --yes"
-    )]
+    #[command(after_help = "Examples:\n  vsctl cluster upgrade finish\n  vsctl cluster upgrade \
+                            finish --yes")]
     Finish,
 }
 
@@ -42,8 +39,9 @@ row! {
         cluster_version: u32 = status.cluster_version,
         newest_version: u32 = newest(status),
         nodes: Map<String, Value> = nodes(status),
-        can_go_back: bool = newest(status) == status.cluster_version + 1 && newest(status) >= FIRST_HELD_VERSION,
-        raised_at: Option<String> = timestamp(status.raised_at_ms),
+        can_go_back: bool =
+            newest(status) == status.cluster_version + 1 && newest(status) >= FIRST_HELD_VERSION,
+        raised_at: Option<Timestamp> = timestamp(status.raised_at_ms),
     }
 }
 
@@ -58,15 +56,17 @@ fn nodes(status: &v1::UpgradeStatus) -> Map<String, Value> {
     sorted.into_iter().map(|(node, version)| (node_name(*node), (*version).into())).collect()
 }
 
+/// The cluster version, and the version that each node can run.
 pub(super) async fn fetch_upgrade(app: &App) -> Result<v1::UpgradeStatus, Failure> {
-    let get =
-        |client: Client, request| async move { client.operations().get_upgrade(request).await };
+    let get = rpc!(operations.get_upgrade);
     app.query("GetUpgrade", v1::GetUpgradeRequest {}, get).await
 }
 
+/// Runs a subcommand of `vsctl cluster upgrade`.
 pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Exit> {
     UPGRADE.check(&app.style)?;
     let mut status = fetch_upgrade(app).await?;
+
     if matches!(command, UpgradeCommand::Finish) && status.cluster_version < newest(&status) {
         let change = format!(
             "raise the cluster version to {}, so that no node can go back to the release before",
@@ -76,12 +76,11 @@ pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Ex
             app.print_plan(&format!("plan: {change}"));
         } else {
             app.confirm(&format!("{change}?")).await?;
-            let finish = |client: Client, request| async move {
-                client.operations().finish_upgrade(request).await
-            };
+            let finish = rpc!(operations.finish_upgrade);
             status = app.query("FinishUpgrade", v1::GetUpgradeRequest {}, finish).await?;
         }
     }
+
     let row = UpgradeRow::new(&status);
     output::item(&app.style, &UPGRADE, &row, |_, style| {
         render_text(&row, status.raised_at_ms, style)
@@ -98,6 +97,7 @@ fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> St
         .filter(|(_, version)| **version != row.newest_version)
         .map(|(node, _)| node.as_str())
         .collect();
+
     let next = match raised_at_ms {
         Some(at_ms) => {
             format!(
@@ -113,8 +113,10 @@ fn render_text(row: &UpgradeRow, raised_at_ms: Option<u64>, style: &Style) -> St
     } else {
         "not possible"
     };
+
     format!(
-        "cluster version  {}\nnodes can run    {}\ngoing back       {back}\nnext             {next}\n",
+        "cluster version  {}\nnodes can run    {}\ngoing back       {back}\nnext             \
+         {next}\n",
         row.cluster_version,
         nodes.join(" · ")
     )

@@ -1,16 +1,21 @@
-//! `vsctl video …`: list, show, edit, trash, restore and purge videos. `vsctl rm` is the same as `vsctl video rm`.
+//! `vsctl video …`: list, show, edit, trash, restore and purge videos. `vsctl rm` is the same as
+//! `vsctl video rm`.
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::{connect::Client, json::video::VideoRow};
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
 };
+use vs_json::video::VideoRow;
 use vs_wire::v1;
 
-use super::access::viewers;
-use super::{ls, show, space::reclaim_time};
+use super::{
+    access::{owner, viewers},
+    ls, reprocess, show,
+    space::reclaim_time,
+};
 use crate::{
     app::{App, exit_for_batch},
     completion,
@@ -64,7 +69,16 @@ pub(crate) enum VideoCommand {
     Rm(RmArgs),
     Restore(RestoreArgs),
     Purge(PurgeArgs),
+    Reprocess(reprocess::ReprocessArgs),
     Viewers(viewers::ViewersArgs),
+    Owner(owner::OwnerArgs),
+}
+
+impl VideoCommand {
+    /// Whether the command lasts until a job is done.
+    pub(crate) fn waits(&self) -> bool {
+        matches!(self, Self::Reprocess(args) if !args.no_wait)
+    }
 }
 
 /// Change a video's title, description or tags
@@ -118,6 +132,7 @@ pub(crate) struct PurgeArgs {
     ids: Vec<String>,
 }
 
+/// Runs a subcommand of `vsctl video`.
 pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         VideoCommand::Ls(args) => ls::run(args, app).await,
@@ -126,7 +141,9 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
         VideoCommand::Rm(args) => rm(args, app).await,
         VideoCommand::Restore(args) => restore(args, app).await,
         VideoCommand::Purge(args) => purge(args, app).await,
+        VideoCommand::Reprocess(args) => reprocess::run(args, app).await,
         VideoCommand::Viewers(args) => viewers::run(args, app).await,
+        VideoCommand::Owner(args) => owner::run(args, app).await,
     }
 }
 
@@ -140,6 +157,7 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
             .hint("say what to change: `vsctl video edit ID --title TITLE`")
             .into());
     }
+
     let set_tags: Vec<_> = args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect();
     for_each_video(std::slice::from_ref(&args.id), app, async |video| {
         let request = v1::EditVideoRequest {
@@ -151,8 +169,9 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
             if_revision: args.if_revision,
             dry_run: app.dry_run,
         };
-        let edit = |client: Client, request| async move { client.meta().edit_video(request).await };
+        let edit = rpc!(meta.edit_video);
         let video = app.mutate("EditVideo", request, edit).await?;
+
         let edited = format!(
             "{}  {}  revision {}",
             sanitize(&video.title),
@@ -165,13 +184,15 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
     .await
 }
 
+/// Moves videos to the trash.
 pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
         let request = v1::VideoRef { video, dry_run: app.dry_run };
-        let trash =
-            |client: Client, request| async move { client.meta().trash_video(request).await };
+        let trash = rpc!(meta.trash_video);
         let video = app.mutate("TrashVideo", request, trash).await?;
-        let (title, id) = (sanitize(&video.title), short_id(&video.id));
+
+        let title = sanitize(&video.title);
+        let id = short_id(&video.id);
         let expiry = match video.purge_at_ms {
             0 => String::new(),
             at_ms => format!(", gone for good {}", human::when(&app.style, at_ms)),
@@ -191,8 +212,7 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
 async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
         let request = v1::VideoRef { video, dry_run: app.dry_run };
-        let restore =
-            |client: Client, request| async move { client.meta().restore_video(request).await };
+        let restore = rpc!(meta.restore_video);
         let video = app.mutate("RestoreVideo", request, restore).await?;
         let restored = format!("{}  {}", sanitize(&video.title), short_id(&video.id));
         app.print_change(&format!("restore {restored}"), &format!("restored {restored}"));
@@ -203,8 +223,7 @@ async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
-        let call =
-            |client: Client, request| async move { client.meta().purge_video(request).await };
+        let call = rpc!(meta.purge_video);
         let planned = app.query("PurgeVideo", v1::VideoRef { video, dry_run: true }, call).await?;
         let size = human::bytes(&app.style, planned.logical_bytes);
         let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
@@ -212,10 +231,12 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
             app.print_plan(&format!("plan: purge {named} for good"));
             return Ok(planned);
         }
+
         app.confirm(&format!("purge {named} for good?")).await?;
-        // by its id, because another video may have the name by now
+        // The video is purged by its id, because another one may have the name by now.
         let request = v1::VideoRef { video: planned.id, dry_run: false };
         let purged = app.mutate("PurgeVideo", request, call).await?;
+
         let space = reclaim_line(&purged, app, |size, delay| {
             format!("{size} of disk space come back {delay}")
         });
@@ -225,7 +246,8 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
     .await
 }
 
-/// A further line on the space that purging a video frees. `word` gets its size, and when it is free after the purge.
+/// A further line on the space that purging a video frees. `word` makes the text from the size and
+/// from how long after the purge the space is free.
 fn reclaim_line(video: &v1::Video, app: &App, word: impl Fn(String, String) -> String) -> String {
     match video.reclaim {
         None => String::new(),
@@ -238,20 +260,24 @@ fn reclaim_line(video: &v1::Video, app: &App, word: impl Fn(String, String) -> S
     }
 }
 
-/// Does the same to several videos. After a failure it goes on with the others. `act` prints messages for people, so the
-/// videos are written only in other formats.
+/// Does the same to several videos, and continues after a failure. `act` tells people the result,
+/// so rows are written only in other formats.
 async fn for_each_video(
     typed: &[String],
     app: &App,
     act: impl AsyncFn(String) -> Result<v1::Video, Failure>,
 ) -> anyhow::Result<Exit> {
     VIDEOS.check(&app.style)?;
-    // names are resolved before anything changes: after a removal `@last` would be another video
+
+    // Names are resolved before anything changes, since after a removal `@last` would be another
+    // video.
     let mut names = Vec::new();
     for typed in typed {
         names.push(app.resolve_video(typed).await);
     }
-    let (mut done, mut failures) = (Vec::new(), Vec::new());
+
+    let mut done = Vec::new();
+    let mut failures = Vec::new();
     for name in names {
         let result = match name {
             Ok(name) => act(name).await,
@@ -262,6 +288,7 @@ async fn for_each_video(
             Err(failure) => failures.push(failure),
         }
     }
+
     if !app.style.is_plain() {
         output::list(&app.style, &VIDEOS, &done, None)?;
     }

@@ -34,34 +34,21 @@ pub(crate) fn escape_json(text: &str) -> String {
     out
 }
 
-/// One id a line.
+/// The id of each row on a line of its own.
 pub(crate) fn names(schema: &Schema, rows: &[Value]) -> String {
     let ids = rows.iter().filter_map(|row| row.get(schema.id)?.as_str());
-    ids.map(|id| {
-        sanitize(id)
-            + "
-"
-    })
-    .collect()
+    ids.map(|id| sanitize(id) + "\n").collect()
 }
 
-/// CSV as in RFC 4180 but with LF: exact values, nested ones as JSON.
+/// CSV as in RFC 4180 but with LF: exact values, nested ones as JSON, and an apostrophe before what
+/// looks like a formula.
 pub(crate) fn csv(style: &Style, schema: &Schema, rows: &[Value], headers: bool) -> String {
     let keys = schema.selected_keys(style);
-    let mut text = if headers {
-        keys.join(",")
-            + "
-"
-    } else {
-        String::new()
-    };
+    let mut text = if headers { keys.join(",") + "\n" } else { String::new() };
     for row in rows {
         let fields = keys.iter().map(|key| csv_field(row.get(key).unwrap_or(&Value::Null)));
-        text.push_str(
-            &(fields.collect::<Vec<_>>().join(",")
-                + "
-"),
-        );
+        text.push_str(&fields.collect::<Vec<_>>().join(","));
+        text.push('\n');
     }
     text
 }
@@ -69,8 +56,8 @@ pub(crate) fn csv(style: &Style, schema: &Schema, rows: &[Value], headers: bool)
 fn csv_field(value: &Value) -> String {
     let text = match value {
         Value::Null => String::new(),
-        Value::String(text) => sanitize(text),
-        Value::Array(_) | Value::Object(_) => escape_json(&value.to_string()),
+        Value::String(text) => without_formulas(&sanitize(text)),
+        Value::Array(_) | Value::Object(_) => without_formulas(&escape_json(&value.to_string())),
         other => other.to_string(),
     };
     if text.contains([',', '"']) || text.starts_with(' ') || text.ends_with(' ') {
@@ -80,8 +67,20 @@ fn csv_field(value: &Value) -> String {
     }
 }
 
-/// YAML in block style. Written by hand, because readers of YAML 1.1 take a plain `yes`, `12:30:45` or `2026-11-21` for something
-/// else than a string: all but simple words are quoted as in JSON.
+/// A spreadsheet runs a cell that begins like a formula, also within quotes. An apostrophe makes it
+/// text. Spreadsheets of many countries split at semicolons, so what follows one may begin a cell
+/// too.
+fn without_formulas(text: &str) -> String {
+    const FORMULA_SIGNS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
+    let as_text = |cell: &str| {
+        let is_formula = cell.trim_start_matches([' ', '"']).starts_with(FORMULA_SIGNS);
+        if is_formula { format!("'{cell}") } else { cell.to_owned() }
+    };
+    text.split(';').map(as_text).collect::<Vec<_>>().join(";")
+}
+
+/// YAML in block style. Written by hand, because readers of YAML 1.1 take a plain `yes`, `12:30:45`
+/// or `2026-11-21` for something else than a string: all but simple words are quoted as in JSON.
 pub(crate) fn yaml(value: &Value) -> String {
     let mut text = String::new();
     match value {
@@ -94,7 +93,7 @@ pub(crate) fn yaml(value: &Value) -> String {
 
 fn yaml_map(map: &Map<String, Value>, depth: usize, text: &mut String) {
     for (at, (key, value)) in map.iter().enumerate() {
-        // the first key of a map in a list follows the dash
+        // The first key of a map in a list follows the dash.
         if at > 0 || !text.ends_with("- ") {
             text.push_str(&"  ".repeat(depth));
         }
@@ -120,7 +119,7 @@ fn yaml_list(items: &[Value], depth: usize, text: &mut String) {
         text.push_str("- ");
         match item {
             Value::Object(map) if !map.is_empty() => yaml_map(map, depth + 1, text),
-            // a list in a list stays on its line
+            // A list in a list stays on one line.
             other => text.push_str(&(yaml_scalar(other) + "\n")),
         }
     }
@@ -163,8 +162,8 @@ mod tests {
             "items": [{ "id": "8f3c2a1e", "ok": true, "list": [1, "no"], "tags": {}, "deep": { "a": null } }],
             "next": null, "yes": "a: b", "none": []
         });
-        let expected = "items:\n- id: \"8f3c2a1e\"\n  ok: true\n  list:\n  - 1\n  - \"no\"\n  tags: {}\n  deep:\n    \
-                        a: null\nnext: null\n\"yes\": \"a: b\"\nnone: []\n";
+        let expected = "items:\n- id: \"8f3c2a1e\"\n  ok: true\n  list:\n  - 1\n  - \"no\"\n  \
+                        tags: {}\n  deep:\n    a: null\nnext: null\n\"yes\": \"a: b\"\nnone: []\n";
         assert_eq!(yaml(&value), expected);
     }
 
@@ -174,5 +173,22 @@ mod tests {
         assert_eq!(csv_field(&json!(7)), "7");
         assert_eq!(csv_field(&json!(["x"])), "\"[\"\"x\"\"]\"");
         assert_eq!(csv_field(&Value::Null), "");
+    }
+
+    #[test]
+    fn csv_has_no_formulas() {
+        for (text, cell) in [
+            ("=HYPERLINK(\"x\")", "\"'=HYPERLINK(\"\"x\"\")\""),
+            ("@SUM(1)", "'@SUM(1)"),
+            ("+1", "'+1"),
+            ("-2+3", "'-2+3"),
+            (" =1", "' =1"),
+            ("a;=1;b", "a;'=1;b"),
+            ("a=1", "a=1"),
+        ] {
+            assert_eq!(csv_field(&json!(text)), cell);
+        }
+        assert!(!csv_field(&json!("\t=1")).starts_with(['\t', '=']));
+        assert_eq!(csv_field(&json!(-7)), "-7", "numbers stay numbers");
     }
 }

@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use serde_json::Value;
-pub(crate) use vs_client::json::values::{time_ms, timestamp};
 pub(crate) use vs_core::text::{shell_quote, shell_quote_path};
 use vs_core::{
     text::sanitize,
     unit::{human_ago, human_bytes, human_duration},
 };
+pub(crate) use vs_json::values::{time_ms, timestamp};
 
 use super::style::Style;
 
@@ -30,7 +30,7 @@ pub(crate) fn group_digits(number: u64) -> String {
 /// `3m ago`, `in 6d`, or the time in UTC.
 pub(crate) fn when(style: &Style, at_ms: u64) -> String {
     if style.exact_times {
-        return timestamp(at_ms).unwrap_or_else(|| NOTHING.to_owned());
+        return timestamp(at_ms).map_or_else(|| NOTHING.to_owned(), |at| at.to_string());
     }
     if at_ms <= style.now_ms {
         return human_ago(Duration::from_millis(style.now_ms - at_ms));

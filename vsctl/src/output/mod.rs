@@ -66,6 +66,7 @@ pub(crate) fn item<T: Serialize>(
 ) -> anyhow::Result<()> {
     schema.check(style)?;
     let rows = to_values(std::slice::from_ref(row))?;
+
     let text = match style.format {
         OutputFormat::Table | OutputFormat::Wide if style.columns.is_empty() => {
             render(&rows[0], style)
@@ -84,7 +85,11 @@ pub(crate) fn data<T: Serialize>(style: &Style, schema: &Schema, row: &T) -> any
 
 /// A table inside a longer text.
 pub(crate) fn table<T: Serialize>(style: &Style, schema: &Schema, rows: &[T]) -> String {
-    table::render(style, schema, &to_values(rows).unwrap_or_default(), style.headers)
+    let rows = to_values(rows).unwrap_or_else(|error| {
+        eprintln!("! cannot show the rows of a table: {error}");
+        Vec::new()
+    });
+    table::render(style, schema, &rows, style.headers)
 }
 
 fn to_values<T: Serialize>(rows: &[T]) -> serde_json::Result<Vec<Value>> {
@@ -111,10 +116,12 @@ fn pretty_json(value: &Value) -> anyhow::Result<String> {
     Ok(escape_json(&serde_json::to_string_pretty(value)?) + "\n")
 }
 
+/// Writes text to standard output and flushes it.
 pub(crate) fn write(text: &str) -> anyhow::Result<()> {
     write_bytes(text.as_bytes())
 }
 
+/// Writes bytes to standard output and flushes them.
 pub(crate) fn write_bytes(bytes: &[u8]) -> anyhow::Result<()> {
     let mut stdout = io::stdout().lock();
     stdout.write_all(bytes)?;

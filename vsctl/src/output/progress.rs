@@ -1,4 +1,5 @@
-//! Progress on stderr: bars on a terminal, otherwise a line every five seconds, or a JSON object a second.
+//! Progress on stderr: bars on a terminal, otherwise a line every five seconds, or a JSON object a
+//! second.
 //!
 //! It shows only what the server has confirmed.
 
@@ -61,6 +62,7 @@ impl ProgressReporter {
                 Mode::Bars { all: MultiProgress::new(), color }
             }
         };
+
         let tasks = Arc::new(Mutex::new(Vec::new()));
         let interval = match mode {
             Mode::Plain => Some(PLAIN_INTERVAL),
@@ -68,8 +70,7 @@ impl ProgressReporter {
             _ => None,
         };
         let ticker = interval.map(|interval| {
-            let (tasks, mode) = (Arc::clone(&tasks), mode.clone());
-            tokio::spawn(tick(interval, mode, tasks)).abort_handle()
+            tokio::spawn(tick(interval, mode.clone(), Arc::clone(&tasks))).abort_handle()
         });
         Self { mode, tasks, ticker }
     }
@@ -158,18 +159,19 @@ impl ProgressTask {
         if state.stage == stage {
             return;
         }
-        let (since, label, note) = (Instant::now(), sanitize(label), String::new());
+
         *state = TaskState {
             file: state.file.clone(),
             stage,
-            label,
+            label: sanitize(label),
             done,
             total,
             unit,
-            note,
-            since,
+            note: String::new(),
+            since: Instant::now(),
             done_at_start: done,
         };
+
         if matches!(self.mode, Mode::Json) {
             write_line(&self.mode, &state);
         }
@@ -186,13 +188,18 @@ impl ProgressTask {
 
     /// Sets how much of the stage is done.
     pub(crate) fn set(&self, done: u64, total: u64) {
-        self.change(|state| (state.done, state.total) = (done, total));
+        self.change(|state| {
+            state.done = done;
+            state.total = total;
+        });
     }
 
+    /// Sets what the numbers count, such as `bytes`, `chunks` or `ms`.
     pub(crate) fn unit(&self, unit: &'static str) {
         self.change(|state| state.unit = unit);
     }
 
+    /// Sets the text before the bar.
     pub(crate) fn label(&self, label: &str) {
         self.change(|state| state.label = sanitize(label));
     }
@@ -200,6 +207,14 @@ impl ProgressTask {
     /// Sets the text after the numbers.
     pub(crate) fn note(&self, note: &str) {
         self.change(|state| state.note = sanitize(note));
+    }
+
+    /// Takes the bar off the terminal while something is printed.
+    pub(crate) fn suspend(&self, print: impl FnOnce()) {
+        match self.bar.lock().ok().and_then(|bar| bar.clone()) {
+            Some(bar) => bar.suspend(print),
+            None => print(),
+        }
     }
 
     fn change(&self, change: impl FnOnce(&mut TaskState)) {
@@ -275,15 +290,16 @@ impl TaskState {
     }
 
     fn plain(&self) -> String {
-        let note = Some(self.rate_or_note())
-            .filter(|text| !text.is_empty())
-            .map(|text| format!(", {text}"));
+        let mut line = format!("{} {}: {}", self.stage, sanitize(&self.file), self.amount());
         let percent = self.percent();
-        let percent =
-            Some(percent.trim()).filter(|text| !text.is_empty()).map(|text| format!(" ({text})"));
-        let (amount, percent, note) =
-            (self.amount(), percent.unwrap_or_default(), note.unwrap_or_default());
-        format!("{} {}: {amount}{percent}{note}", self.stage, sanitize(&self.file))
+        if !percent.trim().is_empty() {
+            line += &format!(" ({})", percent.trim());
+        }
+        let note = self.rate_or_note();
+        if !note.is_empty() {
+            line += &format!(", {note}");
+        }
+        line
     }
 
     fn json(&self) -> String {
@@ -300,6 +316,7 @@ impl TaskState {
     }
 }
 
+/// Cuts or pads a label to [`LABEL_COLUMNS`].
 fn fit(label: &str) -> String {
     let mut kept = String::new();
     for char in label.chars() {

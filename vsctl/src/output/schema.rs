@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 use serde_json::Value;
-pub(crate) use vs_client::json::values::{keys, row};
 use vs_core::error::{ErrorCode, Failure};
+pub(crate) use vs_json::values::{keys, row};
 
 use super::{human, style::Style};
 
@@ -17,7 +17,7 @@ pub(crate) struct Schema {
     pub(crate) columns: &'static [Column],
 }
 
-/// The same, for a row that may have one more key at its end.
+/// The keys of a row that may have one more key at its end.
 pub(crate) fn keys_and<T: Serialize + Default>(optional: &str) -> Vec<String> {
     let mut keys = keys::<T>();
     keys.push(optional.to_owned());
@@ -37,6 +37,7 @@ impl Schema {
         }
     }
 
+    /// Finds a column by its key, its heading or its alias.
     pub(crate) fn column(&self, name: &str) -> Option<&'static Column> {
         let is_it = |heading: &str| heading.eq_ignore_ascii_case(name);
         self.columns.iter().find(|column| {
@@ -83,18 +84,22 @@ impl Column {
         Self { key, heading, alias: None, is_wide: false, is_right, cell }
     }
 
+    /// A value as it is, aligned left.
     pub(crate) const fn text(key: &'static str, heading: &'static str) -> Self {
         Self::new(key, heading, Cell::AsIs, false)
     }
 
+    /// A value as it is, aligned right.
     pub(crate) const fn number(key: &'static str, heading: &'static str) -> Self {
         Self::new(key, heading, Cell::AsIs, true)
     }
 
+    /// A size, rounded unless `--bytes` is given.
     pub(crate) const fn bytes(key: &'static str, heading: &'static str) -> Self {
         Self::new(key, heading, Cell::Bytes, true)
     }
 
+    /// A time, relative to now unless `--utc` is given.
     pub(crate) const fn time(key: &'static str, heading: &'static str) -> Self {
         Self::new(key, heading, Cell::Time, false)
     }
@@ -113,18 +118,22 @@ impl Column {
         Self::new(key, heading, Cell::Custom(show), false)
     }
 
+    /// Shows the column only with `-o wide`, or when it is asked for by name.
     pub(crate) const fn wide(self) -> Self {
         Self { is_wide: true, ..self }
     }
 
+    /// Adds another heading that `--columns` accepts.
     pub(crate) const fn alias(self, heading: &'static str) -> Self {
         Self { alias: Some(heading), ..self }
     }
 
+    /// Aligns the column right.
     pub(crate) const fn right(self) -> Self {
         Self { is_right: true, ..self }
     }
 
+    /// The text of this column's cell in a row.
     pub(crate) fn show(&self, row: &Value, style: &Style) -> String {
         match self.cell {
             Cell::AsIs => human::text(row, self.key),

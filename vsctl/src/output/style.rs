@@ -2,6 +2,9 @@
 
 use vs_client::cli::OutputFormat;
 
+/// Clears the screen and its scrollback.
+pub(crate) const CLEAR: &str = "\x1b[H\x1b[2J\x1b[3J";
+
 /// How the user wants results written.
 #[derive(Clone, Debug)]
 pub(crate) struct Style {
@@ -45,6 +48,3 @@ pub(crate) fn test_style(format: OutputFormat) -> Style {
         now_ms: 1_700_000_190_000,
     }
 }
-
-/// Clears the screen and its scrollback.
-pub(crate) const CLEAR: &str = "\x1b[H\x1b[2J\x1b[3J";

@@ -21,10 +21,12 @@ pub(crate) fn render(style: &Style, schema: &Schema, rows: &[Value], headers: bo
     if headers {
         lines.push(columns.iter().map(VisibleColumn::heading).collect());
     }
+
     let width_max = if style.format == OutputFormat::Wide { usize::MAX } else { CELL_COLUMNS_MAX };
     lines.extend(rows.iter().map(|row| {
         columns.iter().map(|column| fit(&column.show(row, style), width_max)).collect()
     }));
+
     let widths: Vec<_> = (0..columns.len())
         .map(|at| lines.iter().map(|line| line[at].width()).max().unwrap_or(0))
         .collect();
@@ -66,9 +68,12 @@ pub(crate) fn state_color(word: &str) -> Option<u8> {
     }
 }
 
+/// Makes a header bold, and colours or dims a word that stands for a state, if colour is on.
 pub(crate) fn paint(style: &Style, cell: &str, is_header: bool) -> String {
+    if !style.color {
+        return cell.to_owned();
+    }
     let code = match state_color(cell) {
-        _ if !style.color => return cell.to_owned(),
         _ if is_header => 1,
         Some(color) => 30 + color,
         None if matches!(cell, "trashed" | "out" | "aborted") => 2,
@@ -119,6 +124,7 @@ fn columns<'a>(style: &'a Style, schema: &Schema) -> Vec<VisibleColumn<'a>> {
     style.columns.iter().map(named).collect()
 }
 
+/// Shortens a cell that is too wide, and ends it with an ellipsis.
 fn fit(cell: &str, columns_max: usize) -> String {
     if cell.width() <= columns_max {
         return cell.to_owned();

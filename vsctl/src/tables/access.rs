@@ -1,7 +1,7 @@
 //! Accounts, tokens, links and entries of the audit log.
 
 use serde_json::Value;
-use vs_client::json::values::{node_name, non_empty, timestamp};
+use vs_json::values::{Timestamp, node_name, non_empty, timestamp};
 use vs_wire::v1;
 
 use crate::output::{
@@ -11,13 +11,14 @@ use crate::output::{
 };
 
 row! {
+    /// An account, with its quota and how much of it is used.
     pub(crate) struct AccountRow(account: &v1::Account) {
         name: String = account.name.clone(),
         role: Option<String> = non_empty(&account.role),
         has_password: bool = account.has_password,
         quota_bytes: Option<u64> = account.quota_bytes,
         used_bytes: u64 = account.used_bytes,
-        created_at: Option<String> = timestamp(account.created_at_ms),
+        created_at: Option<Timestamp> = timestamp(account.created_at_ms),
     }
 }
 
@@ -37,6 +38,7 @@ pub(crate) static ACCOUNTS: Schema = Schema {
 };
 
 row! {
+    /// A token or a link.
     pub(crate) struct TokenRow(token: &v1::TokenInfo, secret: Option<String>) {
         id: String = token.id.clone(),
         kind: String = token.kind.clone(),
@@ -45,8 +47,8 @@ row! {
         label: String = token.label.clone(),
         scopes: Vec<String> = token.scopes.clone(),
         video_id: Option<String> = non_empty(&token.video),
-        created_at: Option<String> = timestamp(token.created_at_ms),
-        expires_at: Option<String> = timestamp(token.expires_at_ms),
+        created_at: Option<Timestamp> = timestamp(token.created_at_ms),
+        expires_at: Option<Timestamp> = timestamp(token.expires_at_ms),
         /// The token or the URL, only when it is made.
         secret: Option<String> = secret,
     }
@@ -69,8 +71,9 @@ pub(crate) static TOKENS: Schema = Schema {
 };
 
 row! {
+    /// An entry of the audit log.
     pub(crate) struct AuditRow(entry: &v1::AuditEntry) {
-        at: Option<String> = timestamp(entry.at_ms),
+        at: Option<Timestamp> = timestamp(entry.at_ms),
         user: Option<String> = non_empty(&entry.who),
         token: Option<String> = non_empty(&entry.token),
         from: String = entry.from.clone(),

@@ -1,8 +1,9 @@
 //! Chunks on one node.
 
 use serde_json::Value;
-use vs_client::{cli::OutputFormat, json::values::non_empty, read::video::TrackChunk};
+use vs_client::{cli::OutputFormat, read::video::TrackChunk};
 use vs_core::id::{DirId, NodeId};
+use vs_json::values::non_empty;
 use vs_wire::v1::{self, ChunkState};
 
 use crate::output::{
@@ -31,6 +32,7 @@ fn is_there(chunk: &v1::ChunkInfo) -> bool {
     chunk.state() != ChunkState::Missing
 }
 
+/// A hash from the wire in hexadecimal; empty if it is invalid.
 pub(crate) fn hash_text(bytes: &[u8]) -> String {
     vs_wire::hash_from_wire(bytes).map_or_else(|_| String::new(), |hash| hash.to_string())
 }
@@ -95,6 +97,7 @@ pub(crate) static VIDEO_CHUNKS: Schema = Schema {
 /// Digits of a hash in a table: enough to name the chunk.
 pub(crate) const SHORT_HASH_CHARS: usize = 12;
 
+/// The whole hash in a wide table, otherwise its first digits.
 pub(crate) fn show_hash(row: &Value, style: &Style) -> String {
     let hash = text(row, "hash");
     if style.format == OutputFormat::Wide {
@@ -142,8 +145,8 @@ mod tests {
         assert_eq!((row.chunk.superblock, row.chunk.bytes), (None, Some(1 << 20)));
         let short = &hash.to_string()[..SHORT_HASH_CHARS];
         let expected = format!(
-            "TRACK  SEGMENT  HASH             SIZE  STATE    NODE  DIR  ASSET\n\
-             v0           3  {short}  1.0 MiB  missing  n2    –        7\n"
+            "TRACK  SEGMENT  HASH             SIZE  STATE    NODE  DIR  ASSET\nv0           3  \
+             {short}  1.0 MiB  missing  n2    –        7\n"
         );
         assert_eq!(rendered(&test_style(OutputFormat::Table), &VIDEO_CHUNKS, &[row]), expected);
     }

@@ -1,12 +1,10 @@
 //! Raft members, and their answers to snapshots, comparisons and leadership transfers.
 
 use serde_json::Value;
-use vs_client::{
-    cli::OutputFormat,
-    json::{
-        cluster::{ClusterRow, MemberRow},
-        values::{node_name, non_empty},
-    },
+use vs_client::cli::OutputFormat;
+use vs_json::{
+    cluster::{ClusterRow, MemberRow},
+    values::{node_name, non_empty},
 };
 use vs_wire::v1;
 
@@ -74,6 +72,7 @@ fn show_raft_role(member: &Value, _: &Style) -> String {
 }
 
 row! {
+    /// The snapshot that one node took, or why it took none.
     pub(crate) struct SnapshotRow(taken: &v1::TakenSnapshot) {
         node: String = node_name(taken.node),
         index: Option<u64> = taken.why.is_empty().then_some(taken.index),
@@ -139,6 +138,7 @@ fn show_digest(replica: &Value, key: &str, style: &Style) -> String {
 }
 
 row! {
+    /// The result of a transfer of leadership.
     pub(crate) struct TransferRow(answer: &v1::TransferLeadershipResponse) {
         /// None when there was no leader.
         from: Option<String> = (answer.from > 0).then(|| node_name(answer.from)),

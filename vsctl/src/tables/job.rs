@@ -1,10 +1,14 @@
-//! Background jobs, repair and rebalancing: how far they are, how fast, and how long they still take.
+//! Background jobs, repair and rebalancing: how far they are, how fast, and how long they still
+//! take.
 
 use std::time::Duration;
 
 use serde_json::Value;
-use vs_client::json::cluster::{JobRow, RebalanceRow, RepairRow};
 use vs_core::unit::human_duration;
+use vs_json::{
+    cluster::{JobRow, RebalanceRow, RepairRow},
+    values::Timestamp,
+};
 use vs_wire::v1;
 
 use super::maintenance::show_rate;
@@ -34,7 +38,8 @@ pub(crate) static JOBS: Schema = Schema {
 
 /// `45% of 2.0 GiB`.
 pub(crate) fn show_progress(row: &Value, style: &Style) -> String {
-    let (done, total) = (number(row, "bytes_done"), number(row, "bytes_total"));
+    let done = number(row, "bytes_done");
+    let total = number(row, "bytes_total");
     match (done * 100).checked_div(total) {
         None => human::NOTHING.to_owned(),
         Some(percent) => format!("{percent}% of {}", human::bytes(style, total)),
@@ -46,8 +51,9 @@ fn show_chunks(row: &Value, _: &Style) -> String {
 }
 
 row! {
+    /// A line in the history of a job.
     pub(crate) struct JobEventRow(line: &v1::JobLine) {
-        at: Option<String> = timestamp(line.at_ms),
+        at: Option<Timestamp> = timestamp(line.at_ms),
         text: String = line.text.clone(),
     }
 }
@@ -124,8 +130,8 @@ mod tests {
             JobRow::new(&running),
             JobRow::new(&v1::Job { eta_ms: None, reads_failed: None, ..done }),
         ];
-        let keys = "id kind state what began_at updated_at ended_at chunks_total chunks_done bytes_total bytes_done \
-                    rate_bytes_per_s eta_ms node after reads_failed";
+        let keys = "id kind state what began_at updated_at ended_at chunks_total chunks_done \
+                    bytes_total bytes_done rate_bytes_per_s eta_ms node after reads_failed";
         assert_keys(&JOBS, &rows[0], keys);
         assert_eq!(
             serde_json::to_value(&rows[1]).unwrap().get("reads_failed"),
@@ -138,8 +144,8 @@ j7   repair  running  25% of 2.0 GiB  10.0 MiB/s  2m34s  3m ago  n3 is down
 j8   repair  done                  –           –      –  3m ago  n3 is down
 ";
         assert_eq!(rendered(&test_style(OutputFormat::Table), &JOBS, &rows), expected);
-        let work = "job chunks_total chunks_done bytes_total bytes_done rate_bytes_per_s rate_max_bytes_per_s eta_ms \
-                    waiting";
+        let work = "job chunks_total chunks_done bytes_total bytes_done rate_bytes_per_s \
+                    rate_max_bytes_per_s eta_ms waiting";
         let repair = format!(
             "state leader chunks_healthy chunks_degraded chunks_missing last_pass_at {work}"
         );

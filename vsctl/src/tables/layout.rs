@@ -1,12 +1,13 @@
-//! The layout: its nodes and slots, how evenly they are filled, and which nodes should have a chunk.
+//! The layout: its nodes and slots, how evenly they are filled, and which nodes should have a
+//! chunk.
 
 use serde_json::Value;
-use vs_client::json::values::{share, weight};
 use vs_core::{
     hash::Hash,
     id::{Epoch, NodeId},
     layout::{Layout, LayoutNode},
 };
+use vs_json::values::{share, weight};
 use vs_wire::v1;
 
 use super::{
@@ -27,7 +28,8 @@ row! {
         nodes: Vec<LayoutNodeRow> = layout_nodes(layout),
         epochs: Vec<EpochUseRow> = answer.epochs.iter().map(EpochUseRow::new).collect(),
         age_ms: Option<u64> = answer.age_ms,
-        pub(crate) slots: Vec<Vec<String>> = layout.slots().iter().map(|slot| slot_nodes(slot, layout)).collect(),
+        pub(crate) slots: Vec<Vec<String>> =
+            layout.slots().iter().map(|slot| slot_nodes(slot, layout)).collect(),
     }
 }
 
@@ -56,6 +58,7 @@ row! {
     }
 }
 
+/// A row for each node of the layout, in its order.
 pub(crate) fn layout_nodes(layout: &Layout) -> Vec<LayoutNodeRow> {
     let mut slots = vec![0_u64; layout.nodes.len()];
     for &at in layout.slots().iter().flatten() {
@@ -90,7 +93,11 @@ fn show_percent(row: &Value, key: &str) -> String {
 
 row! {
     /// How evenly the nodes of a layout are filled.
-    pub(crate) struct BalanceRow(epoch: Epoch, nodes: Vec<NodeBalanceRow>, std_over_mean: Option<f64>) {
+    pub(crate) struct BalanceRow(
+        epoch: Epoch,
+        nodes: Vec<NodeBalanceRow>,
+        std_over_mean: Option<f64>
+    ) {
         epoch: u64 = epoch.0,
         std_over_mean_percent: Option<f64> = std_over_mean.map(|ratio| ratio * 100.0),
         nodes: Vec<NodeBalanceRow> = nodes,
@@ -101,7 +108,12 @@ pub(crate) static BALANCE: Schema = Schema { id: "epoch", keys: keys::<BalanceRo
 
 row! {
     /// A node's share by weight, and its share of the bytes that all nodes store.
-    pub(crate) struct NodeBalanceRow(node: LayoutNodeRow, ideal_share: f64, info: Option<&v1::NodeInfo>, stored: u64) {
+    pub(crate) struct NodeBalanceRow(
+        node: LayoutNodeRow,
+        ideal_share: f64,
+        info: Option<&v1::NodeInfo>,
+        stored: u64
+    ) {
         id: String = node.id,
         zone: String = node.zone,
         weight: f64 = node.weight,
@@ -109,8 +121,9 @@ row! {
         ideal_share: f64 = ideal_share,
         share: Option<f64> = stored_share(info, stored),
         /// The share over the ideal one, less 1.
-        pub(crate) deviation: Option<f64> =
-            stored_share(info, stored).filter(|_| ideal_share > 0.0).map(|share| share / ideal_share - 1.0),
+        pub(crate) deviation: Option<f64> = stored_share(info, stored)
+            .filter(|_| ideal_share > 0.0)
+            .map(|share| share / ideal_share - 1.0),
         chunks: Option<u64> = info.map(|info| info.chunks),
         chunk_bytes: Option<u64> = info.map(|info| info.chunk_bytes),
         disk_used_bytes: Option<u64> = info.map(|info| info.disk_used_bytes),
@@ -159,7 +172,8 @@ pub(crate) struct ChunkLocation {
     pub(crate) bytes: u32,
     pub(crate) epoch: Epoch,
     pub(crate) assigned_nodes: Vec<NodeId>,
-    /// Assigned nodes without the chunk, and the node that has it instead. None when the replica is missing.
+    /// Assigned nodes without the chunk, and the node that has it instead. None when the replica is
+    /// missing.
     pub(crate) handoffs: Vec<(NodeId, Option<NodeId>)>,
     /// Other nodes that later epochs assign.
     pub(crate) newer_layouts: Vec<(Epoch, Vec<NodeId>)>,
@@ -168,6 +182,7 @@ pub(crate) struct ChunkLocation {
 }
 
 row! {
+    /// A [`ChunkLocation`] as it is printed.
     pub(crate) struct ChunkLocationRow(chunk: &ChunkLocation) {
         track: String = chunk.track.clone(),
         segment: Option<u32> = chunk.segment,
@@ -179,7 +194,8 @@ row! {
         places: Vec<String> = names(&chunk.assigned_nodes),
         displaced: Vec<HandoffRow> = chunk.handoffs.iter().map(HandoffRow::new).collect(),
         newer: Vec<NewerLayoutRow> = chunk.newer_layouts.iter().map(NewerLayoutRow::new).collect(),
-        holders: Option<Vec<HolderRow>> = chunk.found_on.as_ref().map(|holders| holders.iter().map(HolderRow::new).collect()),
+        holders: Option<Vec<HolderRow>> =
+            chunk.found_on.as_ref().map(|holders| holders.iter().map(HolderRow::new).collect()),
     }
 }
 
@@ -293,7 +309,8 @@ n2    eu       0.5      1  25.0 %
         let whole = LayoutRow::new(&v1::GetLayoutResponse::default(), &two_nodes());
         assert_keys(&LAYOUT, &whole, "epoch current nodes epochs age_ms slots");
         assert_eq!(whole.slots, [["n1"], ["n1"], ["n2"], ["n1"]]);
-        let keys = "id zone weight slots ideal_share share deviation chunks chunk_bytes disk_used_bytes disk_total_bytes";
+        let keys = "id zone weight slots ideal_share share deviation chunks chunk_bytes \
+                    disk_used_bytes disk_total_bytes";
         assert_keys(&NODE_BALANCES, &NodeBalanceRow::new(nodes.remove(0), 0.5, None, 0), keys);
     }
 
@@ -316,7 +333,8 @@ n2    eu       0.5      1  25.0 %
         assert_keys(&CHUNK_LOCATIONS, &row, keys);
         let expected = "\
 TRACK  SEGMENT  CHUNK            SIZE  ASSIGNED TO  HANDOFFS              NEWER LAYOUT  FOUND ON
-v0      parity  abababababab  2.0 MiB  n1 n2        n4 for n2 n1 missing  e4: n5 n2     n1 n4 (damaged)
+v0      parity  abababababab  2.0 MiB  n1 n2        n4 for n2 n1 missing  e4: n5 n2     n1 n4 \
+                        (damaged)
 ";
         assert_eq!(rendered(&test_style(OutputFormat::Table), &CHUNK_LOCATIONS, &[row]), expected);
     }

@@ -1,7 +1,8 @@
-//! Scrubbing and compaction, a row for each data directory.
+//! Scrubbing and compaction, with a row for each chunk directory.
 
 use serde_json::Value;
 use vs_core::id::{DirId, NodeId};
+use vs_json::values::Timestamp;
 use vs_wire::v1::{self, CareState};
 
 use crate::output::{
@@ -17,13 +18,13 @@ row! {
         dir: String = DirId(status.dir).to_string(),
         path: String = status.path.clone(),
         state: &'static str = state_name(status.state()),
-        began_at: Option<String> = timestamp(status.run.as_ref().map(|run| run.began_at_ms)),
+        began_at: Option<Timestamp> = timestamp(status.run.as_ref().map(|run| run.began_at_ms)),
         done_bytes: Option<u64> = status.run.as_ref().map(|_| status.bytes_done),
         total_bytes: u64 = status.bytes_total,
         rate_bytes_per_s: Option<u64> = status.bytes_per_s,
         rate_max_bytes_per_s: u64 = status.bytes_per_s_max,
         eta_ms: Option<u64> = status.eta_ms,
-        next_at: Option<String> = timestamp(status.next_at_ms),
+        next_at: Option<Timestamp> = timestamp(status.next_at_ms),
         notes: Vec<String> = status.notes.clone(),
     }
 }
@@ -39,6 +40,7 @@ fn state_name(state: CareState) -> &'static str {
 }
 
 row! {
+    /// The scrub of one chunk directory.
     pub(crate) struct ScrubRow(status: &v1::CareStatus, node: NodeId) {
         #[serde(flatten)]
         common: MaintenanceRow = MaintenanceRow::new(status, node),
@@ -52,8 +54,8 @@ row! {
 
 row! {
     struct ScrubRunRow(run: &v1::CareRun) {
-        began_at: Option<String> = timestamp(run.began_at_ms),
-        ended_at: Option<String> = timestamp(run.ended_at_ms),
+        began_at: Option<Timestamp> = timestamp(run.began_at_ms),
+        ended_at: Option<Timestamp> = timestamp(run.ended_at_ms),
         chunks: u64 = run.chunks,
         bytes: u64 = run.bytes,
         damaged: u64 = run.damaged,
@@ -62,6 +64,7 @@ row! {
 }
 
 row! {
+    /// The compaction of one chunk directory.
     pub(crate) struct CompactionRow(status: &v1::CareStatus, node: NodeId) {
         #[serde(flatten)]
         common: MaintenanceRow = MaintenanceRow::new(status, node),
@@ -73,8 +76,8 @@ row! {
 
 row! {
     struct CompactionRunRow(run: &v1::CareRun) {
-        began_at: Option<String> = timestamp(run.began_at_ms),
-        ended_at: Option<String> = timestamp(run.ended_at_ms),
+        began_at: Option<Timestamp> = timestamp(run.began_at_ms),
+        ended_at: Option<Timestamp> = timestamp(run.ended_at_ms),
         superblocks: u64 = run.superblocks,
         moved_bytes: u64 = run.bytes,
         reclaimed_bytes: u64 = run.freed_bytes,
@@ -118,7 +121,8 @@ pub(crate) static COMPACTIONS: Schema = Schema {
 };
 
 fn show_progress(row: &Value, style: &Style) -> String {
-    let (done, total) = (number(row, "done_bytes"), number(row, "total_bytes"));
+    let done = number(row, "done_bytes");
+    let total = number(row, "total_bytes");
     if row["done_bytes"].is_null() || (total == 0 && row["state"] != "running") {
         return human::NOTHING.to_owned();
     }
@@ -126,6 +130,7 @@ fn show_progress(row: &Value, style: &Style) -> String {
     format!("{percent}% of {}", human::bytes(style, total))
 }
 
+/// `48 MiB/s`, from the key `rate_bytes_per_s`.
 pub(crate) fn show_rate(row: &Value, style: &Style) -> String {
     let rate = row["rate_bytes_per_s"].as_u64();
     rate.map_or_else(
@@ -140,7 +145,7 @@ fn show_last(row: &Value, style: &Style) -> String {
     human::when_of(last, "ended_at", style) + stopped
 }
 
-/// By the current run, or by the last one.
+/// The space that the current run has reclaimed, or else the last run.
 fn show_reclaimed(row: &Value, style: &Style) -> String {
     let run = ["run", "last"].map(|key| &row[key]).into_iter().find(|run| run.is_object());
     run.map_or_else(
@@ -201,8 +206,8 @@ mod tests {
 
     #[test]
     fn rows_match_their_schema_and_show_progress() {
-        let common = "node dir path state began_at done_bytes total_bytes rate_bytes_per_s rate_max_bytes_per_s eta_ms \
-                      next_at notes";
+        let common = "node dir path state began_at done_bytes total_bytes rate_bytes_per_s \
+                      rate_max_bytes_per_s eta_ms next_at notes";
         let scrub = ScrubRow::new(&running(), NodeId(1));
         assert_keys(
             &SCRUBS,

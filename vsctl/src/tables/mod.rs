@@ -1,4 +1,5 @@
-//! The rows of each kind of thing: JSON keys and table columns. Keys are a contract with scripts and never change.
+//! The rows of each kind of thing: JSON keys and table columns. Keys are a contract with scripts
+//! and never change.
 
 pub(crate) mod access;
 pub(crate) mod chunk;

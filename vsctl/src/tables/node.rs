@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use serde_json::Value;
-use vs_client::json::{
-    cluster::{MemberRow, NodeRow},
-    values::node_name,
-};
 use vs_core::id::JobId;
+use vs_json::{
+    cluster::{MemberRow, NodeRow},
+    values::{Timestamp, node_name},
+};
 use vs_wire::v1;
 
 use crate::output::{
@@ -35,10 +35,14 @@ pub(crate) static NODES: Schema = Schema {
 
 row! {
     /// All that is known of one node.
-    pub(crate) struct NodeDetailRow(info: &v1::NodeInfo, latency_ms: Option<u64>, member: Option<MemberRow>) {
+    pub(crate) struct NodeDetailRow(
+        info: &v1::NodeInfo,
+        latency_ms: Option<u64>,
+        member: Option<MemberRow>
+    ) {
         #[serde(flatten)]
         node: NodeRow = NodeRow::new(info, latency_ms),
-        joined_at: Option<String> = timestamp(info.joined_at_ms),
+        joined_at: Option<Timestamp> = timestamp(info.joined_at_ms),
         heard_ms: Option<u64> = info.heard_ms,
         member: Option<MemberRow> = member,
     }
@@ -83,11 +87,14 @@ fn show_node_id(node: &Value, _: &Style) -> String {
     text(node, "id") + raft_role
 }
 
+/// The used and the total size of a node's disks.
 pub(crate) fn show_disk(node: &Value, style: &Style) -> String {
-    let (used, total) = (number(node, "disk_used_bytes"), number(node, "disk_total_bytes"));
+    let used = number(node, "disk_used_bytes");
+    let total = number(node, "disk_total_bytes");
     format!("{} / {}", human::bytes(style, used), human::bytes(style, total))
 }
 
+/// The round trip from this client to a node.
 pub(crate) fn show_latency(node: &Value, _: &Style) -> String {
     match node["latency_ms"].as_u64() {
         None => human::NOTHING.to_owned(),
@@ -98,7 +105,12 @@ pub(crate) fn show_latency(node: &Value, _: &Style) -> String {
 
 row! {
     /// Round trips to one node.
-    pub(crate) struct PingRow(node: &v1::NodeInfo, sent: usize, round_trips: &[Duration], why: Option<String>) {
+    pub(crate) struct PingRow(
+        node: &v1::NodeInfo,
+        sent: usize,
+        round_trips: &[Duration],
+        why: Option<String>
+    ) {
         pub(crate) id: String = node_name(node.id),
         addr: String = node.addr.clone(),
         pub(crate) sent: usize = sent,
@@ -162,8 +174,8 @@ mod tests {
     fn rows_have_the_keys_of_their_kind() {
         let info =
             v1::NodeInfo { id: 2, voter: true, weight_milli: 500, ..v1::NodeInfo::default() };
-        let keys = "id addr roles zone state leader disk_used_bytes disk_total_bytes chunks latency_ms version weight \
-                    voter";
+        let keys = "id addr roles zone state leader disk_used_bytes disk_total_bytes chunks \
+                    latency_ms version weight voter";
         assert_keys(&NODES, &NodeRow::new(&info, None), keys);
         let detail = NodeDetailRow::new(&info, None, None);
         assert_keys(&NODE_DETAIL, &detail, &format!("{keys} joined_at heard_ms member"));

@@ -1,8 +1,8 @@
 //! What a new layout would move.
 
 use serde_json::Value;
-use vs_client::json::values::{node_name, weight};
 use vs_core::placement::virtual_nodes;
+use vs_json::values::{node_name, weight};
 use vs_wire::v1::{self, NodeWish};
 
 use super::node::show_disk;
@@ -13,6 +13,7 @@ use crate::output::{
 };
 
 row! {
+    /// What a new layout would move, and whether the disks have room for it.
     pub(crate) struct RebalancePlanRow(plan: &v1::PlanLayoutResponse) {
         epoch: u64 = plan.epoch,
         changed: bool = plan.changed,
@@ -29,6 +30,7 @@ pub(crate) static REBALANCE_PLAN: Schema =
     Schema { id: "epoch", keys: keys::<RebalancePlanRow>, columns: &[] };
 
 row! {
+    /// What one node would receive and give up.
     pub(crate) struct PlannedNodeRow(node: &v1::PlannedNode) {
         id: String = node_name(node.node),
         newcomer: bool = node.newcomer,
@@ -96,7 +98,8 @@ fn size(node: &Value, key: &str, style: &Style) -> String {
 
 /// `88 % of 20.0 GiB`, rounded up because it is compared with a limit.
 fn show_disk_after(node: &Value, style: &Style) -> String {
-    let (used, total) = (number(node, "disk_used_after_bytes"), number(node, "disk_total_bytes"));
+    let used = number(node, "disk_used_after_bytes");
+    let total = number(node, "disk_total_bytes");
     if total == 0 {
         return human::NOTHING.to_owned();
     }
@@ -145,8 +148,8 @@ mod tests {
         };
         let plan = RebalancePlanRow::new(&answer);
         assert_keys(&REBALANCE_PLAN, &plan, "epoch changed chunks bytes eta_ms fits why nodes");
-        let keys = "id newcomer zone wish weight virtual_nodes chunks_in bytes_in chunks_out bytes_out disk_used_bytes \
-                    disk_used_after_bytes disk_total_bytes";
+        let keys = "id newcomer zone wish weight virtual_nodes chunks_in bytes_in chunks_out \
+                    bytes_out disk_used_bytes disk_used_after_bytes disk_total_bytes";
         assert_keys(&PLANNED_NODES, &plan.nodes[0], keys);
         let virtual_nodes: Vec<_> = plan.nodes.iter().map(|node| node.virtual_nodes).collect();
         assert_eq!(virtual_nodes, [150, 0, 75], "as the ring has them");

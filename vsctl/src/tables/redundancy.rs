@@ -1,8 +1,8 @@
 //! The redundancy of videos, and what each scheme costs.
 
 use serde_json::Value;
-use vs_client::json::{values::share, video::RedundancyRow};
 use vs_core::{layout::Scheme, limit::CHUNK_BYTES_MAX};
+use vs_json::{values::share, video::RedundancyRow};
 
 use super::video::show_id;
 use crate::output::{
@@ -47,7 +47,12 @@ fn show_reason(video: &Value, _: &Style) -> String {
 
 row! {
     /// What a scheme costs by calculation, and in this library.
-    pub(crate) struct EfficiencyRow(scheme: Scheme, videos: u64, logical_bytes: u64, physical_bytes: u64) {
+    pub(crate) struct EfficiencyRow(
+        scheme: Scheme,
+        videos: u64,
+        logical_bytes: u64,
+        physical_bytes: u64
+    ) {
         mode: String = scheme.to_string(),
         overhead: f64 = overhead(scheme),
         chunk_bytes: u64 = stored_chunk_bytes(scheme),
@@ -137,14 +142,17 @@ mod tests {
         };
         let pending = v1::RedundancyInfo { pending: Some(scheme_to_wire(ERASURE)), ..kept.clone() };
         let rows = [kept, deferred, pending].map(|info| RedundancyRow::new(&info));
-        let keys = "id title scheme wanted pending chosen why note views age_ms logical_bytes physical_bytes wanted_bytes \
-                    stand_ins owed asset";
+        let keys = "id title scheme wanted pending chosen why note views age_ms logical_bytes \
+                    physical_bytes wanted_bytes stand_ins owed asset";
         assert_keys(&REDUNDANCIES, &rows[0], keys);
         let expected = "\
 ID        TITLE           SCHEME        TARGET                        SIZE   STORED  WHY
-8f3c2a1e  Big Buck Bunny  replicate(3)  –                          1.0 MiB  3.0 MiB  younger than 24 h
-8f3c2a1e  Big Buck Bunny  replicate(3)  erasure(3+2)               1.0 MiB  3.0 MiB  erasure deferred: 5 nodes needed, 3 up
-8f3c2a1e  Big Buck Bunny  replicate(3)  erasure(3+2) (being written)  1.0 MiB  3.0 MiB  younger than 24 h
+8f3c2a1e  Big Buck Bunny  replicate(3)  –                          1.0 MiB  3.0 MiB  younger than \
+                        24 h
+8f3c2a1e  Big Buck Bunny  replicate(3)  erasure(3+2)               1.0 MiB  3.0 MiB  erasure \
+                        deferred: 5 nodes needed, 3 up
+8f3c2a1e  Big Buck Bunny  replicate(3)  erasure(3+2) (being written)  1.0 MiB  3.0 MiB  younger \
+                        than 24 h
 ";
         let shown = rendered(&test_style(OutputFormat::Table), &REDUNDANCIES, &rows);
         let squeezed = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");

@@ -1,4 +1,5 @@
-//! Settings of the whole cluster. The keys of durations end in `_ms`; other units are in the key `unit`.
+//! Settings of the whole cluster. The keys of durations end in `_ms`; other units are in the key
+//! `unit`.
 
 use serde::Serialize;
 use serde_json::Value;
@@ -13,7 +14,9 @@ use crate::output::{
 /// Units of settings, as messages name them.
 pub(crate) const MILLISECONDS: &str = "ms";
 pub(crate) const BYTES_PER_SECOND: &str = "bytes_per_s";
+pub(crate) const SWITCH: &str = "switch";
 
+/// A setting of the cluster, with its default and its range.
 #[derive(Debug, Serialize)]
 pub(crate) struct SettingRow {
     name: String,
@@ -81,6 +84,7 @@ pub(crate) fn quantity(number: u64, unit: &str) -> String {
     match unit {
         MILLISECONDS => format_duration(number),
         BYTES_PER_SECOND => format!("{}/s", human_bytes(number)),
+        SWITCH => if number == 0 { "off" } else { "on" }.to_owned(),
         _ => number.to_string(),
     }
 }

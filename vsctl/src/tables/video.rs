@@ -1,11 +1,9 @@
 //! Videos and uploads.
 
 use serde_json::Value;
-use vs_client::{
-    cli::OutputFormat,
-    json::video::{SessionRow, VideoRow, tag_text},
-};
+use vs_client::cli::OutputFormat;
 use vs_core::text::sanitize;
+use vs_json::video::{SessionRow, VideoRow, tag_text};
 
 use crate::output::{
     human::{self, number, text},
@@ -16,9 +14,10 @@ use crate::output::{
 /// Characters of an id in a table. People copy them, and the server accepts any unique prefix.
 const SHORT_ID_CHARS: usize = 8;
 
-/// What to say of a file that ends before its header says.
+/// The warning for a file that ends earlier than its header says.
 pub(crate) fn truncation_note(duration_ms: u64, missing_ms: u64) -> Option<String> {
-    let [missing, announced] = [missing_ms, duration_ms + missing_ms].map(human::length);
+    let missing = human::length(missing_ms);
+    let announced = human::length(duration_ms + missing_ms);
     (missing_ms > 0).then(|| format!("the file is cut off: {missing} of {announced} are missing"))
 }
 
@@ -36,15 +35,27 @@ pub(crate) static VIDEOS: Schema = Schema {
         Column::bytes("physical_bytes", "STORED").wide(),
         Column::number("tracks", "TRACKS").wide(),
         Column::time("created_at", "CREATED"),
+        Column::time("recorded_at", "RECORDED").wide(),
         Column::custom("tags", "TAGS", show_tags),
     ],
 };
 
+/// The tags of a video, separated by spaces.
 pub(crate) fn show_tags(row: &Value, _: &Style) -> String {
     let tags = row["tags"].as_object().into_iter().flatten();
     let texts: Vec<_> =
         tags.map(|(key, value)| tag_text(key, value.as_str().unwrap_or_default())).collect();
     sanitize(&texts.join(" "))
+}
+
+/// What tells a track from others of its language, as in `pt-BR "Cast" commentary`.
+pub(crate) fn track_details(track: &Value) -> String {
+    let tag = track["language_tag"].as_str().filter(|tag| tag.contains('-')).map(str::to_owned);
+    let title = track["title"].as_str().map(|title| format!("\"{title}\""));
+    let flags = track["flags"].as_array().into_iter().flatten().filter_map(Value::as_str);
+
+    let words: Vec<_> = tag.into_iter().chain(title).chain(flags.map(str::to_owned)).collect();
+    sanitize(&words.join(" "))
 }
 
 /// The whole id in a wide table, otherwise its first characters.
@@ -53,6 +64,7 @@ pub(crate) fn show_id(row: &Value, style: &Style) -> String {
     if style.format == OutputFormat::Wide { id } else { short_id(&id) }
 }
 
+/// The first characters of an id, as tables and messages show it.
 pub(crate) fn short_id(id: &str) -> String {
     id.chars().take(SHORT_ID_CHARS).collect()
 }
@@ -135,24 +147,25 @@ aaaaaaaa  名前 \\u{1b}[31m\\n\"q\", $x \\u{202e}  processing   9m56s     12  1
         let id = "aaaaaaaa-5b7d-4c9a-9e21-0d4f6b8a7c35";
         let title = r#""名前 \u001b[31m\n\"q\", $x \u202e""#;
         assert_eq!(shown(OutputFormat::Name), format!("{id}\n"));
-        let keys = "id,title,status,duration_ms,views,scheme,logical_bytes,physical_bytes,created_at,tracks,tags,\
-                    width,height,missing_ms,last_viewed_at\n";
+        let keys = "id,title,status,duration_ms,views,scheme,logical_bytes,physical_bytes,\
+                    created_at,tracks,tags,width,height,missing_ms,last_viewed_at\n";
         let csv = format!(
-            "{keys}{id},\"名前 \\u{{1b}}[31m\\n\"\"q\"\", $x \\u{{202e}}\",processing,596000,12,,1503238553,4509715659,\
-             2023-11-14T22:13:20Z,3,{{}},,,0,\n"
+            "{keys}{id},\"名前 \\u{{1b}}[31m\\n\"\"q\"\", $x \
+             \\u{{202e}}\",processing,596000,12,,1503238553,4509715659,2023-11-14T22:13:20Z,3,\
+             {{}},,,0,\n"
         );
         assert_eq!(shown(OutputFormat::Csv), csv);
         let jsonl = format!(
-            "{{\"id\":\"{id}\",\"title\":{title},\"status\":\"processing\",\"duration_ms\":596000,\"views\":12,\
-             \"scheme\":null,\"logical_bytes\":1503238553,\"physical_bytes\":4509715659,\
-             \"created_at\":\"2023-11-14T22:13:20Z\",\"tracks\":3,\"tags\":{{}},\"width\":null,\"height\":null,\
-             \"missing_ms\":0,\"last_viewed_at\":null}}\n"
+            "{{\"id\":\"{id}\",\"title\":{title},\"status\":\"processing\",\"duration_ms\":596000,\
+             \"views\":12,\"scheme\":null,\"logical_bytes\":1503238553,\"physical_bytes\":\
+             4509715659,\"created_at\":\"2023-11-14T22:13:20Z\",\"tracks\":3,\"tags\":{{}},\"\
+             width\":null,\"height\":null,\"missing_ms\":0,\"last_viewed_at\":null}}\n"
         );
         assert_eq!(shown(OutputFormat::Jsonl), jsonl);
         let yaml = format!(
-            "items:\n- id: {id}\n  title: {title}\n  status: processing\n  duration_ms: 596000\n  views: 12\n  \
-             scheme: null\n  logical_bytes: 1503238553\n  physical_bytes: 4509715659\n  \
-             created_at: \"2023-11-14T22:13:20Z\"\n  tracks: 3\n  tags: {{}}\n  \
+            "items:\n- id: {id}\n  title: {title}\n  status: processing\n  duration_ms: 596000\n  \
+             views: 12\n  scheme: null\n  logical_bytes: 1503238553\n  physical_bytes: \
+             4509715659\n  created_at: \"2023-11-14T22:13:20Z\"\n  tracks: 3\n  tags: {{}}\n  \
              width: null\n  height: null\n  missing_ms: 0\n  last_viewed_at: null\nnext: null\n"
         );
         assert_eq!(shown(OutputFormat::Yaml), yaml);

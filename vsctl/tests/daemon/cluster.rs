@@ -1,4 +1,5 @@
-//! Cluster commands against a fake three-node cluster: output, effects, and behaviour without a quorum.
+//! Cluster commands against a fake three-node cluster: output, effects, and behaviour without a
+//! quorum.
 
 use std::process::Stdio;
 
@@ -54,9 +55,9 @@ async fn without_quorum_only_stale_reads_work() {
     ] {
         let refused = fake.run(args).await;
         assert_eq!((refused.exit, refused.stdout.as_str()), (Some(7), ""), "{args:?}: {refused:?}");
-        let expected = "error: no quorum: 1 of 3 voters reachable (need 2)                     [VS-E0701]\n  \
-                        n2 10.0.0.12:7400  connection refused\n\
-                        hint: reads still work with --stale; see `vsctl help consistency`\n";
+        let expected = "error: no quorum: 1 of 3 voters reachable (need 2)                     \
+                        [VS-E0701]\n  n2 10.0.0.12:7400  connection refused\nhint: reads still \
+                        work with --stale; see `vsctl help consistency`\n";
         assert_eq!(refused.stderr, expected, "{args:?}");
     }
     for args in [

@@ -1,4 +1,5 @@
-//! An in-process fake daemon with in-memory videos and uploads, and injectable faults. Peers share one state.
+//! An in-process fake daemon with in-memory videos and uploads, and injectable faults. Peers share
+//! one state.
 
 mod admin;
 pub(crate) mod maintenance;
@@ -7,7 +8,7 @@ use std::{
     collections::{HashMap, HashSet},
     pin::Pin,
     process::Output,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard},
     time::Duration,
 };
 
@@ -18,6 +19,7 @@ use tonic::{Request, Response, Status, Streaming};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
+    sync::lock,
 };
 use vs_wire::{
     CallId, failure_to_wire, status_from_failure,
@@ -129,7 +131,7 @@ impl FakeDaemon {
     }
 
     pub(crate) fn state(&self) -> MutexGuard<'_, FakeState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 
     /// Adds a video to the library.
@@ -391,6 +393,13 @@ impl meta_server::Meta for FakeDaemon {
         &self,
         _: Request<v1::AddTrackRequest>,
     ) -> Result<Response<v1::AddTrackResponse>, Status> {
+        Err(Status::unimplemented("tested with real nodes"))
+    }
+
+    async fn reprocess_video(
+        &self,
+        _: Request<v1::VideoRef>,
+    ) -> Result<Response<v1::ReprocessVideoResponse>, Status> {
         Err(Status::unimplemented("tested with real nodes"))
     }
 

@@ -124,8 +124,8 @@ ID        TITLE           SCHEME        TARGET       SIZE     STORED  WHY
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
 
     let planned = fake.run(&["redundancy", "set", "8f3c", "erasure", "--dry-run"]).await;
-    let output = "Big Buck Bunny (8f3c2a1e): erasure:3+2, is replicate(3) already; \
-                erasure deferred: 5 nodes needed, 3 up\n";
+    let output = "Big Buck Bunny (8f3c2a1e): erasure:3+2, is replicate(3) already; erasure \
+                  deferred: 5 nodes needed, 3 up\n";
     assert_eq!(planned.stdout, format!("plan: {output}"), "{planned:?}");
     assert_eq!(fake.state().storage.redundancies[0].chosen, "auto");
     let set = fake.run(&["redundancy", "set", "8f3c", "erasure"]).await;
@@ -247,8 +247,8 @@ async fn settings_are_read_and_set_in_their_units() {
     ];
     fake.state().storage.settings = settings.to_vec();
     let listed = fake.run(&["settings", "ls", "--columns", "name,value"]).await;
-    let expected = "SETTING                VALUE\nrepair.grace            5min\nrepair.rate       64.0 MiB/s\n\
-                    policy.hot_views        1000\n";
+    let expected = "SETTING                VALUE\nrepair.grace            5min\nrepair.rate       \
+                    64.0 MiB/s\npolicy.hot_views        1000\n";
     assert_eq!(listed.stdout, expected, "{listed:?}");
     for (name, value, key, expected) in [
         ("repair.grace", "5s", "value_ms", 5_000_u64),

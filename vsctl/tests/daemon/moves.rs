@@ -223,7 +223,8 @@ async fn rebalance_status_and_actions() {
     let expected = "rebalance  waiting on n1\nlayout     epoch 2 · all data is in place\n";
     assert_eq!(output.stdout, expected, "{output:?}");
     let dry = fake.run(&["rebalance", "stop", "--dry-run"]).await;
-    let expected = "plan: stop the move, which is waiting now; it leaves 5 chunks, 10.0 MiB; n1 +3 n2 +2 n3 -5\n";
+    let expected = "plan: stop the move, which is waiting now; it leaves 5 chunks, 10.0 MiB; n1 \
+                    +3 n2 +2 n3 -5\n";
     assert_eq!(dry.stdout, expected, "{dry:?}");
     for (action, state) in
         [("stop", "stopped"), ("start", "running"), ("pause", "paused"), ("resume", "running")]

@@ -41,7 +41,8 @@ async fn upload_sends_every_byte_and_prints_the_video() {
     let keys: Vec<_> = object.as_object().unwrap().keys().cloned().collect();
     assert_eq!(
         keys.join(" "),
-        "path status video_id bytes sha256 deduplicated code error title restored missing_ms sidecars warnings"
+        "path status video_id bytes sha256 deduplicated code error title restored missing_ms \
+         sidecars warnings"
     );
     assert_eq!(object["sha256"], Hash::of(&bytes).to_string());
     assert_eq!((&object["status"], &object["path"]), (&"ready".into(), &path.into()));

@@ -1,4 +1,5 @@
-//! The baseline: three members of the distribution's etcd, called over gRPC (`etcdserverpb.KV`, `Maintenance`).
+//! The baseline: three members of the distribution's etcd, called over gRPC (`etcdserverpb.KV`,
+//! `Maintenance`).
 
 use std::{
     net::SocketAddr,

@@ -57,9 +57,9 @@ fn measure_failovers(
     Ok((ours, etcd.map(|_| peer)))
 }
 
-/// Signals the leader while a client writes, and returns the outage. After a kill, it ends with the first write started
-/// after the signal. A stopping leader may still serve, so there it is the longest gap between acknowledgements from
-/// the signal until after the exit.
+/// Signals the leader while a client writes, and returns the outage. After a kill, it ends with the
+/// first write started after the signal. A stopping leader may still serve, so there it is the
+/// longest gap between acknowledgements from the signal until after the exit.
 async fn write_outage_ms(cluster: &mut impl FailoverTarget, signal: Signal) -> BenchResult<f64> {
     let leader = cluster.wait_until_healthy().await?;
     let mut writer = cluster.writer(leader).await?;

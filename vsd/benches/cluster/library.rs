@@ -1,7 +1,7 @@
 //! A large library on one node: startup, snapshot and listing times, and memory use.
 //!
-//! The library is filled with upload commands through the log, without chunks. All costs are per node, so one is
-//! enough.
+//! The library is filled with upload commands through the log, without chunks. All costs are per
+//! node, so one is enough.
 
 use std::{
     fs,

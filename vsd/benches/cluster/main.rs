@@ -1,26 +1,30 @@
 //! Benchmarks the metadata cluster against etcd: `make bench BENCH=cluster`.
 //!
-//! Three `vsd serve` and three `etcd` run with default settings on loopback and one disk. They alternate under the same
-//! load: each client has its own connection and one call in flight. The result is the median ratio over the rounds.
-//! `--quick` is a smoke test of a minute or two. `--json FILE` saves the results. Name parts (`calls`, `parts`,
-//! `death`, `library`) to run only those.
+//! Three `vsd serve` and three `etcd` run with default settings on loopback and one disk. They
+//! alternate under the same load: each client has its own connection and one call in flight. The
+//! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
+//! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`) to run only
+//! those.
 //!
 //! # Compared operations
 //!
 //! An etcd put makes one 256-byte entry durable on a quorum. It is compared with:
-//! - `edit`: `Meta.EditVideo` of a 256-byte description, one video per client. This is the smallest public write with a
-//!   value. It does a linearizable read first, and answers with the whole video.
-//! - `commit`: the same command forwarded to the leader. This is one entry and no read, exactly like a put. The
-//!   difference to `edit` is the cost of these.
+//! - `edit`: `Meta.EditVideo` of a 256-byte description, one video per client. This is the smallest
+//!   public write with a value. It does a linearizable read first, and answers with the whole
+//!   video.
+//! - `commit`: the same command forwarded to the leader. This is one entry and no read, exactly
+//!   like a put. The difference to `edit` is the cost of these.
 //!
-//! Linearizable reads compare `GetVideo` with a range of one 256-byte key; the `GetVideo` response is about four times
-//! larger. Neither side uses client sessions, since etcd does not deduplicate puts.
+//! Linearizable reads compare `GetVideo` with a range of one 256-byte key; the `GetVideo` response
+//! is about four times larger. Neither side uses client sessions, since etcd does not deduplicate
+//! puts.
 //!
 //! # Failover
 //!
-//! One continuous writer measures the outage. It connects to the leader just before the signal. For vsd it is
-//! `vs_client::Session`, as in the tools. For etcd it also tries the next member after 250 ms and takes the first
-//! answer, because a put forwarded to the dead leader takes seven seconds to time out.
+//! One continuous writer measures the outage. It connects to the leader just before the signal. For
+//! vsd it is `vs_client::Session`, as in the tools. For etcd it also tries the next member after
+//! 250 ms and takes the first answer, because a put forwarded to the dead leader takes seven
+//! seconds to time out.
 
 #[path = "../common/mod.rs"]
 mod common;

@@ -1,7 +1,7 @@
 //! Cost of committing the manifest of a large upload: 10,000 chunks, or 20 GB of video.
 //!
-//! Only metadata is written. The parts are committed sequentially, as in a real upload, and compared with puts of the
-//! same size.
+//! Only metadata is written. The parts are committed sequentially, as in a real upload, and
+//! compared with puts of the same size.
 
 use std::time::Instant;
 

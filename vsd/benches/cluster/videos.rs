@@ -53,8 +53,8 @@ impl VideoLibrary {
         Self { log: direct, leader, uploader: leader }
     }
 
-    /// Creates videos on behalf of a node that never runs. A running node resumes its own uploads twice a minute, which
-    /// would interfere with a long fill.
+    /// Creates videos on behalf of a node that never runs. A running node resumes its own uploads
+    /// twice a minute, which would interfere with a long fill.
     pub(crate) async fn fill(&mut self, videos: u64) -> BenchResult<Vec<VideoId>> {
         let spec = NodeSpec {
             addr: String::new(),
@@ -78,7 +78,8 @@ impl VideoLibrary {
         Ok(self.log.propose(self.leader, command).await?)
     }
 
-    /// Proposes an idempotent upload command. Retries without an answer, since the node may be busy with a snapshot.
+    /// Proposes an idempotent upload command. Retries without an answer, since the node may be busy
+    /// with a snapshot.
     async fn propose_with_retry(&self, command: Command) -> BenchResult<Response> {
         let end = Instant::now() + TIME_LIMIT;
         loop {
@@ -136,6 +137,7 @@ impl<'a> Upload<'a> {
             on_duplicate: OnDuplicate::Skip,
             offered_sha256: None,
             file_modified_ms: None,
+            tus_metadata: String::new(),
             access: Default::default(),
         };
         match library.propose_with_retry(Command::UploadBegin(Box::new(begin))).await? {

@@ -2,12 +2,15 @@
 
 use std::{fs::File, os::unix::fs::FileExt, path::Path};
 
+use vs_core::random::SplitMix64;
+
 use super::{
     BenchResult,
     table::{mb_per_s, timed},
 };
 
-/// Appends the pieces to a new file, syncing at the given byte interval and at the end. Returns MB/s.
+/// Appends the pieces to a new file, syncing at the given byte interval and at the end. Returns
+/// MB/s.
 pub(crate) fn write_baseline<P: AsRef<[u8]>>(
     path: &Path,
     pieces: &[P],
@@ -34,14 +37,7 @@ pub(crate) fn write_baseline<P: AsRef<[u8]>>(
 
 /// Incompressible bytes.
 pub(crate) fn random_bytes(seed: u64, bytes: usize) -> Vec<u8> {
-    // SplitMix64
-    let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    let words = std::iter::repeat_with(|| {
-        state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = state;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (z ^ (z >> 31)).to_le_bytes()
-    });
+    let mut random = SplitMix64::new(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+    let words = std::iter::repeat_with(|| random.next_u64().to_le_bytes());
     words.flatten().take(bytes).collect()
 }

@@ -17,7 +17,8 @@ use super::{
 /// The longest answer.
 const BUFFER_BYTES: usize = 8 << 20;
 
-/// Requests the paths for the given time and returns MB/s. Adds the server's CPU time per answer to `cores`.
+/// Requests the paths for the given time and returns MB/s. Adds the server's CPU time per answer to
+/// `cores`.
 pub(crate) fn load(
     addr: SocketAddr,
     server: u32,

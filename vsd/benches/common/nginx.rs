@@ -20,9 +20,12 @@ pub(crate) fn start(root: &Path, files: &Path) -> BenchResult<Server> {
         "{user} daemon off; worker_processes auto; pid {own}/pid; error_log {own}/error;
          events {{ worker_connections 1024; }}
          http {{
-             access_log off; sendfile on; tcp_nopush on; tcp_nodelay on; keepalive_requests 1000000000;
-             default_type application/octet-stream; open_file_cache max=10000 inactive=1h; open_file_cache_valid 1h;
-             client_body_temp_path {own}/body; proxy_temp_path {own}/proxy; fastcgi_temp_path {own}/fastcgi;
+             access_log off; sendfile on; tcp_nopush on; tcp_nodelay on; keepalive_requests \
+         1000000000;
+             default_type application/octet-stream; open_file_cache max=10000 inactive=1h; \
+         open_file_cache_valid 1h;
+             client_body_temp_path {own}/body; proxy_temp_path {own}/proxy; fastcgi_temp_path \
+         {own}/fastcgi;
              uwsgi_temp_path {own}/uwsgi; scgi_temp_path {own}/scgi;
              server {{ listen {addr} backlog=511; root {files}; }}
          }}\n"

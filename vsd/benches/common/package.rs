@@ -1,15 +1,31 @@
-//! Finds the distribution's packages used as baselines, and installs them if permitted.
+//! Finds the packages that are used as baselines, and installs them if permitted.
 
 use std::{
-    path::PathBuf,
+    path::{Path, PathBuf},
     process::{Command, Stdio},
 };
 
-use super::BenchResult;
+use super::{BenchResult, tools::output_of};
 
 /// Finds a program, installing its package if needed.
 pub(crate) fn program(name: &str, package: &str) -> BenchResult<PathBuf> {
     find_or_install(package, || find(name))
+}
+
+/// Finds a program that Debian does not have, installing its package from conda-forge if needed.
+pub(crate) fn conda_program(name: &str, package: &str) -> BenchResult<PathBuf> {
+    let prefix = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("conda-{name}"));
+    let installed = prefix.join("bin").join(name);
+    if let Some(program) = find(name).or_else(|| installed.is_file().then(|| installed.clone())) {
+        return Ok(program);
+    }
+
+    let micromamba = find("micromamba")
+        .ok_or_else(|| format!("{name} is not installed; put it or micromamba into PATH"))?;
+    let mut command = Command::new(micromamba);
+    command.args(["create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]);
+    output_of("micromamba", command.arg("--prefix").arg(&prefix).arg(package).output()?)?;
+    Ok(installed)
 }
 
 /// Returns the result of `find`, installing the package if needed.

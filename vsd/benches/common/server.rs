@@ -18,8 +18,8 @@ use nix::{
 
 use super::BenchResult;
 
-/// Server ports. They are below the ephemeral range, so that no outgoing connection takes the port of a restarting
-/// server.
+/// Server ports. They are below the ephemeral range, so that no outgoing connection takes the port
+/// of a restarting server.
 const PORTS: std::ops::Range<u16> = 20_000..24_000;
 /// Startup timeout.
 const START: Duration = Duration::from_secs(30);

@@ -16,6 +16,9 @@ const FRAME_RATE: u32 = 25;
 const KEYFRAME_FRAMES: &str = "50";
 const SOUND_KBIT_S: u32 = 128;
 
+const MP4_FREE_BOX: &[u8] = b"\0\0\0\x08free";
+const MATROSKA_VOID: &[u8] = b"\xec\x80";
+
 /// The tools, with their own home directory and cluster.
 #[derive(Clone, Debug)]
 pub(crate) struct Tools {
@@ -28,9 +31,8 @@ pub(crate) struct Tools {
 #[derive(Clone, Debug)]
 pub(crate) struct Video {
     pub(crate) id: String,
-    pub(crate) logical_bytes: f64,
     pub(crate) physical_bytes: f64,
-    /// Data chunks.
+    /// Stored data chunks.
     pub(crate) chunks: u64,
     /// Whether the nodes report every member in place.
     pub(crate) is_whole: bool,
@@ -67,16 +69,23 @@ impl Tools {
         Ok(id.ok_or_else(|| format!("not uploaded: {uploaded}"))?.to_owned())
     }
 
+    pub(crate) fn download(&self, id: &str, to: &Path) -> BenchResult<()> {
+        let output = self.command("vsctl")?.args(["download", id]).arg(to).output()?;
+        output_of("vsctl download", output).map(drop)
+    }
+
     pub(crate) fn video(&self, id: &str) -> BenchResult<Video> {
         let shown = self.vsctl(&["show", id])?;
         let number =
             |value: &Value| value.as_u64().ok_or_else(|| format!("a figure is missing: {shown}"));
-        let chunks =
-            shown["tracks"].as_array().into_iter().flatten().map(|track| number(&track["chunks"]));
-        let chunks = chunks.sum::<Result<_, _>>()?;
+
+        let tracks = ["tracks", "hidden_tracks"].map(|key| shown[key].as_array());
+        let stored = tracks.into_iter().flatten().flatten();
+        let stored = stored.filter(|track| track["derived_from"][0].is_null());
+        let chunks = stored.map(|track| number(&track["chunks"])).sum::<Result<_, _>>()?;
+
         Ok(Video {
             id: id.to_owned(),
-            logical_bytes: number(&shown["logical_bytes"])? as f64,
             physical_bytes: number(&shown["physical_bytes"])? as f64,
             chunks,
             is_whole: number(&shown["redundancy"]["healthy"])? == chunks
@@ -111,10 +120,11 @@ impl Tools {
     }
 }
 
-/// Appends a box that players skip, so that the upload is not deduplicated.
+/// Appends an element that players skip, so that the upload is not deduplicated.
 pub(crate) fn make_different(video: &Path) -> BenchResult<()> {
+    let is_matroska = video.extension().is_some_and(|extension| extension == "mkv");
     let mut file = OpenOptions::new().append(true).open(video)?;
-    file.write_all(b"\0\0\0\x08free")?;
+    file.write_all(if is_matroska { MATROSKA_VOID } else { MP4_FREE_BOX })?;
     // or its upload would wait to see whether it grows
     Ok(file.set_modified(std::time::UNIX_EPOCH)?)
 }

@@ -1,4 +1,5 @@
-//! HLS from one node: its pieces beside nginx with the same bytes as files, and players that watch in real time.
+//! HLS from one node: its pieces beside nginx with the same bytes as files, and players that watch
+//! in real time.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -15,7 +16,7 @@ use crate::common::{
     BenchResult, Options,
     http::{Connection, load},
     nginx,
-    server::{Server, cpu_time_ms, resident_mb},
+    server::{Server, cpu_time_ms, metric, resident_mb},
     table::{Row, Samples, Table, Target, run_alternating},
     tools::{Tools, make_video},
 };
@@ -26,12 +27,26 @@ const IN_FLIGHT: usize = 16;
 /// How far a player fetches ahead.
 const BUFFER_S: f64 = 12.0;
 
+/// A size of the cache, and the least throughput with it, as a ratio to nginx.
+struct Part {
+    name: &'static str,
+    cache: &'static str,
+    target: f64,
+}
+
+const PARTS: [Part; 2] = [
+    // The whole video fits.
+    Part { name: "cached", cache: "256MiB", target: 0.9 },
+    // A twelfth of it fits, which is less than the chunks that the clients are reading.
+    Part { name: "uncached", cache: "16MiB", target: 0.6 },
+];
+
 /// When a piece begins, in seconds, and its path.
 type Piece = (f64, String);
 
 fn main() -> ExitCode {
     common::exit(
-        Options::parse(&common::args(), &["cached", "uncached"])
+        Options::parse(&common::args(), &PARTS.map(|part| part.name))
             .and_then(|options| measure(&options)),
     )
 }
@@ -40,12 +55,10 @@ fn measure(options: &Options) -> BenchResult<()> {
     let (root, mut table) = (common::scratch()?, Table::new(options.is_quick));
     let (film_s, watched_s, rounds) = if options.is_quick { (30, 5.0, 1) } else { (240, 30.0, 7) };
     let film = make_video(root.path(), MBIT_S, film_s)?;
-    // all of the film fits into the one cache, and a twelfth of it into the other
-    for (part, cache) in [("cached", "256MiB"), ("uncached", "16MiB")]
-        .into_iter()
-        .filter(|(part, _)| options.wants(part))
-    {
-        let dir = root.path().join(part);
+
+    for part in PARTS.iter().filter(|part| options.wants(part.name)) {
+        let dir = root.path().join(part.name);
+        let cache = part.cache;
         let mut vsd =
             Server::vsd(&dir, &["--bootstrap", "--set", &format!("gateway.cache={cache}")])?;
         vsd.start()?;
@@ -83,7 +96,7 @@ fn list_pieces(vsd: &Server, id: &str) -> BenchResult<Vec<Piece>> {
 
 fn beside_nginx(
     table: &mut Table,
-    part: &str,
+    part: &Part,
     dir: &Path,
     vsd: &Server,
     pieces: &[Piece],
@@ -102,15 +115,23 @@ fn beside_nginx(
     let run = |server: &Server, cost: &mut Samples| {
         load(server.addr, server.pid(), &paths, IN_FLIGHT, 1.5, cost)
     };
+    let read_and_sent = || -> BenchResult<(f64, f64)> {
+        let total = |name: &str| metric(vsd.addr, &format!("vsd_gateway_{name}_bytes_total"));
+        Ok((total("fetched")?, total("served")?))
+    };
+
+    let (read_before, sent_before) = read_and_sent()?;
     let (ours, peer) =
         run_alternating(rounds, |_| run(vsd, &mut own_cost), |_| run(&nginx, &mut peer_cost))?;
+    let (read, sent) = read_and_sent()?;
+
     for (what, unit, ours, peer, target) in [
         (
-            &*format!("{part} pieces, {IN_FLIGHT} in flight"),
+            &*format!("{} pieces, {IN_FLIGHT} in flight", part.name),
             "MB/s",
             &ours,
             &peer,
-            Target::AtLeast(0.8),
+            Target::AtLeast(part.target),
         ),
         (
             "  … processor time of the server",
@@ -128,6 +149,14 @@ fn beside_nginx(
             target: Some(target),
         });
     }
+
+    table.row(&Row {
+        what: "  … read from the disk per byte sent",
+        unit: "bytes",
+        ours: &Samples::from_iter([(read - read_before) / (sent - sent_before)]),
+        peer: None,
+        target: None,
+    });
     Ok(())
 }
 

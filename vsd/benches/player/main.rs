@@ -122,7 +122,8 @@ fn has_picture(update: &str) -> bool {
 /// A camera pan, so that most cells change. `format` is a size and options of the encoder.
 fn make_film(folder: &Path, format: &str, seconds: u32) -> BenchResult<PathBuf> {
     let clip = format!(
-        "-f lavfi -i testsrc2=s=854x480:r=24,scroll=h=0.004:v=0.002 -t {CLIP_S} -s {format} -preset veryfast -g 48 clip.mp4"
+        "-f lavfi -i testsrc2=s=854x480:r=24,scroll=h=0.004:v=0.002 -t {CLIP_S} -s {format} \
+         -preset veryfast -g 48 clip.mp4"
     );
     let name = format!("{}-{seconds}.mp4", &format[..3]);
     for args in [clip, format!("-stream_loop -1 -i clip.mp4 -c copy -t {seconds} {name}")] {

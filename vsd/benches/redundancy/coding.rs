@@ -1,7 +1,8 @@
-//! Stripe encoding and reconstruction of two members, compared with ISA-L: 2 MiB chunks, one thread.
+//! Stripe encoding and reconstruction of two members, compared with ISA-L: 2 MiB chunks, one
+//! thread.
 //!
-//! A single stripe stays in the CPU cache, like freshly received chunks; several stripes come from memory. Thread CPU
-//! time is measured, so other load does not matter.
+//! A single stripe stays in the CPU cache, like freshly received chunks; several stripes come from
+//! memory. Thread CPU time is measured, so other load does not matter.
 
 use std::time::Duration;
 

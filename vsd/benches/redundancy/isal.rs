@@ -33,7 +33,8 @@ impl Isal {
     pub(crate) fn open(data: usize, parity: usize) -> BenchResult<Self> {
         // SAFETY: loading only runs the library's SIMD dispatch.
         let library = package::find_or_install(PACKAGE, || unsafe { Library::new(NAME) }.ok())?;
-        // SAFETY: these are the library's own declarations, as in its erasure_code.h and gf_vect_mul.h.
+        // SAFETY: these are the library's own declarations, as in its erasure_code.h and
+        // gf_vect_mul.h.
         let (gen_matrix, invert_matrix, init_tables, encode_data) = unsafe {
             (
                 *library.get::<GenMatrix>(b"gf_gen_cauchy1_matrix\0")?,
@@ -56,7 +57,8 @@ impl Isal {
         )
     }
 
-    /// Rebuilds the data members `lost`. `from` must have as many members as the stripe has data members.
+    /// Rebuilds the data members `lost`. `from` must have as many members as the stripe has data
+    /// members.
     pub(crate) fn rebuild(
         &self,
         from: &[(usize, &Vec<u8>)],
@@ -102,7 +104,8 @@ impl Isal {
         let mut tables = vec![0; TABLE_BYTES * coefficients.len()];
         let mut from: Vec<*mut u8> = inputs.iter().map(|input| input.as_ptr().cast_mut()).collect();
         let mut to: Vec<*mut u8> = results.iter_mut().map(Vec::as_mut_ptr).collect();
-        // SAFETY: the tables have the required size, all members have `length` bytes, and only the results are written.
+        // SAFETY: the tables have the required size, all members have `length` bytes, and only the
+        // results are written.
         unsafe {
             (self.init_tables)(columns, rows, coefficients.as_mut_ptr(), tables.as_mut_ptr());
             (self.encode_data)(

@@ -1,8 +1,8 @@
-//! Benchmarks redundancy: erasure coding, space overhead, uploads, balance, repair during playback, rebalancing and
-//! space reclamation.
+//! Benchmarks redundancy: erasure coding, space overhead, uploads, balance, repair during playback,
+//! rebalancing and space reclamation.
 //!
-//! As in `benches/store`, ours and the peer alternate, and the result is the median ratio. It uses real videos and the
-//! real `vsd serve`, `vsctl` and `vsplay`.
+//! As in `benches/store`, ours and the peer alternate, and the result is the median ratio. It uses
+//! real videos and the real `vsd serve`, `vsctl` and `vsplay`.
 
 #[path = "../common/mod.rs"]
 mod common;
@@ -16,6 +16,7 @@ mod nodes;
 mod reader;
 mod reclaimed;
 mod repair;
+mod seaweedfs;
 mod security;
 mod space;
 mod upload;

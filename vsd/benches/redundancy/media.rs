@@ -1,4 +1,5 @@
-//! Uploads to one node of many tracks, long films and small videos, compared with what ffmpeg alone needs.
+//! Uploads to one node of many tracks, long films and small videos, compared with what ffmpeg alone
+//! needs.
 
 use std::{
     fs,
@@ -137,7 +138,7 @@ fn long_film(
         unit: "bytes",
         ours: &written,
         peer: None,
-        target: Some(Target::OursAtMost(3.05)),
+        target: Some(Target::OursAtMost(2.1)),
     });
     let resident = Samples::from_iter([node.resident_mb()?]);
     lab.table.row(&Row {

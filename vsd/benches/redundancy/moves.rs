@@ -1,5 +1,5 @@
-//! Data moved when nodes join or leave, relative to their share: computed from slot tables, and measured when a fourth
-//! node joins three, under read load and at the default move rate.
+//! Data moved when nodes join or leave, relative to their share: computed from slot tables, and
+//! measured when a fourth node joins three, under read load and at the default move rate.
 //!
 //! Moved bytes come from the leader's counter. Completion is polled every 100 ms.
 

@@ -136,7 +136,8 @@ impl BenchCluster {
         self.kill(false).map(drop)
     }
 
-    /// From the death of the leader to the end of a `vsctl` that writes. The node is back when this returns.
+    /// From the death of the leader to the end of a `vsctl` that writes. The node is back when this
+    /// returns.
     pub(crate) fn failover_ms(&mut self) -> BenchResult<f64> {
         let (killed, began) = (self.kill(true)?, Instant::now());
         self.tools.vsctl(&["settings", "set", "trash.keep", "30d"])?;

@@ -77,10 +77,10 @@ impl ChunkSet {
         let (mut chunks, mut parts) = (Vec::new(), Vec::new());
         for video in videos {
             let video = VideoManifest::load_from(reach, video, false, REQUEST_TIMEOUT).await?;
-            for track in &video.tracks {
+            for track in video.stored_tracks() {
                 for no in 0..u32::try_from(track.parts.len())? {
                     let part = video.part(track, no).await?;
-                    let own = part.segments.iter().flat_map(|segment| &segment.chunks);
+                    let own = part.chunks();
                     chunks.extend(own.map(|chunk| (parts.len(), *chunk)));
                     parts.push((video.clone(), part));
                 }

@@ -1,4 +1,5 @@
-//! Disk space reclaimed after a video is erasure-coded or purged, relative to its chunk bytes, and how long that takes.
+//! Disk space reclaimed after a video is erasure-coded or purged, relative to its chunk bytes, and
+//! how long that takes.
 //!
 //! `drop.delay` is at its minimum, so the time is mostly the nodes' own work.
 
@@ -80,7 +81,8 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     Ok(())
 }
 
-/// Runs a command and waits until its space is reclaimed. `before` and `after` give the video's size.
+/// Runs a command and waits until its space is reclaimed. `before` and `after` give the video's
+/// size.
 fn measure_reclaim(
     nodes: &BenchCluster,
     figures: &mut Figures,

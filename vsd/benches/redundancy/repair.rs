@@ -1,7 +1,7 @@
 //! Repair after the permanent loss of one of five nodes, during playback and reads.
 //!
-//! Repaired bytes are the growth of the other nodes, polled every 100 ms. The rate is measured from the first byte to
-//! the last. The delay before repair starts is counted separately.
+//! Repaired bytes are the growth of the other nodes, polled every 100 ms. The rate is measured from
+//! the first byte to the last. The delay before repair starts is counted separately.
 
 use std::{
     fs, thread,

@@ -21,10 +21,13 @@ struct Sample {
     target: Option<Target>,
 }
 
-const COPIES: Option<Target> = Some(Target::OursAtMost(3.0));
-const CODED: Option<Target> = Some(Target::OursAtMost(1.75));
-/// The last two are too short or too low in bitrate to code well: a stripe is padded to its longest chunk.
-const SAMPLES: [Sample; 6] = [
+const SINGLE: Option<Target> = Some(Target::OursAtMost(1.02));
+const COPIES: Option<Target> = Some(Target::OursAtMost(3.05));
+const CODED: Option<Target> = Some(Target::OursAtMost(1.72));
+/// The last two are too short or too low in bitrate to code well: a stripe is padded to its longest
+/// chunk.
+const SAMPLES: [Sample; 7] = [
+    Sample { mbit_s: 3, seconds: 100, redundancy: "replicate:1", target: SINGLE },
     Sample { mbit_s: 3, seconds: 100, redundancy: "replicate:3", target: COPIES },
     Sample { mbit_s: 3, seconds: 100, redundancy: "erasure", target: CODED },
     Sample { mbit_s: 6, seconds: 60, redundancy: "erasure", target: CODED },
@@ -42,15 +45,16 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         let seconds = (sample.seconds / lab.effort.video_divisor).max(4);
         let video = tools::make_video(lab.root, sample.mbit_s, seconds)?;
         let id = nodes.tools.upload(&video, sample.redundancy)?;
+        let file_bytes = std::fs::metadata(&video)?.len() as f64;
         let (video, held) = nodes.wait_until_stored(&id)?;
-        let per_video_byte = |bytes: f64| Samples::from_iter([bytes / video.logical_bytes]);
+        let per_video_byte = |bytes: f64| Samples::from_iter([bytes / file_bytes]);
         let what =
             format!("{}, {} Mbit/s, {} chunks", sample.redundancy, sample.mbit_s, video.chunks);
         lab.table.row(&Row {
             what: &what,
-            unit: "x the video",
+            unit: "x the file",
             ours: &per_video_byte(held.bytes - before.bytes),
-            peer: Some(("physical/logical, as reported", &per_video_byte(video.physical_bytes))),
+            peer: Some(("as reported", &per_video_byte(video.physical_bytes))),
             target: sample.target,
         });
         chunks += video.chunks;

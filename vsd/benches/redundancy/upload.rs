@@ -1,98 +1,147 @@
-//! Upload of a 100 MB video with three replicas, compared with writing and syncing the same bytes on the shared disk.
+//! Upload, download and space of a large Matroska file with three copies, compared with SeaweedFS.
+//! All figures count bytes of the file.
 
 use std::{
-    cell::RefCell,
+    fs,
     path::{Path, PathBuf},
-    thread,
-    time::Instant,
+    process::Command,
 };
 
 use crate::{
-    BenchContext, CHUNK_BYTES,
+    BenchContext,
     common::{
-        BenchResult,
-        disk::{random_bytes, write_baseline},
-        table::{Row, Samples, Target, mb_per_s, run_alternating},
-        tools,
+        BenchResult, package,
+        table::{Row, Samples, Target, run_alternating, timed},
+        tools::{self, output_of},
     },
     nodes::BenchCluster,
+    seaweedfs::SeaweedFs,
 };
 
 const NODES: usize = 3;
 pub(crate) const LARGE_MBIT_S: u32 = 20;
-/// The most bytes that a node writes per sync.
-const SYNC_BYTES: usize = 16 << 20;
-const TARGET: Target = Target::AtLeast(0.7);
 
-/// Upload results other than throughput.
-#[derive(Default)]
-struct Figures {
-    video_mb_s: Samples,
-    written_per_video_byte: Samples,
-    written_per_stored_byte: Samples,
-    /// Bytes stored by the last upload.
-    held_bytes: f64,
+/// These give a file of about 218 MB.
+const VIDEO_MBIT_S: u32 = 6;
+const VIDEO_S: u32 = 290;
+
+/// The two stores, and the file that both get.
+struct Comparison {
+    nodes: BenchCluster,
+    peer: SeaweedFs,
+    video: PathBuf,
+    video_bytes: f64,
 }
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
-    let video = tools::make_video(lab.root, LARGE_MBIT_S, lab.effort.large_video_s)?;
-    let nodes = BenchCluster::start(lab, "upload", NODES)?;
-    let figures = RefCell::new(Figures::default());
-    // the baseline writes as much as the last upload stored; a warm-up gives the first value
-    upload(&nodes, &video, &mut figures.borrow_mut())?;
-    let held_bytes = figures.take().held_bytes;
-    let (ours, peer) = run_alternating(
-        lab.effort.uploads,
-        |_| upload(&nodes, &video, &mut figures.borrow_mut()),
-        |_| plain(lab.root, held_bytes),
-    )?;
-    let figures = figures.into_inner();
-    let mb = std::fs::metadata(&video)?.len() as f64 / 1e6;
-    let what = format!("upload of {mb:.0} MB, 3 copies: bytes held");
-    let peer = Some(("3 plain writers, sync every 16 MiB", &peer));
-    lab.table.row(&Row { what: &what, unit: "MB/s", ours: &ours, peer, target: Some(TARGET) });
-    let mut alone =
-        |what, unit, ours| lab.table.row(&Row { what, unit, ours, peer: None, target: None });
-    alone("  … bytes of the video", "MB/s", &figures.video_mb_s);
-    alone("  … disk writes per video byte", "bytes", &figures.written_per_video_byte);
-    alone("  … disk writes per stored byte", "bytes", &figures.written_per_stored_byte);
-    Ok(())
+    let video = make_matroska(lab.root, VIDEO_S / lab.effort.video_divisor)?;
+    let comparison = Comparison {
+        nodes: BenchCluster::start(lab, "upload", NODES)?,
+        peer: SeaweedFs::start(&lab.root.join("seaweedfs"))?,
+        video_bytes: fs::metadata(&video)?.len() as f64,
+        video,
+    };
+
+    let ids = comparison.measure_uploads(lab)?;
+    comparison.measure_downloads(lab, &ids)
 }
 
-/// Returns MB/s of stored bytes.
-fn upload(nodes: &BenchCluster, video: &Path, figures: &mut Figures) -> BenchResult<f64> {
-    let video_bytes = std::fs::metadata(video)?.len() as f64;
-    let (before, written_before) = (nodes.stored_bytes()?, nodes.written_bytes()?);
-    let began = Instant::now();
-    let id = nodes.tools.upload(video, "replicate:3")?;
-    let took_s = began.elapsed().as_secs_f64();
-    let (_, after) = nodes.wait_until_stored(&id)?;
-    let (held, written) = (after.bytes - before.bytes, nodes.written_bytes()? - written_before);
-    figures.video_mb_s.push(video_bytes / 1e6 / took_s);
-    figures.written_per_video_byte.push(written / video_bytes);
-    figures.written_per_stored_byte.push(written / held);
-    figures.held_bytes = held;
-    Ok(held / 1e6 / took_s)
+fn make_matroska(folder: &Path, seconds: u32) -> BenchResult<PathBuf> {
+    let mp4 = tools::make_video(folder, VIDEO_MBIT_S, seconds)?;
+    let matroska = mp4.with_extension("mkv");
+
+    let mut command = Command::new(package::program("ffmpeg", "ffmpeg")?);
+    command.args(["-nostdin", "-v", "error", "-i"]).arg(&mp4).args(["-c", "copy"]).arg(&matroska);
+    output_of("ffmpeg", command.output()?)?;
+    Ok(matroska)
 }
 
-/// Writes the bytes in parallel, one file per node.
-fn plain(root: &Path, bytes: f64) -> BenchResult<f64> {
-    let piece = random_bytes(1, CHUNK_BYTES);
-    let pieces = (bytes / (NODES * CHUNK_BYTES) as f64).ceil();
-    #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few hundred")]
-    let pieces = vec![&piece; pieces as usize];
-    let paths: Vec<PathBuf> = (1..=NODES).map(|nth| root.join(format!("plain{nth}"))).collect();
-    let began = Instant::now();
-    thread::scope(|scope| {
-        let write = |path: &PathBuf| {
-            let pieces = &pieces;
-            let path = path.clone();
-            scope.spawn(move || write_baseline(&path, pieces, SYNC_BYTES))
+impl Comparison {
+    /// Returns the id of each round's video.
+    fn measure_uploads(&self, lab: &mut BenchContext<'_>) -> BenchResult<Vec<String>> {
+        let mut ids = Vec::new();
+        let mut own_space = Samples::default();
+        let mut own_writes = Samples::default();
+        let upload = |_| {
+            let stored_before = self.nodes.stored_bytes()?.file_bytes;
+            let written_before = self.nodes.written_bytes()?;
+            let (id, mb_per_s) =
+                self.speed(|| self.nodes.tools.upload(&self.video, "replicate:3"))?;
+
+            let (_, stored) = self.nodes.wait_until_stored(&id)?;
+            own_space.push((stored.file_bytes - stored_before) / self.video_bytes);
+            own_writes.push((self.nodes.written_bytes()? - written_before) / self.video_bytes);
+            ids.push(id);
+            Ok(mb_per_s)
         };
-        let writers: Vec<_> = paths.iter().map(write).collect();
-        writers
-            .into_iter()
-            .try_for_each(|writer| writer.join().unwrap_or(Err("panicked".into())).map(drop))
-    })?;
-    Ok(mb_per_s(NODES * pieces.len() * CHUNK_BYTES, began.elapsed()))
+
+        let mut peer_space = Samples::default();
+        let upload_to_peer = |round: usize| {
+            let stored_before = self.peer.stored_bytes()?;
+            let ((), mb_per_s) =
+                self.speed(|| self.peer.upload(&self.video, &round.to_string()))?;
+            peer_space.push((self.peer.stored_bytes()? - stored_before) / self.video_bytes);
+            Ok(mb_per_s)
+        };
+        let (ours, peer) = run_alternating(lab.effort.uploads, upload, upload_to_peer)?;
+
+        lab.table.row(&Row {
+            what: &format!("upload of {:.0} MB until ready, 3 copies", self.video_bytes / 1e6),
+            unit: "MB/s",
+            ours: &ours,
+            peer: Some(("SeaweedFS, fsync", &peer)),
+            target: Some(Target::AtLeast(if has_sha_instructions() { 1.0 } else { 0.6 })),
+        });
+        lab.table.row(&Row {
+            what: "  … on disks per video byte",
+            unit: "bytes",
+            ours: &own_space,
+            peer: Some(("SeaweedFS", &peer_space)),
+            target: Some(Target::OursAtMost(3.05)),
+        });
+        lab.table.row(&Row {
+            what: "  … disk writes per video byte",
+            unit: "bytes",
+            ours: &own_writes,
+            peer: None,
+            target: None,
+        });
+        Ok(ids)
+    }
+
+    /// Each round reads another video, so that neither store has it in a cache of its own.
+    fn measure_downloads(&self, lab: &mut BenchContext<'_>, ids: &[String]) -> BenchResult<()> {
+        let copy = lab.root.join("copy.mkv");
+        let speed_of = |download: &dyn Fn() -> BenchResult<()>| {
+            let ((), mb_per_s) = self.speed(download)?;
+            fs::remove_file(&copy)?;
+            Ok(mb_per_s)
+        };
+        let (ours, peer) = run_alternating(
+            ids.len(),
+            |round| speed_of(&|| self.nodes.tools.download(&ids[round], &copy)),
+            |round| speed_of(&|| self.peer.download(&round.to_string(), &copy)),
+        )?;
+
+        lab.table.row(&Row {
+            what: "download into a synced file",
+            unit: "MB/s",
+            ours: &ours,
+            peer: Some(("SeaweedFS", &peer)),
+            target: Some(Target::AtLeast(0.7)),
+        });
+        Ok(())
+    }
+
+    /// The result of a transfer of the file, and its MB/s.
+    fn speed<T>(&self, transfer: impl FnOnce() -> BenchResult<T>) -> BenchResult<(T, f64)> {
+        let (result, took) = timed(transfer);
+        Ok((result?, self.video_bytes / 1e6 / took.as_secs_f64()))
+    }
+}
+
+/// Whether Linux lists the processor's instructions for SHA-256, under either of their names.
+fn has_sha_instructions() -> bool {
+    fs::read_to_string("/proc/cpuinfo")
+        .is_ok_and(|info| info.split_whitespace().any(|flag| flag == "sha_ni" || flag == "sha2"))
 }

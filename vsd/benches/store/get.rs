@@ -29,7 +29,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     for nth in 0..effort.chunks {
         let bytes = Bytes::from(random_bytes(nth as u64, CHUNK_BYTES));
         let hash = Hash::of(&bytes);
-        let put = Put { asset: AssetId(1), chunk: VerifiedChunk::verify(bytes, hash)? };
+        let put = Put::new(AssetId(1), VerifiedChunk::verify(bytes, hash)?);
         runtime.block_on(chunks.write(put.into()))?;
         keys.push(ChunkKey { hash, asset: AssetId(1) });
     }

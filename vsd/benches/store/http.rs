@@ -1,5 +1,5 @@
-//! HTTP/1.1 GETs from `vsd`, compared with nginx serving the same bytes as files. Each client thread has one connection
-//! and one buffer.
+//! HTTP/1.1 GETs from `vsd`, compared with nginx serving the same bytes as files. Each client
+//! thread has one connection and one buffer.
 
 use std::{
     fs,
@@ -105,7 +105,8 @@ fn put(addr: SocketAddr, path: &str, body: &[u8]) -> BenchResult<()> {
     let mut stream = TcpStream::connect(addr)?;
     let length = body.len();
     let head = format!(
-        "PUT {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\ncontent-length: {length}\r\n\r\n"
+        "PUT {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\ncontent-length: \
+         {length}\r\n\r\n"
     );
     stream.write_all(head.as_bytes())?;
     stream.write_all(body)?;

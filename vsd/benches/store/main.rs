@@ -1,8 +1,8 @@
 //! Benchmarks the chunk store against baselines from the same run: `make bench`.
 //!
-//! Machines are noisy, so ours and the peer alternate in rounds. The result is the median ratio, with minimum and
-//! maximum. `--quick` or `BENCH_QUICK=1` is a smoke test of half a minute. `--json FILE` saves the results. Name parts
-//! to run only those.
+//! Machines are noisy, so ours and the peer alternate in rounds. The result is the median ratio,
+//! with minimum and maximum. `--quick` or `BENCH_QUICK=1` is a smoke test of half a minute. `--json
+//! FILE` saves the results. Name parts to run only those.
 
 #[path = "../common/mod.rs"]
 mod common;

@@ -51,7 +51,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     for asset in 0..FILL {
         let asset = AssetId(u64::MAX - asset as u64);
         for (nth, chunk) in ready.iter().enumerate() {
-            runtime.block_on(chunks.write(Put { asset, chunk: chunk.clone() }.into()))?;
+            runtime.block_on(chunks.write(Put::new(asset, chunk.clone()).into()))?;
             garbage.extend((nth % 2 == 0).then_some(ChunkKey { hash: chunk.hash(), asset }));
         }
     }
@@ -103,7 +103,7 @@ async fn put_for(
             while Instant::now() < end {
                 let nth = next.fetch_add(1, Relaxed);
                 let chunk = ready[usize::try_from(nth)? % ready.len()].clone();
-                let put = Put { asset: AssetId(nth), chunk };
+                let put = Put::new(AssetId(nth), chunk);
                 let (key, began) = (put.key(), Instant::now());
                 chunks.write(put.into()).await?;
                 done.push((began.elapsed().as_secs_f64() * 1e3, key));

@@ -153,7 +153,7 @@ async fn put_all(
                 } else {
                     chunk.clone()
                 };
-                chunks.write(Put { asset: AssetId(asset), chunk }.into()).await?;
+                chunks.write(Put::new(AssetId(asset), chunk).into()).await?;
             }
         }
     };

@@ -1,5 +1,5 @@
-//! Runs the model of the chunk store for as long as asked: `cargo model -- --minutes 10 [--seed N]`. A case that fails
-//! is shrunk, and repeated by `cargo model -- --seed N`.
+//! Runs the model of the chunk store for as long as asked: `cargo model -- --minutes 10 [--seed
+//! N]`. A case that fails is shrunk, and repeated by `cargo model -- --seed N`.
 
 use std::{
     hash::{BuildHasher, Hasher, RandomState},
@@ -13,11 +13,12 @@ use std::{
     time::{Duration, Instant},
 };
 
+use vs_core::sync::lock;
 use vsd_core::testing::model::{Coverage, ModelFailure, run};
 
-const USAGE: &str = "usage: cargo model -- [--minutes M] [--seed N]\n\
-    --minutes M   run random cases for M minutes\n\
-    --seed N      start at this seed; without --minutes, run only this seed";
+const USAGE: &str = "usage: cargo model -- [--minutes M] [--seed N]\n--minutes M   run random \
+                     cases for M minutes\n--seed N      start at this seed; without --minutes, \
+                     run only this seed";
 /// Lengths of time between two lines that say how far it is.
 const PROGRESS: Duration = Duration::from_secs(60);
 
@@ -59,11 +60,7 @@ fn run_until(first: u64, until: Instant) -> (u64, Coverage, Option<(u64, Box<Mod
                 Ok(more) => seen.add(&more),
                 Err(failure) => {
                     stop.store(true, Relaxed);
-                    found
-                        .lock()
-                        .unwrap_or_else(PoisonError::into_inner)
-                        .1
-                        .get_or_insert((seed, failure));
+                    lock(&found).1.get_or_insert((seed, failure));
                 }
             }
             if stop.load(Relaxed) || Instant::now() >= until {
@@ -74,7 +71,7 @@ fn run_until(first: u64, until: Instant) -> (u64, Coverage, Option<(u64, Box<Mod
                 say(&format!("{} min: {count} cases", began.elapsed().as_secs() / 60));
             }
         }
-        found.lock().unwrap_or_else(PoisonError::into_inner).0.add(&seen);
+        lock(&found).0.add(&seen);
     };
     let cores = if Instant::now() >= until {
         1

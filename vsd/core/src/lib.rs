@@ -1,18 +1,18 @@
-//! The decisions of the V-Stack daemon, as pure code. `man/guide/architecture.md#imports` lists the folders and which
-//! may use which.
+//! The decisions of the V-Stack daemon, as pure code. `man/guide/architecture.md#imports` lists the
+//! folders and which may use which.
 //!
-//! Invariant: no clock, randomness, network, threads or files. They come in as arguments, so that the daemon, the
-//! property tests and the simulator run the same code.
+//! Invariant: no clock, randomness, network, threads or files. They come in as arguments, so that
+//! the daemon, the property tests and the simulator run the same code.
 
 pub mod access;
 pub mod catalog;
 pub mod cluster;
+pub mod derive;
 pub mod encode;
 pub mod gc;
 pub mod layout;
 pub mod maintenance;
 pub mod meta;
-mod mutants;
 pub mod raft;
 mod rate;
 pub mod repair;

@@ -12,7 +12,8 @@ const STALL: Duration = Duration::from_secs(10);
 /// Weight of the newest measurement in the average, in percent.
 const ALPHA_PERCENT: u64 = 30;
 
-/// A token bucket, in bytes. A request may overdraw it and delay the next one, so requests of any size pass.
+/// A token bucket, in bytes. A request may overdraw it and delay the next one, so requests of any
+/// size pass.
 ///
 /// In any interval it admits at most the rate's share plus one burst and one request.
 #[derive(Clone, Debug)]
@@ -37,6 +38,7 @@ impl TokenBucket {
         Duration::from_nanos(u64::try_from(ns).unwrap_or(u64::MAX))
     }
 
+    /// Charges a request, which may leave the bucket in debt.
     pub(crate) fn consume(&mut self, now: Duration, bytes: u64) {
         let credit_from = now.as_nanos().saturating_sub(self.ns_of(self.burst_bytes));
         self.paid_at_ns = self.paid_at_ns.max(credit_from) + self.ns_of(bytes);
@@ -64,6 +66,7 @@ pub(crate) struct ThroughputWindow {
 }
 
 impl ThroughputWindow {
+    /// Records bytes that were written now.
     pub(crate) fn add(&mut self, now: Duration, bytes: u64) {
         self.written.push_back((now, bytes));
         self.forget(now);
@@ -104,6 +107,7 @@ impl ThroughputMeter {
         *self = Self { window: Some(Window { since: now, bytes: 0 }), bytes_per_s: None };
     }
 
+    /// Records progress, and updates the average once [`WINDOW`] has passed.
     pub(crate) fn add(&mut self, now: Duration, bytes: u64) {
         let window = self.window.get_or_insert(Window { since: now, bytes: 0 });
         window.bytes += bytes;

@@ -1,11 +1,14 @@
-//! The daemon's long waits, in one value. Every real node runs with [`Timing::STANDARD`]. Tests with real processes would
-//! spend most of their time in these waits, so they use [`Timing::SHORT`].
+//! The daemon's long waits, in one value. Every real node runs with [`Timing::STANDARD`]. Tests
+//! with real processes would spend most of their time in these waits, so they use
+//! [`Timing::SHORT`].
 //!
-//! No promise about data depends on these values. They decide only how soon something is noticed or tried again.
+//! No promise about data depends on these values. They decide only how soon something is noticed or
+//! tried again.
 
 use std::time::Duration;
 
-/// How long the daemon waits before it judges a node, looks at the library again, or repeats what has failed.
+/// How long the daemon waits before it judges a node, looks at the library again, or repeats what
+/// has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Timing {
     /// How long a node is silent before it is down. A new leader judges nobody for as long.
@@ -17,8 +20,8 @@ pub struct Timing {
     pub repair_retry: Duration,
     /// How long repair sends no chunks to a node that has refused one for lack of space.
     pub full_node_backoff: Duration,
-    /// The pause after the log has rejected a step of a drain or a removal. The cause seldom clears soon, and every such
-    /// proposal contains a layout.
+    /// The pause after the log has rejected a step of a drain or a removal. The cause seldom clears
+    /// soon, and every such proposal contains a layout.
     pub node_job_retry: Duration,
 
     /// The shortest pause between two searches for assets whose redundancy scheme should change.
@@ -26,7 +29,8 @@ pub struct Timing {
     /// How long a failed change of scheme waits. All other assets get their turn first.
     pub migration_retry: Duration,
 
-    /// How long garbage collection may take after its delays, until disk usage shows the effect of a layout.
+    /// How long garbage collection may take after its delays, until disk usage shows the effect of
+    /// a layout.
     pub gc_allowance: Duration,
     /// How long the planner of layouts keeps its count of the bytes of each scheme.
     pub scheme_bytes_ttl: Duration,
@@ -52,7 +56,8 @@ impl Timing {
         encode_retry: Duration::from_secs(5),
     };
 
-    /// `down_after` stays well above the time after which a node is suspect: a busy machine must not look dead.
+    /// `down_after` stays well above the time after which a node is suspect: a busy machine must
+    /// not look dead.
     pub const SHORT: Self = Self {
         down_after: Duration::from_secs(5),
         repair_idle: Duration::from_secs(2),

@@ -17,6 +17,7 @@ use tokio::sync::Semaphore;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
+    sync::lock,
 };
 use vsd_core::{
     access::limits::{RateLimit, address_group},
@@ -27,38 +28,46 @@ use vsd_core::{
 };
 
 use crate::{
-    caller::{audit, this_request},
-    meta::{CommandOrigin, handle::Meta},
+    call::Call,
+    meta::handle::Meta,
     metrics::Metrics,
-    raft::peers::lock,
-    rpc::internal_error,
     system::{as_millis, wall_ms},
 };
 
 pub(crate) const SESSION_LIFETIME: Duration = Duration::from_secs(30 * 86_400);
 const PASSWORD_CHARS: std::ops::RangeInclusive<usize> = 8..=1_024;
-/// An account takes more failures than one address can cause, so that a single stranger cannot lock it.
+/// An account takes more failures than one address can cause, so that a single stranger cannot lock
+/// it.
 const ACCOUNT_FACTOR: u64 = 4;
 
 /// Each hash takes 19 MiB and a core.
 static HASHING: Semaphore = Semaphore::const_new(2);
 
+/// Checks passwords, and limits wrong ones by address and by account.
 #[derive(Debug)]
 pub(crate) struct Passwords {
     began: Instant,
-    failures: Mutex<(RateLimit<Option<IpAddr>>, RateLimit<Hash>)>,
+    failures: Mutex<Failures>,
     right: AtomicU64,
     wrong: AtomicU64,
     limited: AtomicU64,
 }
 
+/// The wrong passwords that are still allowed.
+#[derive(Debug)]
+struct Failures {
+    by_address: RateLimit<Option<IpAddr>>,
+    /// By the hash of the account's name.
+    by_account: RateLimit<Hash>,
+}
+
 impl Passwords {
     pub(crate) fn new(failures_per_min: u64) -> Self {
         let minute = Duration::from_secs(60);
-        let failures = (
-            RateLimit::new(failures_per_min, minute),
-            RateLimit::new(failures_per_min.saturating_mul(ACCOUNT_FACTOR), minute),
-        );
+        let failures = Failures {
+            by_address: RateLimit::new(failures_per_min, minute),
+            by_account: RateLimit::new(failures_per_min.saturating_mul(ACCOUNT_FACTOR), minute),
+        };
         Self {
             began: Instant::now(),
             failures: failures.into(),
@@ -72,28 +81,27 @@ impl Passwords {
     pub(crate) async fn login(
         &self,
         meta: &Meta,
+        call: &Call,
         name: &str,
         password: String,
         hash: Hash,
         label: &str,
     ) -> Result<(), Failure> {
-        let account = self.verify(meta, name, password).await?;
+        let account = self.verify(meta, call, name, password).await?;
+
         let expires_ms = Some(wall_ms() + as_millis(SESSION_LIFETIME));
         let session = TokenRecord {
             expires_ms,
             ..TokenRecord::new(hash, Grant::Session, Some(account.id), label)
         };
-        let state =
-            meta.change(CommandOrigin::Node, AccessCommand::TokenAdd(session), false).await?;
-        // a new password ends only the sessions that were there
-        if state
-            .view()
-            .account(account.id)
-            .map_err(internal_error)?
-            .and_then(|now| now.password_hash)
+        let state = meta.change_as_node(AccessCommand::TokenAdd(session)).await?;
+
+        // A change of the password ends only the sessions that exist then. If one came between the
+        // check and the new session, that session has to be revoked here.
+        if state.view().account(account.id)?.and_then(|now| now.password_hash)
             != account.password_hash
         {
-            meta.change(CommandOrigin::Node, AccessCommand::TokenRevoke { hash }, false).await?;
+            meta.change_as_node(AccessCommand::TokenRevoke { hash }).await?;
             return Err(wrong_password());
         }
         Ok(())
@@ -103,40 +111,44 @@ impl Passwords {
     pub(super) async fn verify(
         &self,
         meta: &Meta,
+        call: &Call,
         name: &str,
         password: String,
     ) -> Result<AccountRecord, Failure> {
         let name = name.trim().to_ascii_lowercase();
-        let account = meta.read().await?.view().account_named(&name).map_err(internal_error)?;
-        // an unknown name may be a password in the wrong field
-        audit(if account.is_some() { &name } else { "an unknown name" });
-        let (from, name, now) = (
-            this_request().from.map(address_group),
-            Hash::of(name.as_bytes()),
-            self.began.elapsed(),
-        );
-        let taken = lock(&self.failures).0.try_take(&from, now);
-        taken.and_then(|()| lock(&self.failures).1.try_take(&name, now)).map_err(|wait| {
-            self.limited.fetch_add(1, Relaxed);
-            Failure::new(ErrorCode::Limited, "too many wrong passwords")
-                .hint(format!("try again in {} s", wait.as_secs() + 1))
-        })?;
-        let stored = account
-            .as_ref()
-            .and_then(|account| PasswordHash::new(account.password_hash.as_ref()?).ok());
-        let is_right = hashing(move || match stored {
+        let account = meta.read().await?.view().account_named(&name)?;
+        // An unknown name is not logged, since it may be a password in the wrong field.
+        call.audit(if account.is_some() { &name } else { "an unknown name" });
+
+        // Every attempt counts as a failure first, so parallel guesses cannot exceed the limits.
+        let from = call.from.map(address_group);
+        let name = Hash::of(name.as_bytes());
+        let now = self.began.elapsed();
+        let taken = lock(&self.failures).by_address.try_take(&from, now);
+        taken.and_then(|()| lock(&self.failures).by_account.try_take(&name, now)).map_err(
+            |wait| {
+                self.limited.fetch_add(1, Relaxed);
+                Failure::new(ErrorCode::Limited, "too many wrong passwords")
+                    .hint(format!("try again in {} s", wait.as_secs() + 1))
+            },
+        )?;
+
+        let stored = account.as_ref().and_then(stored_hash);
+        let verdict = hashing(move || match stored {
             Some(stored) => Argon2::default().verify_password(password.as_bytes(), &stored).is_ok(),
             None => {
+                // The time of the answer must not reveal that there is no password to compare.
                 std::hint::black_box(salted_hash(&password));
                 false
             }
-        })
-        .await
-            == Some(true);
-        if is_right { &self.right } else { &self.wrong }.fetch_add(1, Relaxed);
+        });
+        let is_right = verdict.await == Some(true);
+        let counter = if is_right { &self.right } else { &self.wrong };
+        counter.fetch_add(1, Relaxed);
+
         let account = account.filter(|_| is_right).ok_or_else(wrong_password)?;
-        lock(&self.failures).0.give_back(&from);
-        lock(&self.failures).1.give_back(&name);
+        lock(&self.failures).by_address.give_back(&from);
+        lock(&self.failures).by_account.give_back(&name);
         Ok(account)
     }
 
@@ -151,11 +163,21 @@ impl Passwords {
     }
 }
 
+/// The hash of the account's password. One that cannot be parsed counts as no password.
+fn stored_hash(account: &AccountRecord) -> Option<PasswordHash> {
+    PasswordHash::new(account.password_hash.as_ref()?)
+        .inspect_err(|error| {
+            tracing::error!(account = %account.name, %error, "cannot parse a stored password hash");
+        })
+        .ok()
+}
+
 fn wrong_password() -> Failure {
     Failure::new(ErrorCode::Unauthenticated, "the name or the password is wrong")
         .hint("an admin sets a password with `vsctl user set NAME --password`")
 }
 
+/// Checks the length of a new password, and returns its salted hash for storing.
 pub(super) async fn hash_password(password: String) -> Result<String, Failure> {
     if !PASSWORD_CHARS.contains(&password.chars().count()) {
         let (least, most) = PASSWORD_CHARS.into_inner();
@@ -177,7 +199,21 @@ fn salted_hash(password: &str) -> Option<String> {
     Some(hash.to_string())
 }
 
+/// Runs `work` on a blocking thread, with a permit of [`HASHING`]. None if it panics.
 async fn hashing<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
     let slot = HASHING.acquire().await;
-    tokio::task::spawn_blocking(move || (work(), slot).0).await.ok()
+    // The permit moves into the thread, so it stays taken even if the caller goes away.
+    let work = move || {
+        let result = work();
+        drop(slot);
+        result
+    };
+    tokio::task::spawn_blocking(work)
+        .await
+        .inspect_err(|error| {
+            if error.is_panic() {
+                tracing::error!(%error, "hashing a password panicked");
+            }
+        })
+        .ok()
 }

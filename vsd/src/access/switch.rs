@@ -13,16 +13,14 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_core::meta::{
     AccessCommand,
-    apply::{held_upgrade_step, next_upgrade_step},
     table::{Grant, SecurityRecord, TlsStage, TokenRecord},
 };
 
 use crate::{
     config::Config,
     join::request::source_ip,
-    meta::{CommandOrigin, admission::JOIN_HINT, handle::Meta},
+    meta::{admission::JOIN_HINT, handle::Meta},
     raft::peers::call_addr,
-    rpc::internal_error,
     storage::identity::write_secret,
     tls::node::TLS_FILE,
 };
@@ -32,55 +30,56 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const FETCH_TIMEOUT: Duration = Duration::from_secs(5);
 
 async fn propose(meta: &Meta, command: AccessCommand) -> Result<(), Failure> {
-    meta.change(CommandOrigin::Node, command, false).await.map(drop)
+    meta.change_as_node(command).await.map(drop)
 }
 
 fn security(meta: &Meta) -> Result<Option<SecurityRecord>, Failure> {
-    meta.local().view().security().map_err(internal_error)
+    meta.local().view().security().map_err(Failure::from)
 }
 
-/// Sets the cluster on its way. `admin_token` comes first, so that nobody is locked out.
+/// Starts the cluster's switch to the TLS stage `goal`. `admin_token` is stored first, so that
+/// nobody is locked out.
 pub(super) async fn secure(
     meta: &Meta,
     admin_token: Option<Hash>,
     goal: TlsStage,
 ) -> Result<(), Failure> {
-    let upgrade = next_upgrade_step(meta.read().await?.tables()).map_err(internal_error)?;
-    if let Some(step) = upgrade {
-        meta.change(CommandOrigin::Node, step, false).await?;
-    }
+    // The read brings this node's state up to date.
+    meta.read().await?;
+    meta.take_upgrade_step().await?;
+
     if let Some(hash) = admin_token {
-        propose(
-            meta,
-            AccessCommand::AdminToken { account: AccountId::from_random(rand::random()), hash },
-        )
-        .await?;
+        let account = AccountId::from_random(rand::random());
+        propose(meta, AccessCommand::AdminToken { account, hash }).await?;
     }
-    let (known, nodes) = (security(meta)?, meta.cluster_state().nodes);
-    // the node that made it may have died before another had the key
-    let is_lost = |known: &SecurityRecord| {
-        known.stage == TlsStage::Accepting
-            && !nodes
-                .iter()
-                .any(|node| node.state == "up" && known.reached.contains_key(&NodeId(node.id)))
-    };
+
+    let known = security(meta)?;
+    let nodes = meta.cluster_state().nodes;
     let authority = match &known {
-        Some(known) if !is_lost(known) => known.authority,
+        Some(known) if !is_key_lost(known, &nodes) => known.authority,
         _ => meta.tls().ensure_authority(meta.node())?,
     };
-    propose(
-        meta,
-        AccessCommand::Secure { authority, replaces: known.map(|known| known.authority), goal },
-    )
-    .await
+
+    let replaces = known.map(|known| known.authority);
+    propose(meta, AccessCommand::Secure { authority, replaces, goal }).await
 }
 
-/// At the start. Refuses to go on without the TLS that it needs, and replaces an authority that is lost.
+/// The node that made the authority may have died before another one had its key.
+fn is_key_lost(known: &SecurityRecord, nodes: &[v1::NodeInfo]) -> bool {
+    let gives_key =
+        |node: &v1::NodeInfo| node.status().is_up() && known.reached.contains_key(&NodeId(node.id));
+    known.stage == TlsStage::Accepting && !nodes.iter().any(gives_key)
+}
+
+/// Runs when the node starts. Refuses to go on without the TLS that the node needs, and replaces a
+/// certificate authority that is lost.
 pub(crate) async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure> {
-    let (tls, node) = (meta.tls(), meta.node());
+    let tls = meta.tls();
+    let node = meta.node();
     let is_only_voter = is_only_voter(meta);
-    let nodes = meta.local().view().all_nodes().map_err(internal_error)?;
+    let nodes = meta.local().view().all_nodes()?;
     let is_alone = is_only_voter && nodes.iter().all(|other| other.id == node || other.removed);
+
     match security(meta)? {
         Some(known)
             if known.stage > TlsStage::Accepting
@@ -97,7 +96,11 @@ pub(crate) async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure>
                 },
             )
             .await?;
-            tracing::warn!(%authority, "made a new certificate authority: clients need `vsctl context accept`, nodes a join token");
+            tracing::warn!(
+                %authority,
+                "made a new certificate authority: clients need `vsctl context accept`, nodes a \
+                 join token"
+            );
         }
         Some(known) if known.stage > TlsStage::Accepting && tls.authority().is_none() => {
             let failure = Failure::new(
@@ -118,7 +121,8 @@ pub(crate) async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure>
     Ok(())
 }
 
-/// Before a node serves, once it has announced its version. Secures a library of one node that is opened to a network.
+/// Turns on TLS and accounts for a library of one node that listens on a network. Runs after the
+/// node has announced its version, and before it serves.
 pub(crate) async fn secure_if_exposed(config: &Config, meta: &Meta) -> Result<(), Failure> {
     if config.node.needs_tls() && security(meta)?.is_none() && is_only_voter(meta) {
         first_start(config, meta).await?;
@@ -132,25 +136,17 @@ fn is_only_voter(meta: &Meta) -> bool {
 }
 
 async fn first_start(config: &Config, meta: &Meta) -> Result<(), Failure> {
-    let held = held_upgrade_step(meta.read().await?.tables()).map_err(internal_error)?;
-    if let Some(step) = held {
-        if !config.metadata.upgrade_delay.0.is_zero() {
-            return Err(Failure::new(
-                ErrorCode::Config,
-                "with TLS this library cannot go back to the release before",
-            )
-            .hint("to go on: `vsd serve --set metadata.upgrade_delay=0s`"));
-        }
-        meta.change(CommandOrigin::Node, step, false).await?;
-    }
-    let (cluster, authority) =
-        (meta.inner.peers.me().cluster, meta.tls().ensure_authority(meta.node())?);
+    let cluster = meta.inner.peers.me().cluster;
+    let authority = meta.tls().ensure_authority(meta.node())?;
     let token = Token { cluster, authority, secret: Secret(rand::random()) };
-    let (root, login) =
-        (&config.node.data_dir, format!("vsctl login {}", config.node.advertised_addr()));
+
+    let root = &config.node.data_dir;
+    let login = format!("vsctl login {}", config.node.advertised_addr());
+
     if std::io::stderr().is_terminal() {
         eprintln!(
-            "\nThis library is encrypted. Its admin token is shown once:\n\n  {}\n\nPaste it into: {login}\n",
+            "\nThis library uses TLS. Its admin token is shown once:\n\n  {}\n\nPaste it \
+             into: {login}\n",
             token.reveal()
         );
     } else {
@@ -159,14 +155,15 @@ async fn first_start(config: &Config, meta: &Meta) -> Result<(), Failure> {
             Failure::new(ErrorCode::DataDir, "cannot write the admin token").because(error)
         })?;
         tracing::warn!(
-            "this library is encrypted; log in with: {login} --token-file {}",
+            "this library uses TLS; log in with: {login} --token-file {}",
             shell_quote_path(&root.join(ADMIN_TOKEN_FILE))
         );
     }
+
     secure(meta, Some(token.secret.hash()), TlsStage::Required).await
 }
 
-/// Follows the cluster, and renews this node's certificate.
+/// Keeps this node at the cluster's TLS stage, and renews its certificate.
 pub(crate) async fn keep_following(config: Arc<Config>, meta: Meta) {
     let secret = Secret(rand::random());
     loop {
@@ -183,46 +180,47 @@ pub(crate) async fn keep_following(config: Arc<Config>, meta: Meta) {
     }
 }
 
-/// Returns whether there was something to report.
+/// Raises this node to the cluster's TLS stage, and reports that to the cluster. Returns whether a
+/// report was due.
 async fn follow_stage(meta: &Meta) -> Result<bool, Failure> {
     let Some(known) =
         security(meta)?.filter(|known| meta.tls().authority() == Some(known.authority))
     else {
         return Ok(false);
     };
-    let (node, SecurityRecord { authority, stage, .. }) = (meta.node(), known.clone());
+    let node = meta.node();
+    let SecurityRecord { authority, stage, .. } = known.clone();
     meta.tls().raise_stage(stage)?;
-    // the last node that was behind may have been removed
-    let is_due = known.reached.get(&node) < Some(&stage)
-        || stage < known.goal
-            && meta.local().view().nodes_behind(&known).map_err(internal_error)?.is_empty();
+
+    // The report is repeated if no node is behind and the stage has not advanced, since the last
+    // node that was behind may have been removed.
+    let is_unreported = known.reached.get(&node) < Some(&stage);
+    let is_due = is_unreported
+        || (stage < known.goal && meta.local().view().nodes_behind(&known)?.is_empty());
     if is_due {
         propose(meta, AccessCommand::StageReached { node, authority, stage }).await?;
     }
     Ok(is_due)
 }
 
-/// A member makes itself a join token, and gets the key with it over TLS. So only hashes cross the plain network.
+/// A member makes itself a join token, and gets the key with it over TLS. So only hashes cross the
+/// plain network.
 async fn fetch_key(config: &Config, meta: &Meta, secret: Secret) -> Result<(), Failure> {
-    let (tls, me, hash) = (meta.tls(), meta.inner.peers.me(), secret.hash());
-    let lacks_key = |known: &SecurityRecord| {
+    let tls = meta.tls();
+    let me = meta.inner.peers.me();
+    let hash = secret.hash();
+    let needs_key = |known: &SecurityRecord| {
         tls.authority() != Some(known.authority) && tls.stage() <= Some(TlsStage::Accepting)
     };
-    let Some(known) = security(meta)?.filter(|known| lacks_key(known) && !known.reached.is_empty())
+    let Some(known) = security(meta)?.filter(|known| needs_key(known) && !known.reached.is_empty())
     else {
         return Ok(());
     };
+
     let grant = Grant::Join { is_reusable: false, used_by: None };
-    propose(
-        meta,
-        AccessCommand::TokenAdd(TokenRecord::new(
-            hash,
-            grant,
-            None,
-            &format!("{} moves to TLS", me.node),
-        )),
-    )
-    .await?;
+    let token = TokenRecord::new(hash, grant, None, &format!("{} moves to TLS", me.node));
+    propose(meta, AccessCommand::TokenAdd(token)).await?;
+
     let request = v1::JoinRequest {
         key: Uuid::from_u64_pair(0, me.node.0).to_string(),
         addr: config.node.advertised_addr(),
@@ -232,6 +230,7 @@ async fn fetch_key(config: &Config, meta: &Meta, secret: Secret) -> Result<(), F
         secret: secret.0.to_vec(),
         ..Default::default()
     };
+
     let mut failure =
         Failure::new(ErrorCode::Unreachable, "no node that has the authority's key answers");
     for addr in known.reached.keys().filter_map(|holder| meta.inner.peers.addr(*holder)) {
@@ -250,4 +249,28 @@ async fn fetch_key(config: &Config, meta: &Meta, secret: Secret) -> Result<(), F
         }
     }
     Err(failure)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_draining_node_still_has_the_key() {
+        let reached = [(NodeId(1), TlsStage::Accepting)].into();
+        let known = SecurityRecord {
+            authority: Hash([1; 32]),
+            stage: TlsStage::Accepting,
+            goal: TlsStage::Required,
+            reached,
+        };
+        let is_lost_if = |state: &str| {
+            is_key_lost(
+                &known,
+                &[v1::NodeInfo { id: 1, state: state.to_owned(), ..Default::default() }],
+            )
+        };
+
+        assert_eq!(["up", "draining", "down"].map(is_lost_if), [false, false, true]);
+    }
 }

@@ -1,38 +1,41 @@
-//! Makes, lists and revokes tokens. Invariant: only an admin gets a token that can do more than the one that asks for it.
+//! Makes, lists and revokes tokens. Invariant: only an admin gets a token that can do more than the
+//! one that asks for it.
 
-use std::collections::BTreeSet;
+use std::{cmp::Reverse, collections::BTreeSet};
 
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
+    id::AccountId,
     limit::ID_PREFIX_MIN,
 };
 use vs_wire::v1::{self, create_token_request::Grant as Asked};
 use vsd_core::{
-    access::{caller::Caller, routes::Need},
+    access::{
+        caller::{Caller, TokenHolder},
+        routes::Need,
+    },
     meta::{
         AccessCommand, View,
-        table::{Grant, Reason, Rejection, Scope, TokenRecord},
+        table::{AccountRecord, Grant, Reason, Rejection, Scope, TokenRecord, VideoRecord},
     },
 };
 
-use super::accounts::change;
+use super::change::change;
 use crate::{
-    api::services::find_own_video,
-    caller::this_request,
-    meta::{CommandOrigin, handle::Meta},
-    rpc::{find_account, internal_error},
+    call::Call, library::find::find_own_video, meta::handle::Meta, rpc::find_account,
     system::wall_ms,
 };
 
+/// Parses the hash of a secret, as a client has sent it.
 pub(super) fn secret_hash(sent: &[u8]) -> Result<Hash, Failure> {
     vs_wire::hash_from_wire(sent)
         .map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))
 }
 
+/// A token as lists show it, with its kind, its scopes and its present state.
 pub(super) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenInfo, Failure> {
-    let account =
-        token.account.map(|id| view.account(id)).transpose().map_err(internal_error)?.flatten();
+    let account = token.account.map(|id| view.account(id)).transpose()?.flatten();
     let names = |scopes: &BTreeSet<Scope>| scopes.iter().map(Scope::to_string).collect();
     let (kind, scopes) = match &token.grant {
         Grant::Api { scopes } => ("api", names(scopes)),
@@ -47,12 +50,15 @@ pub(super) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             ("link", vec![if *may_download { "download" } else { "play" }.to_owned()])
         }
     };
+
     let state = match token.ended_ms(wall_ms()) {
         Some(_) if token.revoked_ms.is_some() => "revoked",
         _ if matches!(token.grant, Grant::Join { used_by: Some(_), .. }) => "used",
         Some(_) => "expired",
+        None if is_suspended(view, token)? => "suspended",
         None => "valid",
     };
+
     Ok(v1::TokenInfo {
         id: token.hash.short(),
         kind: kind.to_owned(),
@@ -67,146 +73,222 @@ pub(super) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         } else {
             String::new()
         },
+        ended_links: Vec::new(),
     })
 }
 
-/// Admins and those who know their password manage tokens. A program's token cannot outlive its revocation in another one.
+/// Whether a link that is still open would play `video`.
+pub(super) fn link_plays(
+    view: &View<'_>,
+    link: &TokenRecord,
+    video: &VideoRecord,
+) -> Result<bool, Failure> {
+    let Some(account) = link.account.map(|id| view.account(id)).transpose()?.flatten() else {
+        return Ok(false);
+    };
+    Ok(Caller::Token(Box::new(TokenHolder { token: link.clone(), account })).may_see(video))
+}
+
+/// Whether it is a link whose video is in the trash, or no longer its account's to share.
+fn is_suspended(view: &View<'_>, token: &TokenRecord) -> Result<bool, Failure> {
+    let Grant::Link { video, .. } = token.grant else { return Ok(false) };
+    match view.video(video)? {
+        Some(video) => Ok(!link_plays(view, token, &video)?),
+        None => Ok(false),
+    }
+}
+
+/// Admins and those who know their password manage tokens. An API token cannot create tokens,
+/// because they would survive its revocation.
 fn manages_tokens(caller: &Caller) -> bool {
     caller.has(Scope::Admin)
         || caller.holder().is_some_and(|holder| holder.token.grant == Grant::Session)
 }
 
-pub(super) async fn create(
+/// The hash of the token that the caller has shown, if any.
+pub(super) fn token_in_use(caller: &Caller) -> Option<Hash> {
+    caller.holder().map(|holder| holder.token.hash)
+}
+
+/// Makes an API token, a join token or a link. The client has chosen the secret and sends its hash.
+pub(crate) async fn create(
     meta: &Meta,
+    call: &Call,
     request: v1::CreateTokenRequest,
 ) -> Result<v1::TokenInfo, Failure> {
-    let (state, context, now_ms) = (meta.read().await?, this_request(), wall_ms());
-    let (view, caller) = (state.view(), &context.caller);
-    view.security().map_err(internal_error)?.ok_or(Rejection::from(Reason::NotSecured))?;
-    let own = || {
-        caller.holder().map(|holder| holder.account.clone()).ok_or_else(|| {
-            Failure::new(ErrorCode::Unauthenticated, "this needs a log-in").hint("vsctl login")
-        })
+    let caller = &call.caller;
+    let state = meta.read().await?;
+    let view = state.view();
+    view.security()?.ok_or(Rejection::from(Reason::NotSecured))?;
+
+    let Some(asked) = request.grant else {
+        return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
     };
     let mut label = request.label;
-    let (grant, account) = match request
-        .grant
-        .ok_or_else(|| Failure::new(ErrorCode::Invalid, "the kind of token is missing"))?
-    {
+    let (grant, account) = match asked {
         Asked::Join(join) => {
             caller.require(Need::Scope(Scope::Admin))?;
             (Grant::Join { is_reusable: join.reusable, used_by: None }, caller.account())
         }
         Asked::Link(link) => {
-            let video = find_own_video(&view, &link.video)?;
+            let video = find_own_video(&view, caller, &link.video)?;
             if video.trashed.is_some() {
                 return Err(Rejection::from(Reason::VideoTrashed).into());
             }
-            label = if label.is_empty() { video.title } else { label };
-            (Grant::Link { video: video.id, may_download: link.download }, Some(own()?.id))
-        }
-        Asked::Api(_) if !manages_tokens(caller) => {
-            return Err(Failure::new(ErrorCode::Denied, "this token cannot make another")
-                .hint("use your password: `vsctl login --user NAME`"));
+            if label.is_empty() {
+                label = video.title;
+            }
+            let grant = Grant::Link { video: video.id, may_download: link.download };
+            (grant, Some(own_account(caller)?.id))
         }
         Asked::Api(api) => {
-            let account = match own() {
-                own if api.account.is_empty()
-                    || own.as_ref().is_ok_and(|own| own.name == api.account) =>
-                {
-                    own?
-                }
-                _ => caller
-                    .require(Need::Scope(Scope::Admin))
-                    .and_then(|()| find_account(&view, &api.account))?,
-            };
-            let scopes = api
-                .scopes
-                .iter()
-                .map(|name| name.parse())
-                .collect::<Result<BTreeSet<Scope>, _>>()?;
-            if let Some(scope) = scopes.iter().find(|scope| scope.lowest_role() > account.role) {
-                let what = format!(
-                    "the scope {scope} needs the role {}, and {} is {}",
-                    scope.lowest_role(),
-                    account.name,
-                    account.role
-                );
-                return Err(Failure::new(ErrorCode::Denied, what));
-            }
-            (
-                Grant::Api {
-                    scopes: if scopes.is_empty() { account.role.scopes() } else { scopes },
-                },
-                Some(account.id),
-            )
+            let account = account_of_api_token(&view, caller, &api.account)?;
+            (Grant::Api { scopes: scopes_for(&account, &api.scopes)? }, Some(account.id))
         }
     };
-    let expires_ms = request.lifetime_ms.map(|ms| now_ms.saturating_add(ms));
+
+    // A link ends with the token that has made it.
+    let notes_maker = matches!(grant, Grant::Link { .. }) && view.upgrade()?.has_link_makers();
+    let now_ms = wall_ms();
     let token = TokenRecord {
-        expires_ms,
+        expires_ms: request.lifetime_ms.map(|ms| now_ms.saturating_add(ms)),
+        made_by: token_in_use(caller).filter(|_| notes_maker),
         created_ms: now_ms,
         ..TokenRecord::new(secret_hash(&request.secret_sha256)?, grant, account, &label)
     };
+
     let info = to_wire(&view, &token)?;
-    change(
-        meta,
-        CommandOrigin::Node,
-        AccessCommand::TokenAdd(token),
-        subject(&info),
-        request.dry_run,
-    )
-    .await?;
+    let add = AccessCommand::TokenAdd(token);
+    change(meta, &call.repeatable(), add, subject(&info), request.dry_run).await?;
     Ok(info)
 }
 
+fn own_account(caller: &Caller) -> Result<&AccountRecord, Failure> {
+    caller.holder().map(|holder| &holder.account).ok_or_else(|| {
+        Failure::new(ErrorCode::Unauthenticated, "this needs a log-in").hint("vsctl login")
+    })
+}
+
+/// The account with this name, or without a name the caller's. Only an admin names another one.
+fn account_of_api_token(
+    view: &View<'_>,
+    caller: &Caller,
+    name: &str,
+) -> Result<AccountRecord, Failure> {
+    if !manages_tokens(caller) {
+        return Err(Failure::new(ErrorCode::Denied, "this token cannot make another")
+            .hint("use your password: `vsctl login --user NAME`"));
+    }
+
+    let own = own_account(caller);
+    if name.is_empty() || own.as_ref().is_ok_and(|own| own.name == name) {
+        return own.cloned();
+    }
+
+    caller.require(Need::Scope(Scope::Admin))?;
+    find_account(view, name)
+}
+
+/// The scopes with these names, or without names all that the account's role has.
+fn scopes_for(account: &AccountRecord, names: &[String]) -> Result<BTreeSet<Scope>, Failure> {
+    let scopes = names.iter().map(|name| name.parse()).collect::<Result<BTreeSet<Scope>, _>>()?;
+
+    if let Some(scope) = scopes.iter().find(|scope| scope.lowest_role() > account.role) {
+        let AccountRecord { name, role, .. } = account;
+        let needed = scope.lowest_role();
+        let what = format!("the scope {scope} needs the role {needed}, and {name} is {role}");
+        return Err(Failure::new(ErrorCode::Denied, what));
+    }
+    Ok(if scopes.is_empty() { account.role.scopes() } else { scopes })
+}
+
+/// A token as the audit log names it.
 fn subject(info: &v1::TokenInfo) -> String {
-    format!(
-        "{} {} {}",
-        info.kind,
-        info.id,
-        if info.video.is_empty() { &info.account } else { &info.video }
-    )
+    let target = if info.video.is_empty() { &info.account } else { &info.video };
+    format!("{} {} {target}", info.kind, info.id)
 }
 
-/// The tokens that the caller may see and revoke, newest first.
-pub(super) fn manageable(view: &View<'_>) -> Result<Vec<TokenRecord>, Failure> {
-    let caller = &this_request().caller;
-    let mut tokens = view.tokens().map_err(internal_error)?;
-    tokens.retain(|token| {
-        let is_own_link = matches!(token.grant, Grant::Link { .. }) && caller.has(Scope::Upload);
-        let is_in_use = caller.holder().is_some_and(|holder| holder.token.hash == token.hash);
-        caller.has(Scope::Admin)
-            || token.account == caller.account()
-                && (manages_tokens(caller) || is_own_link || is_in_use)
-    });
-    tokens.sort_by_key(|token| !token.created_ms);
-    Ok(tokens)
-}
-
-pub(crate) async fn revoke(meta: &Meta, id: &str, dry_run: bool) -> Result<v1::TokenInfo, Failure> {
+/// The tokens and links that the caller may see and revoke, newest first.
+pub(crate) async fn list(meta: &Meta, caller: &Caller) -> Result<Vec<v1::TokenInfo>, Failure> {
     let state = meta.read().await?;
-    let mut found = manageable(&state.view())?;
-    found.retain(|token| id.len() >= ID_PREFIX_MIN && token.hash.to_string().starts_with(id));
-    // what was typed may be the secret itself
-    let [token] = &found[..] else {
-        let (code, what) = if found.is_empty() {
-            (ErrorCode::NotFound, "no")
-        } else {
-            (ErrorCode::Ambiguous, "more than one")
-        };
-        return Err(Failure::new(code, format!("{what} token or link of yours has this id"))
-            .hint("`vsctl token ls` and `vsctl share ls` show the ids"));
-    };
-    let info =
+    let mut tokens = state.view().tokens()?;
+    tokens.retain(|token| may_manage(caller, token));
+    tokens.sort_by_key(|token| Reverse(token.created_ms));
+
+    tokens.iter().map(|token| to_wire(&state.view(), token)).collect()
+}
+
+/// Whether the caller may see and revoke a token.
+fn may_manage(caller: &Caller, token: &TokenRecord) -> bool {
+    if caller.has(Scope::Admin) {
+        return true;
+    }
+
+    let is_own = token.account == caller.account();
+    let is_link_of_uploader =
+        matches!(token.grant, Grant::Link { .. }) && caller.has(Scope::Upload);
+    let is_in_use = token_in_use(caller) == Some(token.hash);
+    is_own && (manages_tokens(caller) || is_link_of_uploader || is_in_use)
+}
+
+/// The links of an account that still play their videos, oldest first.
+pub(super) fn open_links_of(
+    view: &View<'_>,
+    account: AccountId,
+) -> Result<Vec<v1::TokenInfo>, Failure> {
+    let mut links = view.tokens()?;
+    links.retain(|token| token.account == Some(account) && token.is_open_link(wall_ms()));
+    links.sort_by_key(|link| link.created_ms);
+    links.iter().map(|link| to_wire(view, link)).collect()
+}
+
+/// Revokes a token or a link. Unless it is a log-out, the links that the token has made end too.
+pub(crate) async fn revoke(
+    meta: &Meta,
+    call: &Call,
+    request: &v1::RevokeTokenRequest,
+) -> Result<v1::TokenInfo, Failure> {
+    let state = meta.read().await?;
+    let token = &find_token(&state.view(), &call.caller, &request.id)?;
+    let mut info =
         to_wire(&state.view(), &TokenRecord { revoked_ms: Some(wall_ms()), ..token.clone() })?;
-    change(
-        meta,
-        CommandOrigin::Node,
-        AccessCommand::TokenRevoke { hash: token.hash },
-        subject(&info),
-        dry_run,
-    )
-    .await?;
+
+    // Before version 9 no link names the token that has made it.
+    let hash = token.hash;
+    let knows_makers = state.view().upgrade()?.has_link_makers();
+    let command = if knows_makers && request.ends_links.unwrap_or(!is_logout(&call.caller, token)) {
+        let all = state.view().tokens()?;
+        let links =
+            all.iter().filter(|link| link.made_by == Some(hash) && link.is_open_link(wall_ms()));
+        info.ended_links = links.map(|link| link.hash.short()).collect();
+        AccessCommand::TokenRevokeWithLinks { hash }
+    } else {
+        AccessCommand::TokenRevoke { hash }
+    };
+
+    change(meta, &call.repeatable(), command, subject(&info), request.dry_run).await?;
     Ok(info)
+}
+
+/// The one token whose id begins with `prefix`, among those that the caller manages.
+fn find_token(view: &View<'_>, caller: &Caller, prefix: &str) -> Result<TokenRecord, Failure> {
+    let is_named = |token: &TokenRecord| {
+        prefix.len() >= ID_PREFIX_MIN && token.hash.to_string().starts_with(prefix)
+    };
+    let mut found = view.tokens()?;
+    found.retain(|token| may_manage(caller, token) && is_named(token));
+
+    // The error does not repeat what was typed, since that may be the secret itself.
+    let (code, count) = match &found[..] {
+        [token] => return Ok(token.clone()),
+        [] => (ErrorCode::NotFound, "no"),
+        _ => (ErrorCode::Ambiguous, "more than one"),
+    };
+    Err(Failure::new(code, format!("{count} token or link of yours has this id"))
+        .hint("`vsctl token ls` and `vsctl share ls` show the ids"))
+}
+
+/// Whether a session ends itself.
+fn is_logout(caller: &Caller, token: &TokenRecord) -> bool {
+    token_in_use(caller) == Some(token.hash) && token.grant == Grant::Session
 }

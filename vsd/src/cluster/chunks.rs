@@ -3,7 +3,7 @@
 use std::{
     collections::{BTreeMap, HashMap},
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc, Mutex, MutexGuard,
         atomic::{AtomicU64, Ordering::Relaxed},
     },
     time::{Duration, Instant},
@@ -19,12 +19,12 @@ use vs_core::{
     hash::ChunkHash,
     id::{AssetId, NodeId},
     state::ReplicaState,
+    sync::lock,
 };
 use vs_wire::{ChunkCheckResult, v1};
-use vsd_core::cluster::ChunkQuery;
+use vsd_core::cluster::{ChunkQuery, PutTerms};
 
-use crate::metrics::Metrics;
-use crate::{meta::handle::Meta, steps};
+use crate::{meta::handle::Meta, metrics::Metrics, steps};
 
 /// How long a node may take to accept a connection, and to look into its index for background work.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -37,7 +37,7 @@ const UNREACHABLE_BACKOFF: Duration = Duration::from_secs(3);
 const LOOKUP_BATCH_MAX: usize = 4_096;
 const READ_BATCH_MAX: usize = 32;
 
-/// Connections to nodes, kept open; cheap to clone.
+/// Asks nodes which chunks they have, over connections that it keeps open. Cheap to clone.
 #[derive(Clone, Debug)]
 pub(crate) struct ChunkQueryClient {
     connections: Arc<Mutex<HashMap<String, NodeConnection>>>,
@@ -58,7 +58,7 @@ enum NodeConnection {
 }
 
 impl ChunkQueryClient {
-    /// With another time limit for a lookup in an index.
+    /// A client with its own time limit for a lookup in an index.
     pub(crate) fn with_timeout(lookup_timeout: Duration) -> Self {
         Self { connections: Arc::default(), lookup_timeout }
     }
@@ -105,6 +105,7 @@ impl ChunkQueryClient {
             self.lookup_timeout
         };
         let request = v1::CheckChunksRequest { asset: asset.0, hashes, index, deep };
+
         match timeout(deadline, client.admin().check_chunks(request)).await {
             Ok(Ok(answer)) => match answer.into_inner() {
                 // the address may belong to another node now
@@ -126,6 +127,7 @@ impl ChunkQueryClient {
             }
             _ => {}
         }
+
         let client = Client::connect(&[addr.to_owned()], CONNECT_TIMEOUT).await;
         let client = client.map_err(|failure| failure.to_string())?;
         self.known().insert(addr.to_owned(), NodeConnection::Connected(client.clone()));
@@ -134,14 +136,17 @@ impl ChunkQueryClient {
 
     fn mark_unreachable(&self, addr: &str) {
         let mut known = self.known();
-        if !matches!(known.get(addr), Some(NodeConnection::Unreachable(since)) if since.elapsed() < UNREACHABLE_BACKOFF)
-        {
+        let is_backing_off = matches!(
+            known.get(addr),
+            Some(NodeConnection::Unreachable(since)) if since.elapsed() < UNREACHABLE_BACKOFF
+        );
+        if !is_backing_off {
             known.insert(addr.to_owned(), NodeConnection::Unreachable(Instant::now()));
         }
     }
 
     fn known(&self) -> MutexGuard<'_, HashMap<String, NodeConnection>> {
-        self.connections.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.connections)
     }
 }
 
@@ -183,7 +188,7 @@ impl ChunkSender {
         asset: AssetId,
         hash: ChunkHash,
         bytes: Bytes,
-        index: u64,
+        terms: PutTerms,
         deadline: Duration,
     ) -> Result<(), ChunkError> {
         let Some(addr) = self.node_addr(node) else {
@@ -193,6 +198,7 @@ impl ChunkSender {
             });
         };
         self.counts.puts.fetch_add(1, Relaxed);
+
         let step = |detail| v1::Step {
             peer: Some(node.0),
             chunk: hash.to_string(),
@@ -200,8 +206,9 @@ impl ChunkSender {
             ..v1::Step::default()
         };
         steps::record("put", || step(format!("{} bytes", bytes.len())));
-        let put =
-            self.client.put(&addr, PutHeaders { node, index }, asset, hash, bytes, deadline).await;
+
+        let headers = PutHeaders { node, index: terms.log_index, frees_space: terms.frees_space };
+        let put = self.client.put(&addr, headers, asset, hash, bytes, deadline).await;
         put.inspect_err(|error| steps::record("failed", || step(error.to_string())))?;
         steps::record("durable", || step(String::new()));
         self.counts.acks.fetch_add(1, Relaxed);
@@ -210,18 +217,20 @@ impl ChunkSender {
 
     /// Counts a new replica, for this purpose.
     pub(crate) fn record_copy(&self, kind: &'static str, bytes: u64) {
-        let mut moved = self.counts.moved.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut moved = lock(&self.counts.moved);
         let (copies, sum) = moved.entry(kind).or_default();
         *copies += 1;
         *sum += bytes;
     }
 
+    /// The address of a node by the local state; `None` if it is unknown or the state cannot be
+    /// read.
     pub(crate) fn node_addr(&self, node: NodeId) -> Option<String> {
         let record = self.meta.stale().state.view().node(node).ok()??;
         Some(record.spec.addr)
     }
 
-    /// The counts, with `work` in their names.
+    /// Adds the counts to `to`, with `work` in their names.
     pub(crate) fn metrics(&self, work: &str, to: &mut Metrics) {
         to.total(
             &format!("{work}_puts_total"),
@@ -233,7 +242,8 @@ impl ChunkSender {
             "Those that were answered as durable.",
             self.counts.acks.load(Relaxed),
         );
-        let moved = self.counts.moved.lock().unwrap_or_else(PoisonError::into_inner).clone();
+
+        let moved = lock(&self.counts.moved).clone();
         to.by(
             "kind",
             "moved_copies_total",

@@ -1,7 +1,8 @@
 //! What [`vsd_core::cluster`] needs of the daemon: metadata, the other nodes, clocks and logging.
 
 use std::{
-    sync::Arc,
+    collections::BTreeMap,
+    sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
 
@@ -16,11 +17,12 @@ use vs_core::{
     id::{AssetId, NodeId},
     read::gather::{ChunkSource, FetchError},
     state::ReplicaState,
+    sync::lock,
 };
 use vsd_core::{
     cluster::{
-        ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, RepairEvent,
-        Unavailable,
+        ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, PutTerms,
+        RepairEvent, Unavailable,
     },
     meta::{
         Command, LayoutCache, TableError, View,
@@ -32,28 +34,62 @@ use vsd_core::{
 use super::chunks::{ChunkQueryClient, ChunkSender};
 use crate::{
     meta::{MetaError, StateRead, handle::Meta},
+    storage::store::ChunkStore,
     system::wall_ms,
 };
+
+/// How often the log warns of one kind of background work that keeps failing.
+const WARNING_INTERVAL: Duration = Duration::from_secs(600);
 
 /// The daemon as the core sees it, for one kind of work, whose chunks `sender` counts.
 #[derive(Debug)]
 pub(crate) struct DaemonHost {
     meta: Meta,
+    store: Arc<ChunkStore>,
     chunks: ChunkClient,
     sender: ChunkSender,
     chunk_queries: ChunkQueryClient,
     began: Instant,
+    /// When the log last warned of each kind of background work, by its description.
+    warned_at: Mutex<BTreeMap<&'static str, Instant>>,
 }
 
 impl DaemonHost {
-    pub(crate) fn new(meta: Meta, chunks: ChunkClient, sender: ChunkSender) -> Self {
+    pub(crate) fn new(
+        meta: Meta,
+        store: Arc<ChunkStore>,
+        chunks: ChunkClient,
+        sender: ChunkSender,
+    ) -> Self {
         Self {
             meta,
+            store,
             chunks,
             sender,
             chunk_queries: ChunkQueryClient::default(),
             began: Instant::now(),
+            warned_at: Mutex::default(),
         }
+    }
+
+    /// Logs a failure of background work. Repetitions, and failures that pass by themselves such as
+    /// a change of leader, are logged only at the debug level. `what` follows "cannot".
+    fn log_background_failure(&self, what: &'static str, failure: &Failure) {
+        if !failure.code.is_retryable() && self.claim_warning(what) {
+            tracing::warn!(%failure, "cannot {what}; will retry");
+        } else {
+            tracing::debug!(%failure, "cannot {what}; will retry");
+        }
+    }
+
+    /// Whether a warning about this work is due. If it is, the next interval begins.
+    fn claim_warning(&self, work: &'static str) -> bool {
+        let mut warned_at = lock(&self.warned_at);
+        let is_due = warned_at.get(work).is_none_or(|at| at.elapsed() >= WARNING_INTERVAL);
+        if is_due {
+            warned_at.insert(work, Instant::now());
+        }
+        is_due
     }
 }
 
@@ -164,16 +200,20 @@ impl NodeHost for DaemonHost {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        index: u64,
+        terms: PutTerms,
         within: Duration,
     ) -> Result<(), PutError> {
-        let put = self.sender.put(node, asset, chunk, bytes, index, within).await;
+        let put = self.sender.put(node, asset, chunk, bytes, terms, within).await;
         put.map_err(|error| match error {
             ChunkError::Full { .. } => PutError::Full(error.to_string()),
             ChunkError::Absent { .. }
             | ChunkError::Corrupt { .. }
             | ChunkError::Unavailable { .. } => PutError::Failed(error.to_string()),
         })
+    }
+
+    async fn read_own_copy(&self, asset: AssetId, chunk: ChunkHash) -> Option<Bytes> {
+        self.store.read_own_copy(asset, chunk).await
     }
 
     fn report_full_nodes(&self, found: FullNodeReport) {
@@ -188,8 +228,8 @@ impl NodeHost for DaemonHost {
             RepairEvent::TaskFailed { asset, failure } => {
                 tracing::debug!(%asset, %failure, "repair task failed; will retry")
             }
-            RepairEvent::PassFailed(error) => {
-                tracing::debug!(%error, "replica scan failed; will retry")
+            RepairEvent::PassFailed(Unavailable(failure)) => {
+                self.log_background_failure("scan the replicas", failure)
             }
             RepairEvent::PlacementCommitted { asset, epoch } => {
                 tracing::info!(%asset, %epoch, "all replicas of the asset are placed")
@@ -198,11 +238,19 @@ impl NodeHost for DaemonHost {
                 tracing::debug!(%asset, %refused, "placement not recorded")
             }
             RepairEvent::AssetDamaged(asset) => {
-                let videos =
-                    self.meta.stale().state.view().videos_of(asset, u32::MAX).unwrap_or_default();
+                let videos = self.meta.stale().state.view().videos_of(asset, u32::MAX);
+                let videos = videos.unwrap_or_else(|error| {
+                    tracing::error!(%asset, %error, "cannot read the videos of a damaged asset");
+                    Vec::new()
+                });
                 for video in videos {
                     let advice = "no node has some of its chunks; `vsctl status` says what to try";
-                    tracing::error!(%asset, video = %video.id, title = ?video.title, "video damaged: {advice}");
+                    tracing::error!(
+                        %asset,
+                        video = %video.id,
+                        title = ?video.title,
+                        "video damaged: {advice}"
+                    );
                 }
             }
             RepairEvent::AssetRecovered(asset) => tracing::info!(%asset, "asset is complete again"),
@@ -216,17 +264,29 @@ impl NodeHost for DaemonHost {
             RepairEvent::MigrationFailed(failure) => {
                 tracing::warn!(%failure, "redundancy migration failed; will retry")
             }
-            RepairEvent::MigrationScanFailed(error) => {
-                tracing::debug!(%error, "redundancy scan failed; will retry")
+            RepairEvent::Shrunk { asset, saved_bytes } => {
+                tracing::info!(%asset, saved_bytes, "the original is derived now")
+            }
+            RepairEvent::NotShrunk { asset, why, is_final: true } => {
+                tracing::info!(%asset, why, "the original stays stored")
+            }
+            RepairEvent::NotShrunk { asset, why, is_final: false } => {
+                tracing::warn!(%asset, why, "cannot derive the original; will retry")
+            }
+            RepairEvent::MigrationScanFailed(Unavailable(failure)) => {
+                self.log_background_failure("scan for assets to migrate", failure)
             }
             RepairEvent::NodeJobRefused { job, refused } => {
                 tracing::debug!(%job, %refused, "job step refused")
             }
-            RepairEvent::NodeJobsFailed(error) => {
-                tracing::debug!(%error, "node jobs failed; will retry")
+            RepairEvent::NodeJobsFailed(Unavailable(failure)) => {
+                self.log_background_failure("advance the node jobs", failure)
             }
             RepairEvent::UploadStepRetried(failure) => {
                 tracing::debug!(%failure, "upload step failed; will retry")
+            }
+            RepairEvent::BackgroundWorkFailed { work, failure } => {
+                self.log_background_failure(work.as_str(), failure)
             }
         }
     }

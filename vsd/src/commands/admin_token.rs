@@ -1,4 +1,4 @@
-//! `vsd admin-token`: the way back in for whoever can read a node's data directory.
+//! `vsd admin-token`: makes a new admin token for whoever can read a node's data directory.
 
 use std::time::Duration;
 
@@ -28,19 +28,16 @@ pub(crate) async fn run(flags: &ConfigFlags) -> Result<(), Failure> {
             .hint("vsctl cluster secure")
     })?;
     tls.credentials(authority).install();
+
     let token = Token { cluster: identity.cluster, authority, secret: Secret(rand::random()) };
     let client = Client::connect(&[config.node.local_addr().to_string()], TIMEOUT).await;
     let client = client.map_err(|failure| {
         failure.hint("start the node first, and name its address with `--listen`")
     })?;
-    call(
-        TIMEOUT,
-        client.access().secure(v1::SecureRequest {
-            secret_sha256: token.secret.hash().0.to_vec(),
-            prepare: true,
-        }),
-    )
-    .await?;
+    let request =
+        v1::SecureRequest { secret_sha256: token.secret.hash().0.to_vec(), prepare: true };
+    call(TIMEOUT, client.access().secure(request)).await?;
+
     restrict_stdout();
     print(&(token.reveal() + "\n"))
 }

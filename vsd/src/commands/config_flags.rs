@@ -1,4 +1,4 @@
-//! The flags that configure a node, and their way into the commands of hints.
+//! The flags that configure a node. Commands that are suggested in hints repeat them.
 
 use std::{
     net::SocketAddr,
@@ -18,7 +18,8 @@ use vs_core::{
 use crate::config::{Config, ConfigSources, NodeConfig, environment};
 
 /// Commands that take all of [`ConfigFlags`].
-const NODE_COMMANDS: [&str; 4] = ["vsd admin-token", "vsd serve", "vsd init", "vsd rejoin"];
+const NODE_COMMANDS: [&str; 5] =
+    ["vsd admin-token", "vsd serve", "vsd init", "vsd rejoin", "vsd lost-key"];
 /// Commands that take `--config` and `--data-dir`.
 const STOPPED_NODE_COMMANDS: [&str; 5] =
     ["vsd fsck", "vsd recover", "vsd snapshot save", "vsd inspect chunk", "vsd inspect superblock"];
@@ -55,6 +56,7 @@ pub(crate) struct ConfigFlags {
 }
 
 impl ConfigFlags {
+    /// Loads the configuration, with these flags over the file and the environment.
     pub(crate) fn load(&self) -> Result<Config, Failure> {
         let mut overrides = self.set.clone();
         let mut flag = |key: &str, value: Option<String>| {
@@ -70,6 +72,7 @@ impl ConfigFlags {
         flag("node.advertise", self.advertise.clone());
         flag("node.zone", self.zone.clone());
         flag("node.insecure", self.insecure.then(|| "true".to_owned()));
+
         load_config(&ConfigSources {
             file: self.config.clone(),
             environment: environment(),
@@ -81,6 +84,7 @@ impl ConfigFlags {
 /// Loads the configuration. From then on the commands in hints name the same node.
 pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
     let config = Config::load(sources)?;
+
     let absolute = |path: &Path| {
         shell_quote_path(&std::path::absolute(path).unwrap_or_else(|_| path.to_owned()))
     };
@@ -89,6 +93,7 @@ pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
         "node.listen" => ("--listen", shell_quote(value)),
         _ => ("--set", shell_quote(&format!("{key}={value}"))),
     });
+
     let mut target = HintTarget::default();
     for (flag, value) in sources.file.iter().map(|file| ("--config", absolute(file))).chain(given) {
         let stopped =
@@ -97,6 +102,7 @@ pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
             NODE_COMMANDS.into_iter().chain(stopped).map(|command| (command, flag, value.clone())),
         );
     }
+
     if config.node.listen != NodeConfig::default().listen {
         target.flags.push(("vsctl", "--endpoint", shell_quote(&config.node.advertised_addr())));
     }
@@ -104,6 +110,7 @@ pub(super) fn load_config(sources: &ConfigSources) -> Result<Config, Failure> {
     Ok(config)
 }
 
+/// Parses a flag's value as `HOST:PORT`.
 pub(crate) fn host_port(text: &str) -> Result<String, String> {
     if is_host_port(text) { Ok(text.to_owned()) } else { Err(not_host_port(text)) }
 }

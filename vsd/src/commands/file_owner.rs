@@ -29,6 +29,7 @@ impl FileOwner {
         Self::new(config, dir.uid(), dir.gid())
     }
 
+    /// The user with this name; none unless root works for another user.
     pub(super) fn named(config: &Config, name: &str) -> Result<Option<Self>, Failure> {
         let user = User::from_name(name).ok().flatten().ok_or_else(|| {
             Failure::new(ErrorCode::Config, format!("there is no user {name}"))
@@ -45,13 +46,12 @@ impl FileOwner {
     }
 
     fn new(config: &Config, uid: u32, gid: u32) -> Option<Self> {
-        let (data_dir, marker_dir) = (config.node.data_dir.clone(), config.node.marker_dir.clone());
         (geteuid().is_root() && uid != 0).then(|| Self {
             uid,
             gid,
-            data_dir,
+            data_dir: config.node.data_dir.clone(),
             chunk_dirs: config.chunk_dirs(),
-            marker_dir,
+            marker_dir: config.node.marker_dir.clone(),
         })
     }
 
@@ -71,12 +71,14 @@ impl Drop for FileOwner {
         if !self.data_dir.join("node.toml").exists() {
             return;
         }
+
         let chunk_dirs = self
             .chunk_dirs
             .iter()
             .filter(|dir| dir.join("dir.toml").exists() || entries(dir).count() == 0);
         let markers = Some(&self.marker_dir)
             .filter(|dir| entries(dir).all(|file| NodeMarker::read(&file).is_some()));
+
         for dir in chunk_dirs.chain(markers).chain([&self.data_dir]).flat_map(fs::canonicalize) {
             if let Err(error) = self.give(&dir) {
                 eprintln!(

@@ -1,4 +1,5 @@
-//! `vsd init` and `vsd rejoin`: steps that are taken once, so that `vsd serve` needs no flags for them.
+//! `vsd init` and `vsd rejoin`: steps that are taken once, so that `vsd serve` needs no flags for
+//! them.
 
 use std::time::Duration;
 
@@ -47,6 +48,7 @@ pub(crate) struct RejoinArgs {
     flags: ConfigFlags,
 }
 
+/// Runs `vsd init`: prepares the data directory for a new library, or joins a cluster with it.
 #[tokio::main(flavor = "current_thread")]
 pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
     let config = args.flags.load()?;
@@ -54,7 +56,9 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
         Some(name) => FileOwner::named(&config, name)?,
         None => FileOwner::of_data_dir(&config),
     };
-    let (root, marker) = (&config.node.data_dir, MarkerFile::of(&config));
+    let root = &config.node.data_dir;
+    let marker = MarkerFile::of(&config);
+
     if !data_dir::is_unused(root)? {
         let known = data_dir::load_identity(root)?;
         let what = format!(
@@ -69,25 +73,34 @@ pub(crate) async fn init(args: &InitArgs) -> Result<(), Failure> {
         }
         return report(&what, owner.is_some());
     }
-    let mode = match args.join.is_empty() {
-        true => StartMode::Bootstrap { is_old_given_up: args.new },
-        false => StartMode::Join(args.join.clone()),
+
+    let mode = if args.join.is_empty() {
+        StartMode::Bootstrap { is_old_given_up: args.new }
+    } else {
+        StartMode::Join(args.join.clone())
     };
     let mut data = open_data_dir(&config, &mode, marker.as_ref()).await?;
     admitted_in_time(&args.join, join_cluster(&mut data, &config, &args.join)).await?;
-    let (node, cluster) = (data.identity.node, data.identity.cluster);
-    marker.inspect(|marker| marker.write(cluster, args.join.clone()));
+
+    let node = data.identity.node;
+    let cluster = data.identity.cluster;
+    if let Some(marker) = &marker {
+        marker.write(cluster, node, args.join.clone());
+    }
     report(
         &format!("✓ {} is {node} of cluster {}", root.display(), cluster.short()),
         owner.is_some(),
     )
 }
 
+/// Runs `vsd rejoin`: asks the cluster to take a stopped node back with its chunks.
 #[tokio::main(flavor = "current_thread")]
 pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
     let config = args.flags.load()?;
     let owner = FileOwner::of_data_dir(&config);
     let root = &config.node.data_dir;
+
+    // If the data directory was lost, the chunk directories say which node this is.
     let mut data = match owner_of_chunks(&config).filter(|_| data_dir::ensure_empty(root).is_ok()) {
         Some((cluster, node)) => {
             DataDir::open(root, InitMode::Member(cluster, node), &config.node.listen.to_string())?
@@ -96,6 +109,7 @@ pub(crate) async fn rejoin(args: &RejoinArgs) -> Result<(), Failure> {
             data_dir::open_stopped(root, &format!("vsd rejoin, process {}", std::process::id()))?
         }
     };
+
     let members = [
         args.members.clone(),
         MarkerFile::of(&config).map(|marker| marker.members()).unwrap_or_default(),

@@ -1,4 +1,5 @@
-//! `vsd inspect`: superblocks and chunks as they are on the disk. Only reads, takes no lock, and trusts only checksums.
+//! `vsd inspect`: superblocks and chunks as they are on the disk. Only reads, takes no lock, and
+//! trusts only checksums.
 
 use std::{
     collections::{BTreeMap, HashMap, HashSet},
@@ -30,18 +31,19 @@ use crate::{storage::disk::ReadOnlyDisk, system::print};
 const PREFIX_DIGITS_MIN: usize = 8;
 /// Most candidates named when a prefix is ambiguous.
 const CANDIDATES_MAX: usize = 10;
-/// A running node may move the chunks of a superblock and remove it meanwhile: then the scan is repeated.
+/// A running node may move the chunks of a superblock and remove it meanwhile: then the scan is
+/// repeated.
 const ATTEMPTS: usize = 3;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum InspectCommand {
     /// Show what is in a superblock file.
-    #[command(after_help = "Examples:\n  vsd inspect superblock 7 --data-dir /srv/v\n  \
-                            vsd inspect superblock ./00000007.vsb --json | jq .records[0]")]
+    #[command(after_help = "Examples:\n  vsd inspect superblock 7 --data-dir /srv/v\n  vsd \
+                            inspect superblock ./00000007.vsb --json | jq .records[0]")]
     Superblock(SuperblockArgs),
     /// Show every record of a chunk, and which one is live.
-    #[command(after_help = "Examples:\n  vsd inspect chunk 3f2a9c01 --data-dir /srv/v\n  \
-                            vsd inspect chunk 3f2a9c01 --asset 12 --json")]
+    #[command(after_help = "Examples:\n  vsd inspect chunk 3f2a9c01 --data-dir /srv/v\n  vsd \
+                            inspect chunk 3f2a9c01 --asset 12 --json")]
     Chunk(ChunkArgs),
 }
 
@@ -97,6 +99,7 @@ impl HashPrefix {
     }
 }
 
+/// Runs `vsd inspect`.
 pub(crate) fn main(command: &InspectCommand) -> Result<(), Failure> {
     match command {
         InspectCommand::Superblock(args) => superblock(args),
@@ -115,6 +118,7 @@ fn superblock(args: &SuperblockArgs) -> Result<(), Failure> {
         path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let disk = ReadOnlyDisk::new(folder);
     let file = open_superblock(&disk, name).map_err(|why| superblock_error(&path, &why))?;
+
     let contents = file.contents(&disk);
     let keys: HashSet<ChunkKey> = contents.records.iter().map(|record| record.key).collect();
     let unread = |error| {
@@ -123,6 +127,7 @@ fn superblock(args: &SuperblockArgs) -> Result<(), Failure> {
     };
     let newest = newest_versions(&disk, file.dir, |key| keys.contains(key)).map_err(unread)?;
     let newest: HashMap<_, _> = newest.into_iter().collect();
+
     let states: Vec<_> = contents
         .records
         .iter()
@@ -133,6 +138,7 @@ fn superblock(args: &SuperblockArgs) -> Result<(), Failure> {
             )
         })
         .collect();
+
     print(&if args.json {
         superblock_json(&path, &file, &contents, &states)?
     } else {
@@ -195,7 +201,7 @@ fn payload(record: &RecordInfo) -> &'static str {
     }
 }
 
-/// How many records are in each state, in the order of their first.
+/// How many records are in each state.
 fn counts(states: &[&'static str]) -> BTreeMap<&'static str, usize> {
     let mut counts = BTreeMap::new();
     for state in states {
@@ -222,7 +228,11 @@ struct SuperblockDocument {
 #[derive(Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
 enum FooterRow {
-    Sound { records: usize, quarantined_bytes: u64 },
+    #[serde(rename = "sound")]
+    Intact {
+        records: usize,
+        quarantined_bytes: u64,
+    },
     Damaged,
     Missing,
     Unreadable,
@@ -253,13 +263,14 @@ fn superblock_json(
     states: &[&'static str],
 ) -> Result<String, Failure> {
     let footer = match contents.footer {
-        FooterState::Sound { records, quarantined_bytes } => {
-            FooterRow::Sound { records, quarantined_bytes }
+        FooterState::Intact { records, quarantined_bytes } => {
+            FooterRow::Intact { records, quarantined_bytes }
         }
         FooterState::Damaged => FooterRow::Damaged,
         FooterState::Missing => FooterRow::Missing,
         FooterState::Unreadable => FooterRow::Unreadable,
     };
+
     let key = |state: &str| state.replace(' ', "_");
     let record = |(record, state): (&RecordInfo, &&str)| SuperblockRow {
         offset: record.offset,
@@ -271,6 +282,7 @@ fn superblock_json(
         state: key(state),
         payload: payload(record),
     };
+
     to_json(&SuperblockDocument {
         path: path.to_string_lossy().into_owned(),
         superblock: file.number,
@@ -298,12 +310,15 @@ fn superblock_text(
 ) -> String {
     let header = file
         .damaged_copy
-        .map_or("sound".to_owned(), |copy| format!("copy {} of 2 is damaged", copy + 1));
+        .map_or("intact".to_owned(), |copy| format!("copy {} of 2 is damaged", copy + 1));
     let footer = match contents.footer {
-        FooterState::Sound { records, quarantined_bytes: 0 } => format!("sound, {records} records"),
-        FooterState::Sound { records, quarantined_bytes } => {
+        FooterState::Intact { records, quarantined_bytes: 0 } => {
+            format!("intact, {records} records")
+        }
+        FooterState::Intact { records, quarantined_bytes } => {
             format!(
-                "sound, {records} records, {quarantined_bytes} bytes were damaged before it was sealed"
+                "intact, {records} records, {quarantined_bytes} bytes were damaged before it was \
+                 sealed"
             )
         }
         FooterState::Damaged => "damaged".to_owned(),
@@ -315,14 +330,15 @@ fn superblock_text(
     let key = file.key_id.map(|key| format!(", encrypted with key {key}")).unwrap_or_default();
     let bytes = file.file_bytes;
     let mut text = format!(
-        "superblock  {} of data directory {}, format {}{key}\nfile        {}\nlength      {} ({bytes} bytes)\n\
-         header      {header}\nfooter      {footer}\n",
+        "superblock  {} of chunk directory {}, format {}{key}\nfile        {}\nlength      {} \
+         ({bytes} bytes)\nheader      {header}\nfooter      {footer}\n",
         file.number,
         file.dir,
         file.format(),
         vs_core::text::sanitize(&path.to_string_lossy()),
         human_bytes(bytes),
     );
+
     let headings = [
         ("OFFSET", true),
         ("KIND", false),
@@ -348,6 +364,7 @@ fn superblock_text(
         text.push('\n');
         text.push_str(&format_table(&headings, &rows));
     }
+
     let each: Vec<_> =
         counts(states).into_iter().map(|(state, count)| format!("{count} {state}")).collect();
     let each = if each.is_empty() { String::new() } else { format!(": {}", each.join(", ")) };
@@ -372,7 +389,10 @@ struct FoundRecord<'a> {
 #[allow(clippy::print_stderr, reason = "a warning beside the data")]
 fn chunk(args: &ChunkArgs) -> Result<(), Failure> {
     let ChunkDirs { dirs, unusable } = chunk_dirs(&args.place.config()?)?;
-    unusable.iter().for_each(|(path, why)| eprintln!("warning: {}: {why}", path.display()));
+    for (path, why) in &unusable {
+        eprintln!("warning: {}: {why}", path.display());
+    }
+
     let wanted = |key: &ChunkKey| {
         args.hash.matches(&key.hash) && args.asset.is_none_or(|asset| asset == key.asset)
     };
@@ -393,6 +413,7 @@ fn chunk(args: &ChunkArgs) -> Result<(), Failure> {
             found.extend(older.chain([FoundRecord { dir, record: last.clone(), is_live }]));
         }
     }
+
     let mut hashes: Vec<_> = found.iter().map(|found| found.record.key.hash).collect();
     hashes.sort_unstable();
     hashes.dedup();
@@ -419,12 +440,17 @@ fn chunk(args: &ChunkArgs) -> Result<(), Failure> {
 
 type Skipped = Vec<(u32, InspectError)>;
 
-/// The records of a directory by chunk, oldest version first. Repeated if a superblock is removed meanwhile.
+/// The records of a directory by chunk, oldest version first. Repeated if a superblock is removed
+/// meanwhile.
 fn scan_dir(
     dir: &ChunkDir,
     wanted: impl Fn(&ChunkKey) -> bool,
 ) -> Result<(Vec<RecordInfo>, Skipped), Failure> {
-    let has_gone = |why: &InspectError| matches!(why, InspectError::Io(error) if error.kind() == std::io::ErrorKind::NotFound);
+    let has_gone = |why: &InspectError| match why {
+        InspectError::Io(error) => error.kind() == std::io::ErrorKind::NotFound,
+        _ => false,
+    };
+
     let mut left = ATTEMPTS;
     loop {
         left -= 1;
@@ -534,6 +560,7 @@ fn chunk_text(all: &[FoundRecord<'_>]) -> String {
         ("SHA-256", false),
         ("STATE", false),
     ];
+
     let row = |found: &FoundRecord<'_>| {
         let [crc, sha] = checksum_results(&found.record);
         vec![

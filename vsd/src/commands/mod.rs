@@ -7,6 +7,7 @@ pub(crate) mod fsck;
 pub(crate) mod healthcheck;
 pub(crate) mod init;
 pub(crate) mod inspect;
+pub(crate) mod lost_key;
 pub(crate) mod new_key;
 pub(crate) mod recover;
 pub(crate) mod routers;

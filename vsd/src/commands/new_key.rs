@@ -10,12 +10,24 @@ use vsd_core::storage::cipher::StorageKey;
 
 use crate::{storage::key_file::read_keys, system::print};
 
-/// Only appends, so that no failure costs an earlier key, and the file keeps its owner.
+/// Runs `vsd new-key`.
 pub(crate) fn main(file: &Path) -> Result<(), Failure> {
+    let next = if file.exists() {
+        "restart vsd, and keep the earlier keys until `vsctl doctor` says that no file needs them"
+    } else {
+        "set storage.key_file to it, and restart vsd"
+    };
+    print(&format!("{}  {next}\n", add_key(file)?))
+}
+
+/// Adds a new key to the file, and returns the lines that tell the user so. It only appends, so
+/// that no failure costs an earlier key and the file keeps its owner.
+pub(super) fn add_key(file: &Path) -> Result<String, Failure> {
     let is_new = !file.exists();
     let gap = if is_new || read_keys(file)?.0.ends_with('\n') { "" } else { "\n" };
     let secret = rand::random();
     let id = StorageKey::new(&secret).id();
+
     let append = || {
         let mut opened = File::options().append(true).create(true).mode(0o600).open(file)?;
         opened.write_all(format!("{gap}{}  # key {id}\n", Hash(secret)).as_bytes())?;
@@ -26,13 +38,10 @@ pub(crate) fn main(file: &Path) -> Result<(), Failure> {
         Failure::new(ErrorCode::LocalFile, format!("cannot write {}", file.display()))
             .because(error)
     })?;
-    let next = if is_new {
-        "set storage.key_file to it, and restart vsd"
-    } else {
-        "restart vsd, and keep the earlier keys until `vsctl doctor` says that no file needs them"
-    };
-    print(&format!(
-        "✓ key {id} is in {}\n  keep a copy elsewhere: without it this node's videos cannot be read\n  {next}\n",
+
+    Ok(format!(
+        "✓ key {id} is in {}\n  keep a copy elsewhere: without it this node's videos cannot be \
+         read\n",
         file.display()
     ))
 }

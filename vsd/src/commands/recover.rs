@@ -1,9 +1,12 @@
-//! `vsd recover`: makes a stopped node the only member of its cluster, after most voters were lost for good.
+//! `vsd recover`: makes a stopped node the only member of its cluster, after most voters were lost
+//! for good.
 //!
 //! Invariants:
-//! - Refused while the nodes that answer have a quorum with this one: then it only has to be started.
+//! - Refused while the nodes that answer have a quorum with this one: then it only has to be
+//!   started.
 //! - Refused if the cluster was recovered from another node already.
-//! - What may be lost is printed before anything changes, and the change is atomic ([`offline::force_new_cluster`]).
+//! - What may be lost is printed before anything changes, and the change is atomic
+//!   ([`offline::force_new_cluster`]).
 
 use std::{
     collections::BTreeSet,
@@ -20,9 +23,7 @@ use vs_core::{
     unit::human_ago,
 };
 
-use super::file_owner::FileOwner;
-use super::stopped_node::NodeArgs;
-use crate::raft::rebuild::rebuild_state_if_damaged;
+use super::{file_owner::FileOwner, stopped_node::NodeArgs};
 use crate::{
     config::Config,
     join::data_dir::{self, DataDir, NodeIdentity},
@@ -30,6 +31,7 @@ use crate::{
         offline::{self, OfflineSummary},
         peers::{NewerIncarnation, PeerIdentity},
         quorum::{self, NodeProbe},
+        rebuild::rebuild_state_if_damaged,
     },
     system::{print, wall_ms},
     tls::node::NodeTls,
@@ -53,22 +55,26 @@ pub(crate) struct RecoverArgs {
     yes: bool,
 }
 
+/// Runs `vsd recover`.
 pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
     if !args.force_new_cluster {
         return Err(Failure::new(ErrorCode::Invalid, "`--force-new-cluster` is missing")
             .because("recovering discards what only the lost nodes knew")
             .hint("vsd recover --force-new-cluster --dry-run --data-dir DIR"));
     }
+
     let config = args.place.config()?;
     let _owner = (!args.dry_run).then(|| FileOwner::of_data_dir(&config));
     let root = &config.node.data_dir;
     // the other nodes answer only to its certificate
     NodeTls::load(&config, data_dir::load_member_identity(root)?.node)?;
+
     if args.dry_run {
         let identity = data_dir::load_member_identity(root)?;
         let _lock = data_dir::lock_read_only(root)?;
         return print(&RecoveryPlan::build(&config, &identity)?.to_string());
     }
+
     let mut data =
         data_dir::open_stopped(root, &format!("vsd recover, process {}", std::process::id()))?;
     rebuild_state_if_damaged(&data.meta())?;
@@ -78,6 +84,7 @@ pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
         // an earlier run was interrupted right before its end
         return finish(&mut data, incarnation);
     }
+
     let plan = RecoveryPlan::build(&config, &data.identity)?;
     let _ = write!(io::stderr(), "{plan}");
     confirm(args.yes, &data.identity)?;
@@ -93,7 +100,8 @@ fn finish(data: &mut DataDir, incarnation: u64) -> Result<(), Failure> {
     let addr = addrs.get(node).map_or("HOST:PORT", String::as_str);
     eprintln!("hint: start it as before: `{}`", complete_hint("vsd serve"));
     eprintln!(
-        "hint: start the others, which keep their chunks, with `vsd serve --join {addr} --data-dir DIR`"
+        "hint: start the others, which keep their chunks, with `vsd serve --join {addr} \
+         --data-dir DIR`"
     );
     print(&format!("{node} is the only node of cluster {cluster}, incarnation {incarnation}\n"))
 }
@@ -109,7 +117,9 @@ fn confirm(yes: bool, identity: &NodeIdentity) -> Result<(), Failure> {
         return Err(refused("not confirmed, and no terminal to ask on")
             .hint("add `--yes` to do it without being asked"));
     }
+
     let wanted: String = identity.cluster.to_string().chars().take(TYPED_CHARS).collect();
+    // If the terminal fails, nothing is typed, and that counts as a refusal.
     let _ = write!(
         io::stderr(),
         "type the first {TYPED_CHARS} characters of the cluster's id to go on: "
@@ -120,6 +130,7 @@ fn confirm(yes: bool, identity: &NodeIdentity) -> Result<(), Failure> {
     if typed.trim() == wanted { Ok(()) } else { Err(refused("not confirmed")) }
 }
 
+/// What a recovery would do and lose, which is shown before it is confirmed.
 struct RecoveryPlan {
     identity: NodeIdentity,
     summary: OfflineSummary,
@@ -137,21 +148,23 @@ impl RecoveryPlan {
             incarnation: identity.incarnation,
             node: identity.node,
         };
+
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(|error| {
             Failure::new(ErrorCode::Internal, "cannot start threads").because(error)
         })?;
-        let (called, newer) = runtime.block_on(quorum::probe_nodes(me, &summary.addrs));
+        let (probes, newer) = runtime.block_on(quorum::probe_nodes(me, &summary.addrs));
         if let Some(newer) = newer {
             return Err(already_recovered(&newer, identity, &config.node.data_dir));
         }
-        let plan = Self { identity: identity.clone(), summary, probes: called, now_ms: wall_ms() };
-        let OfflineSummary { voters, previous_voters: voters_before, .. } = &plan.summary;
-        // only other nodes can lack the last membership
-        match plan.has_quorum(voters, true) || plan.has_quorum(voters_before, false) {
-            true => Err(plan.quorum_available(&config.node.data_dir)),
-            false => Ok(plan),
+
+        let plan = Self { identity: identity.clone(), summary, probes, now_ms: wall_ms() };
+        let OfflineSummary { voters, previous_voters, .. } = &plan.summary;
+        // This node has the last membership, so only the others can count for the one before.
+        if plan.has_quorum(voters, true) || plan.has_quorum(previous_voters, false) {
+            return Err(plan.quorum_available(&config.node.data_dir));
         }
+        Ok(plan)
     }
 
     /// Whether a majority of each set answers; `with_me` counts this node.
@@ -188,7 +201,8 @@ impl RecoveryPlan {
 
     fn quorum_available(&self, data_dir: &Path) -> Failure {
         let voters: BTreeSet<_> = self.summary.voters.iter().flatten().copied().collect();
-        let (reached, all) = (self.reachable_count(&voters), voters.len());
+        let reached = self.reachable_count(&voters);
+        let all = voters.len();
         let what = format!(
             "the cluster still has a quorum: {reached} of {all} voters (need {})",
             all / 2 + 1
@@ -231,6 +245,7 @@ impl std::fmt::Display for RecoveryPlan {
             "plan: {node} becomes the only node of cluster {cluster}, incarnation {}",
             incarnation + 1
         )?;
+
         for voters in &summary.voters {
             writeln!(
                 f,
@@ -240,6 +255,7 @@ impl std::fmt::Display for RecoveryPlan {
             )?;
             self.voter_lines(voters).iter().try_for_each(|line| writeln!(f, "  {line}"))?;
         }
+
         write!(f, "its last entry is {last} of term {last_term}")?;
         if let Some(at_ms) = summary.last_ms {
             let ago = human_ago(Duration::from_millis(now_ms.saturating_sub(at_ms)));
@@ -247,7 +263,8 @@ impl std::fmt::Display for RecoveryPlan {
         }
         writeln!(
             f,
-            "\nlost: everything that was acknowledged after entry {last}; this node cannot tell how much that is"
+            "\nlost: everything that was acknowledged after entry {last}; this node cannot tell \
+             how much that is"
         )?;
         if *unconfirmed > 0 {
             writeln!(
@@ -256,9 +273,11 @@ impl std::fmt::Display for RecoveryPlan {
                 applied + 1
             )?;
         }
+
         writeln!(
             f,
-            "recover only one node: the one whose last entry has the highest term, and then the highest index"
+            "recover only one node: the one whose last entry has the highest term, and then the \
+             highest index"
         )?;
         writeln!(f, "start all other nodes with `vsd serve --join` only; they keep their chunks")
     }

@@ -2,29 +2,28 @@
 
 use std::sync::{Arc, Weak};
 
-use tonic::service::Routes;
 use vs_core::{error::Failure, id::NodeId};
-use vs_wire::v1::{fault_server::FaultServer, operations_server::OperationsServer};
-use vsd_core::meta::table::Role;
+use vsd_core::{access::caller::Caller, meta::table::Role};
 
 use crate::{
     access::{passwords::Passwords, service::AccessService},
-    api::{self, services::Services},
+    admin::services::Services,
     cluster::chunks::ChunkSender,
     config::Config,
+    faults::injector::{FaultInjector, FaultService},
     gateway::{routes, state::Gateway},
     gc::collector::GarbageCollector,
-    logging,
+    grpc, logging,
     metrics::Metrics,
     operations::{
-        cluster_checks::problems, health::Health, service::OperationsService, upgrade::UpgradeTimer,
-    },
-    port::{
-        gate::{Gate, Routers},
+        cluster_checks::problems,
+        health::Health,
         probes::{self, Probes},
+        service::OperationsService,
+        upgrade::UpgradeTimer,
     },
+    port::gate::{Gate, Routers},
     storage::{http, reserve::MetaReserve, store::ChunkStore},
-    testing::faults::{FaultInjector, FaultService},
 };
 
 /// The parts of a node that have metrics and are not among its [`Services`].
@@ -43,6 +42,7 @@ struct Scrape {
     gateway: Option<Arc<Gateway>>,
 }
 
+/// The routers that the gate sends requests to.
 pub(super) fn routers(
     config: &Arc<Config>,
     services: Services,
@@ -50,72 +50,84 @@ pub(super) fn routers(
     counters: NodeCounters,
     faults: Option<&Arc<FaultInjector>>,
 ) -> Result<Routers, Failure> {
-    let (meta, store, node) = (services.meta.clone(), services.store.clone(), services.node);
     let passwords = Arc::new(Passwords::new(config.limits.failed_logins_per_min));
-    let gateway = config
-        .node
-        .roles
-        .contains(&Role::Gateway)
-        .then(|| Arc::new(Gateway::new(config, services.clone(), passwords.clone())));
-    let others =
-        Routes::new(FaultServer::new(FaultService::new(node, store.clone(), faults.cloned())))
-            .add_service(
-                AccessService {
-                    meta: meta.clone(),
-                    passwords: passwords.clone(),
-                    web_url: config.web_url(),
-                }
-                .into_server(),
-            )
-            .add_service(OperationsServer::new(OperationsService {
-                config: config.clone(),
-                services: services.clone(),
-                upgrade,
-            }));
-    let grpc = api::router(meta.inner.peers.me().cluster, services.clone(), others)?;
-    let (scrape, readiness) = (
-        Arc::new(Scrape {
-            counters,
-            services: services.clone(),
-            passwords,
-            gateway: gateway.clone(),
-        }),
-        store.clone(),
-    );
-    let probes = Probes {
-        // the port is open only while the node can serve, so this only tells whether a directory takes writes
-        ready: Arc::new(move || readiness.ready()),
-        problems: Arc::new(move || {
-            let services = services.clone();
-            Box::pin(async move { Ok(problems(&Health::of(&services).await?)) })
-        }),
-        metrics: Arc::new(move || Box::pin(scrape.clone().metrics())),
+
+    let access = AccessService {
+        meta: services.meta.clone(),
+        passwords: passwords.clone(),
+        web_url: config.web_url(),
     };
-    let http = node_router(store, node, probes)
-        .merge(gateway.clone().map(routes::router).unwrap_or_default());
+    let operations =
+        OperationsService { config: config.clone(), services: services.clone(), upgrade };
+    let faults = FaultService::new(services.node, services.store.clone(), faults.cloned());
+    let grpc = grpc::router::router(services.clone(), access, operations, faults)?;
+
+    let is_gateway = config.node.roles.contains(&Role::Gateway);
+    let gateway =
+        is_gateway.then(|| Arc::new(Gateway::new(config, services.clone(), passwords.clone())));
+
+    let scrape =
+        Scrape { counters, services: services.clone(), passwords, gateway: gateway.clone() };
+    let rebuilder = Arc::new(services.derived_chunks.clone());
+    let mut http =
+        node_router(services.store.clone(), services.node, rebuilder, probes_of(services, scrape));
+    if let Some(gateway) = &gateway {
+        http = http.merge(routes::router(gateway.clone()));
+    }
     Ok(Routers { grpc, http, refusals: gateway.map(routes::refusals) })
 }
 
+fn probes_of(services: Services, scrape: Scrape) -> Probes {
+    let store = services.store.clone();
+    let scrape = Arc::new(scrape);
+    Probes {
+        // The port is open only while the node can serve, so this only tells whether a chunk
+        // directory takes writes.
+        ready: Arc::new(move || store.ready()),
+        problems: Arc::new(move |caller| {
+            let services = services.clone();
+            Box::pin(async move { Ok(problems(&Health::of(&services, &caller).await?)) })
+        }),
+        metrics: Arc::new(move || Box::pin(scrape.clone().metrics())),
+    }
+}
+
 /// What every node answers over HTTP: chunks and probes.
-pub(crate) fn node_router(store: Arc<ChunkStore>, node: NodeId, probes: Probes) -> axum::Router {
-    http::router(store, node).merge(probes::router(probes))
+pub(crate) fn node_router(
+    store: Arc<ChunkStore>,
+    node: NodeId,
+    rebuilder: Arc<dyn http::ChunkRebuilder>,
+    probes: Probes,
+) -> axum::Router {
+    http::router(store, node, rebuilder).merge(probes::router(probes))
 }
 
 impl Scrape {
     async fn metrics(self: Arc<Self>) -> Metrics {
         let Self { counters, services, passwords, gateway } = &*self;
-        let health = Health::of(services).await;
+        // Metrics name no video, so it does not matter who asks.
+        let health = Health::of(services, &Caller::Nobody).await;
+
         Metrics::of(|to| {
             services.store.metrics(to);
             services.meta.metrics(to);
             services.maintenance.metrics(to);
             services.uploader.metrics(to);
+            services.reader.metrics(to);
             counters.reserve.metrics(to);
             counters.gc.metrics(to);
             counters.repair_sender.metrics("repair", to);
-            counters.gate.upgrade().inspect(|gate| gate.metrics(to));
-            gateway.iter().for_each(|gateway| gateway.metrics(to));
-            health.iter().for_each(|health| health.metrics(to));
+
+            if let Some(gate) = counters.gate.upgrade() {
+                gate.metrics(to);
+            }
+            if let Some(gateway) = gateway {
+                gateway.metrics(to);
+            }
+            if let Ok(health) = &health {
+                health.metrics(to);
+            }
+
             passwords.metrics(to);
             logging::metrics(to);
             to.total(

@@ -1,4 +1,5 @@
-//! `vsd serve`: one node from start to stop. What a role needs is started before it, and stopped after it.
+//! `vsd serve`: one node from start to stop. What a role needs is started before it, and stopped
+//! after it.
 
 use std::{net::SocketAddr, path::Path, sync::Arc, time::Duration};
 
@@ -9,12 +10,13 @@ use tokio::{
 };
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 
-use vs_client::connect::chunk::ChunkClient;
+use vs_client::connect::{chunk::ChunkClient, connection::reach_self_at};
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1;
 use vsd_core::{
     meta::{Command, table::Role},
     storage::cipher::KeyRing,
+    timing::Timing,
 };
 
 use super::{
@@ -23,9 +25,16 @@ use super::{
 };
 use crate::{
     access::switch,
-    api::{services::Services, views::ViewCounter},
+    admin::services::Services,
     cluster::{chunks::ChunkSender, io::DaemonHost},
     config::{Config, node_spec},
+    encode::{EncodeTasks, original::WorkerTools},
+    faults::{
+        faulty_disk::open_faulty,
+        injector::{FaultInjector, fault_injector},
+    },
+    ffmpeg::runner::FfmpegRunner,
+    gateway::state::chunk_cache_bytes,
     gc::collector::GarbageCollector,
     join::{
         chunk_dirs::{NodeRegistration, open_storage_dirs},
@@ -34,6 +43,7 @@ use crate::{
         marker::MarkerFile,
         request::{Seeds, join_cluster, rejoin_cluster, source_ip},
     },
+    library::{derived_chunks::DerivedChunks, reader::NodeReader, service::Library},
     logging::init_logging,
     maintenance::{
         service::MaintenanceService,
@@ -50,20 +60,22 @@ use crate::{
         listen,
     },
     repair::{executor::spawn_repairer, service::RepairService},
-    storage::{disk::RealDisk, key_file::load_keys, reserve::MetaReserve, store::ChunkStore},
+    storage::{
+        disk::RealDisk,
+        key_file::{key_file, load_keys},
+        reserve::MetaReserve,
+        store::ChunkStore,
+    },
     system::{
         exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal, wall_ms,
     },
-    testing::{
-        faults::{FaultInjector, fault_injector},
-        faulty_disk::open_faulty,
-        timing::timing_from_environment,
-    },
+    testing::timing::timing_from_environment,
     tls::node::NodeTls,
     upload::sessions::{Uploader, UploaderOptions},
 };
 
-/// How often a joining node checks whether it has the beginning of the log, and how often it warns that it has not.
+/// How often a joining node checks whether it has the beginning of the log, and how often it warns
+/// that it has not.
 const LOG_WAIT_POLL_INTERVAL: Duration = Duration::from_millis(10);
 const LOG_WAIT_WARN_INTERVAL: Duration = Duration::from_secs(10);
 /// How long the disks may take to seal what was being written.
@@ -77,8 +89,8 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(15);
 /// How often the daemon checks that Raft still runs.
 const FATAL_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Runs a node until a signal ends it. `supervisor` is the `vsd dev` that started it, if one did: then labs can inject
-/// faults.
+/// Runs a node until a signal ends it. `supervisor` is the `vsd dev` that started it, if one did:
+/// then labs can inject faults.
 pub(crate) fn main(
     config: &Config,
     mode: &StartMode,
@@ -88,6 +100,7 @@ pub(crate) fn main(
     let faults = supervisor.map(|supervisor| fault_injector(config, supervisor)).transpose()?;
     raise_fd_limit();
     let _owner = FileOwner::of_data_dir(config);
+
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.map_err(|error| {
         Failure::new(ErrorCode::Internal, "cannot start threads").because(error)
@@ -105,29 +118,27 @@ async fn run_node(
     let stop = stop_signal();
     tokio::pin!(stop);
     let starting = tokio::spawn(extend_start_timeout());
-    // the nodes of `vsd dev` are thrown away
+    let timing = timing_from_environment()?;
+
+    // The nodes of `vsd dev` are thrown away, so they get no marker.
     let marker = MarkerFile::of(config).filter(|_| faults.is_none());
     let keys = load_keys(&config.storage)?;
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
+
     let listener = bind(config.node.listen, "--listen 127.0.0.1:7410").await?;
-    let web_listener = match config
-        .gateway
-        .http_listen
-        .parse()
-        .ok()
-        .filter(|_| config.node.roles.contains(&Role::Gateway))
-    {
-        Some(addr) => Some(bind(addr, "--set gateway.http_listen=0.0.0.0:7481").await?),
-        None => None,
-    };
+    reach_self_at(config.node.advertised_addr(), config.node.local_addr());
+    let web_listener = bind_web_port(config).await?;
+
     let seeds = tokio::select! {
         seeds = find_cluster(&mut data, config, mode.members(), marker.as_ref()) => seeds?,
         signal = &mut stop => return Ok(exit_for_signal(signal)),
     };
 
     let reserve = Arc::new(MetaReserve::open(&data.meta()));
-    let meta = Meta::open(meta_options(config, &data, seeds)?).await?;
+    let meta = Meta::open(meta_options(config, &data, seeds, timing)?).await?;
     data.set_incarnation(meta.incarnation())?;
+
+    // The ports are served before the node is ready, since it needs other nodes to get ready.
     let (closing, closed) = watch::channel(false);
     let gate = Arc::new(Gate::new(config, meta.clone()));
     let ports =
@@ -136,8 +147,11 @@ async fn run_node(
         listen::serve(listener, is_web_port, gate.clone(), wait_until_closed(closed.clone()))
     });
     let server = tokio::spawn(futures::future::join_all(serving));
+
+    let start =
+        Box::pin(RunningNode::start(config, &mut data, &gate, &reserve, keys, closed, faults));
     let started = tokio::select! {
-        started = Box::pin(RunningNode::start(config, &mut data, &gate, &reserve, keys, closed, faults)) => Some(started),
+        started = start => Some(started),
         signal = &mut stop => {
             tracing::info!(%signal, "stopping before the node was ready");
             None
@@ -148,15 +162,20 @@ async fn run_node(
             if let Some(marker) = marker {
                 marker.keep_updated(data.identity.cluster, meta.clone());
             }
+            raise_version_if_due(&meta).await;
             let _ = gate.routers.set(ready_routers);
             running
         }
         ended => {
             let _ = closing.send(true);
             meta.shutdown().await;
-            return ended.map_or(Ok(Exit::Terminated), |failed| failed.map(|_| Exit::Ok));
+            return match ended {
+                None => Ok(Exit::Terminated),
+                Some(failed) => failed.map(|_| Exit::Ok),
+            };
         }
     };
+
     let reserve_task = tokio::spawn(async move { reserve.run().await });
     starting.abort();
     sd_notify("READY=1");
@@ -194,12 +213,8 @@ async fn find_cluster(
         return join_cluster(data, config, members).await;
     }
     tracing::warn!(path = %data.meta().display(), "the metadata of this node is lost");
-    rejoin_cluster(
-        data,
-        config,
-        &[members, &marker.map(MarkerFile::members).unwrap_or_default()].concat(),
-    )
-    .await
+    let remembered = marker.map(MarkerFile::members).unwrap_or_default();
+    rejoin_cluster(data, config, &[members, &remembered].concat()).await
 }
 
 /// Resolves once the daemon is closing.
@@ -215,11 +230,13 @@ struct RunningNode {
     repairer_task: JoinHandle<()>,
     repairer_stop: CancellationToken,
     uploader: Uploader,
+    encoding: EncodeTasks,
     fault_reporter: JoinHandle<()>,
     send_last_report: watch::Sender<bool>,
-    /// Notified when the cluster knows of a fault in a directory that this node opened as sound.
+    /// Notified when the cluster knows of a fault in a directory that this node opened as healthy.
     restart_needed: Arc<Notify>,
-    /// They follow the cluster to TLS and to its next version, and build the catalog before somebody waits for it.
+    /// They follow the cluster to TLS and to its next version, and build the catalog before
+    /// somebody waits for it.
     background: [AbortOnDropHandle<()>; 3],
 }
 
@@ -238,6 +255,7 @@ impl RunningNode {
         wait_for_log(meta).await?;
         data.set_member()?;
         switch::prepare(config, meta).await?;
+
         let node = data.identity.node;
         let open_disk = |path: &Path, lock| match faults {
             Some(faults) => open_faulty(path, Some(lock), faults.clone()),
@@ -247,7 +265,8 @@ impl RunningNode {
             open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
         switch::secure_if_exposed(config, meta).await?;
         let store = Arc::new(store);
-        meta.set_node_info_source(local_node_info(&store, reserve, &config.node.roles));
+        meta.set_node_info_source(local_node_info(&store, reserve, config));
+
         let uploader =
             Uploader::start(uploader_options(config, data, &store, keys), meta.clone()).await?;
         let maintenance = MaintenanceService::start(
@@ -255,24 +274,40 @@ impl RunningNode {
             store.dirs_shared(),
             maintenance_config(&config.storage),
         )?;
+
         let chunks = ChunkClient::with_local_address(source_ip(config));
         let sender = ChunkSender::new(chunks.clone(), meta.clone());
         let repairer_stop = CancellationToken::new();
-        let host = DaemonHost::new(meta.clone(), chunks, sender.clone());
+        let host = DaemonHost::new(meta.clone(), store.clone(), chunks.clone(), sender.clone());
         let (repairer, repairer_task) = spawn_repairer(host, repairer_stop.clone());
         let gc = Arc::new(GarbageCollector::start(meta.clone(), store.clone(), node));
+
+        let library = Library::start(meta.clone(), uploader.shared_host());
+        let reader = Arc::new(NodeReader::new(store.clone(), chunks, chunk_cache_bytes(config)));
+        let worker_tools = WorkerTools {
+            host: uploader.shared_host(),
+            ffmpeg: Arc::new(FfmpegRunner::new(config.media.clone())),
+            library: library.clone(),
+            reader: reader.clone(),
+        };
+        let encoding = EncodeTasks::start(worker_tools, &uploader.options().roles);
+
         let services = Services {
             meta: meta.clone(),
             store: store.clone(),
             maintenance: maintenance.clone(),
             repair: RepairService { meta: meta.clone(), node, repairer },
-            views: ViewCounter::start(meta.clone()),
+            derived_chunks: DerivedChunks::new(library.clone(), reader.clone()),
+            library,
+            reader,
             uploader: uploader.clone(),
             node,
             started_ms: wall_ms(),
             shutdown: closed,
         };
-        let (config, upgrade) = (Arc::new(config.clone()), UpgradeTimer::new(config, meta.clone()));
+
+        let upgrade = UpgradeTimer::new(config, meta.clone());
+        let config = Arc::new(config.clone());
         let counters = NodeCounters {
             reserve: reserve.clone(),
             gc: gc.clone(),
@@ -280,11 +315,13 @@ impl RunningNode {
             gate: Arc::downgrade(gate),
         };
         let routers = routers(&config, services, upgrade.clone(), counters, faults)?;
-        let (following, meta_of_catalog) =
-            (switch::keep_following(config, meta.clone()), meta.clone());
+
+        let following = switch::keep_following(config, meta.clone());
+        let meta_of_catalog = meta.clone();
         let build_catalog = async move { drop(meta_of_catalog.catalog().await) };
         let background =
             [tokio::spawn(upgrade.run()), tokio::spawn(following), tokio::spawn(build_catalog)];
+
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
         let reporting = report_failed_fsyncs(
@@ -294,6 +331,7 @@ impl RunningNode {
             last_report,
             restart_needed.clone(),
         );
+
         let running = Self {
             store,
             maintenance,
@@ -301,6 +339,7 @@ impl RunningNode {
             repairer_task,
             repairer_stop,
             uploader,
+            encoding,
             fault_reporter: tokio::spawn(reporting),
             send_last_report,
             restart_needed,
@@ -309,28 +348,41 @@ impl RunningNode {
         Ok((running, routers))
     }
 
+    /// Stops the roles, then the ports, the disks and the metadata.
     async fn stop(self, meta: &Meta, server: JoinHandle<Vec<()>>, closing: &watch::Sender<bool>) {
         drop(self.background);
         self.gc.stop();
         self.repairer_stop.cancel();
-        let _ = self.repairer_task.await;
-        // with another leader from here on, nobody waits for an election
+        if let Err(error) = self.repairer_task.await {
+            tracing::error!(%error, "the repair task failed");
+        }
+
+        // With another leader from here on, nobody waits for an election.
         meta.step_down().await;
-        // uploads end first, while they can still write chunks; their streams end with them
-        if tokio::time::timeout(STOP_TIMEOUT, self.uploader.stop()).await.is_err() {
+
+        // Uploads end first, while they can still write chunks. Their streams end with them.
+        let stopping = futures::future::join(self.uploader.stop(), self.encoding.stop());
+        if tokio::time::timeout(STOP_TIMEOUT, stopping).await.is_err() {
             tracing::warn!("some uploads did not stop in time; they resume at the next start");
         }
+
         let _ = closing.send(true);
-        let _ = server.await;
-        let (maintenance, store) = (self.maintenance, self.store);
+        if let Err(error) = server.await {
+            tracing::error!(%error, "the server task failed");
+        }
+
+        let maintenance = self.maintenance;
+        let store = self.store;
         let shutdown =
             tokio::task::spawn_blocking(move || close_storage(maintenance.workers(), &store));
         if tokio::time::timeout(CLOSE_TIMEOUT, shutdown).await.is_err() {
             tracing::warn!(
-                "a disk does not respond; acknowledged data is safe, but the next start will be slower"
+                "a disk does not respond; acknowledged data is safe, but the next start will be \
+                 slower"
             );
         }
-        // also of syncs that failed while this node stopped
+
+        // The last report includes syncs that failed while this node stopped.
         let _ = self.send_last_report.send(true);
         let _ = tokio::time::timeout(LAST_REPORT_TIMEOUT, self.fault_reporter).await;
         if tokio::time::timeout(CLOSE_TIMEOUT, meta.shutdown()).await.is_err() {
@@ -353,7 +405,9 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
         }
         tokio::select! {
             () = tokio::time::sleep(LOG_WAIT_POLL_INTERVAL) => {}
-            _ = warn.tick() => tracing::warn!("still waiting for the leader: can it reach this node's address?"),
+            _ = warn.tick() => {
+                tracing::warn!("still waiting for the leader: can it reach this node's address?")
+            }
         }
     }
 }
@@ -362,14 +416,30 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
 fn local_node_info(
     store: &Arc<ChunkStore>,
     reserve: &Arc<MetaReserve>,
-    roles: &[Role],
+    config: &Config,
 ) -> NodeInfoSource {
-    let roles: Vec<_> = roles.iter().map(Role::to_string).collect();
-    let (store, reserve) = (store.clone(), reserve.clone());
+    let roles: Vec<_> = config.node.roles.iter().map(Role::to_string).collect();
+    let encrypts = key_file(&config.storage).is_some();
+    let gateway_url = config.gateway.url.clone();
+    let store = store.clone();
+    let reserve = reserve.clone();
+
     Box::new(move || {
         let (total, free) = store.space();
         let stats = store.stats();
+        let report = v1::NodeReport {
+            unusable_dirs: store
+                .unusable_dirs()
+                .iter()
+                .map(|dir| dir.path.display().to_string())
+                .collect(),
+            storage_faults: store.faults(),
+            storage_warnings: store.warnings(),
+            encrypts,
+            gateway_url: gateway_url.clone(),
+        };
         v1::NodeInfo {
+            report: Some(report),
             chunks: stats.iter().map(|(_, stats)| stats.chunks).sum(),
             chunk_bytes: stats.iter().map(|(_, stats)| stats.chunk_bytes).sum(),
             damaged: stats.iter().map(|(_, stats)| stats.damaged).sum(),
@@ -389,10 +459,11 @@ fn local_node_info(
 fn uploader_options(
     config: &Config,
     data: &DataDir,
-    store: &ChunkStore,
+    store: &Arc<ChunkStore>,
     keys: KeyRing,
 ) -> UploaderOptions {
     UploaderOptions {
+        store: store.clone(),
         keys,
         node: data.identity.node,
         source_ip: source_ip(config),
@@ -407,7 +478,8 @@ fn uploader_options(
     }
 }
 
-/// Stops maintenance and seals what is being written. Each directory has a thread, so that none waits for another's disk.
+/// Stops maintenance and seals what is being written. Each directory has a thread, so that none
+/// waits for another's disk.
 fn close_storage(workers: &[MaintenanceWorker], store: &ChunkStore) {
     workers.iter().for_each(MaintenanceWorker::request_stop);
     std::thread::scope(|scope| {
@@ -418,6 +490,17 @@ fn close_storage(workers: &[MaintenanceWorker], store: &ChunkStore) {
     });
 }
 
+/// Binds `gateway.http_listen`, if it is an address and this node is a gateway.
+async fn bind_web_port(config: &Config) -> Result<Option<TcpListener>, Failure> {
+    match config.gateway.http_listen.parse::<SocketAddr>() {
+        Ok(addr) if config.node.roles.contains(&Role::Gateway) => {
+            Ok(Some(bind(addr, "--set gateway.http_listen=0.0.0.0:7481").await?))
+        }
+        _ => Ok(None),
+    }
+}
+
+/// `other` is the flag that the error suggests for choosing another port.
 async fn bind(addr: SocketAddr, other: &str) -> Result<TcpListener, Failure> {
     TcpListener::bind(addr).await.map_err(|error| {
         Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))
@@ -426,7 +509,12 @@ async fn bind(addr: SocketAddr, other: &str) -> Result<TcpListener, Failure> {
     })
 }
 
-fn meta_options(config: &Config, data: &DataDir, seeds: Seeds) -> Result<MetaOptions, Failure> {
+fn meta_options(
+    config: &Config,
+    data: &DataDir,
+    seeds: Seeds,
+    timing: Timing,
+) -> Result<MetaOptions, Failure> {
     let identity = &data.identity;
     let first =
         Command::Bootstrap { cluster: identity.cluster, node: node_spec(config), dirs: Vec::new() };
@@ -445,11 +533,13 @@ fn meta_options(config: &Config, data: &DataDir, seeds: Seeds) -> Result<MetaOpt
         seeds,
         snapshot_entries: config.metadata.snapshot_entries,
         tls: NodeTls::load(config, identity.node)?,
-        timing: timing_from_environment()?,
+        timing,
+        election_timeout: config.metadata.election_timeout.0,
     })
 }
 
-/// Reports failed syncs: the cluster remembers them, so that a directory does not look sound again after a restart.
+/// Reports failed syncs: the cluster remembers them, so that a directory does not look healthy
+/// again after a restart.
 async fn report_failed_fsyncs(
     meta: Meta,
     store: Arc<ChunkStore>,
@@ -468,9 +558,22 @@ async fn report_failed_fsyncs(
                 tracing::debug!(%failure, "cannot report storage faults now")
             }
             Err(failure) => {
-                tracing::warn!(%failure, "cannot report the state of this node's storage directories")
+                tracing::warn!(
+                    %failure,
+                    "cannot report the state of this node's chunk directories"
+                )
             }
         }
+    }
+}
+
+/// A new library begins at the lowest command version, and its leader raises that a moment later.
+/// A script's first command may be quicker, so this does it before any is answered.
+async fn raise_version_if_due(meta: &Meta) {
+    if meta.leader_term().is_some()
+        && let Err(failure) = meta.take_upgrade_step().await
+    {
+        tracing::warn!(%failure, "cannot raise the command version; will retry");
     }
 }
 

@@ -1,4 +1,5 @@
-//! `vsd snapshot`: saves the metadata of a stopped node to a file, and starts a new cluster from one.
+//! `vsd snapshot`: saves the metadata of a stopped node to a file, and starts a new cluster from
+//! one.
 //!
 //! Invariants:
 //! - A file gets its name once it is complete and durable, and never replaces another.
@@ -24,14 +25,16 @@ use vs_core::{
 };
 use vsd_core::meta::table::Role;
 
-use super::file_owner::FileOwner;
-use super::stopped_node::{NodeArgs, to_json};
-use crate::raft::rebuild::rebuild_state_if_damaged;
+use super::{
+    file_owner::FileOwner,
+    stopped_node::{NodeArgs, to_json},
+};
 use crate::{
     config::{Config, node_spec},
     join::data_dir,
     raft::{
         offline::{self, LoadedSnapshot},
+        rebuild::rebuild_state_if_damaged,
         snapshot_file::SnapshotInfo,
     },
     system::{print, rfc3339, wall_ms},
@@ -40,21 +43,19 @@ use crate::{
 #[derive(Debug, Subcommand)]
 pub(crate) enum SnapshotCommand {
     /// Write the metadata of a stopped node into a new file.
-    #[command(
-        after_help = "Examples:\n  vsd snapshot save /backup/v.snapshot --data-dir /srv/v\n  \
-                            vsd snapshot save /backup/v.snapshot --config /etc/vsd.toml --json"
-    )]
+    #[command(after_help = "Examples:\n  vsd snapshot save /backup/v.snapshot --data-dir \
+                            /srv/v\n  vsd snapshot save /backup/v.snapshot --config \
+                            /etc/vsd.toml --json")]
     Save(SaveArgs),
     /// Create a single-node cluster from a snapshot, in an empty data directory.
-    #[command(
-        after_help = "The old nodes come back, with their chunks, with `vsd serve --join ADDR`.\n\n\
-                            Examples:\n  vsd snapshot load /backup/v.snapshot --data-dir /srv/new\n  \
-                            vsd snapshot load /backup/v.snapshot --data-dir /srv/new --dry-run"
-    )]
+    #[command(after_help = "The old nodes come back, with their chunks, with `vsd serve --join \
+                            ADDR`.\n\nExamples:\n  vsd snapshot load /backup/v.snapshot \
+                            --data-dir /srv/new\n  vsd snapshot load /backup/v.snapshot \
+                            --data-dir /srv/new --dry-run")]
     Load(LoadArgs),
     /// Read a whole file, check it, and say what is in it.
-    #[command(after_help = "Examples:\n  vsd snapshot info /backup/v.snapshot\n  \
-                            vsd snapshot info /backup/v.snapshot --json | jq .videos")]
+    #[command(after_help = "Examples:\n  vsd snapshot info /backup/v.snapshot\n  vsd snapshot \
+                            info /backup/v.snapshot --json | jq .videos")]
     Info(InfoArgs),
 }
 
@@ -89,6 +90,7 @@ pub(crate) struct InfoArgs {
     json: bool,
 }
 
+/// Runs `vsd snapshot`.
 pub(crate) fn main(command: &SnapshotCommand) -> Result<(), Failure> {
     match command {
         SnapshotCommand::Save(args) => save(args),
@@ -102,6 +104,7 @@ fn save(args: &SaveArgs) -> Result<(), Failure> {
     if file.symlink_metadata().is_ok() {
         return Err(already_exists(file));
     }
+
     let config = args.place.config()?;
     let _owner = FileOwner::of_data_dir(&config);
     let data = data_dir::open_stopped(
@@ -109,13 +112,15 @@ fn save(args: &SaveArgs) -> Result<(), Failure> {
         &format!("vsd snapshot, process {}", std::process::id()),
     )?;
     rebuild_state_if_damaged(&data.meta())?;
-    let partial =
-        [file.as_os_str().to_owned(), OsString::from(".partial")].into_iter().collect::<OsString>();
+
+    let mut partial = OsString::from(file);
+    partial.push(".partial");
     let partial = PathBuf::from(partial);
     let saved = offline::save_snapshot(&data.meta(), data.identity.node, &partial, wall_ms())
         .map_err(Failure::from);
     let named = saved.and_then(|saved| publish_file(&partial, file).map(|()| saved));
     let saved = named.inspect_err(|_| {
+        // The first error is the one to report.
         let _ = fs::remove_file(&partial);
     })?;
     print_info(file, saved.index, Some(&saved), args.json)
@@ -194,8 +199,8 @@ fn text_of(file: &Path, bytes: u64, index: u64, saved: Option<&SnapshotInfo>) ->
         some => format!(", of which the last {some} may never have been acknowledged"),
     };
     text.push_str(&format!(
-        "cluster      {}, incarnation {}\nsaved        {} from {}\nup to entry  {index}{unconfirmed}\n\
-         in it        {} videos, {} assets, {} nodes\n",
+        "cluster      {}, incarnation {}\nsaved        {} from {}\nup to entry  \
+         {index}{unconfirmed}\nin it        {} videos, {} assets, {} nodes\n",
         saved.cluster,
         saved.incarnation,
         rfc3339(saved.saved_ms),
@@ -253,27 +258,33 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
             "the first node of a cluster needs the role `metadata`",
         ));
     }
+
     let root = &config.node.data_dir;
     let (index, saved) = verify_file(&args.file)?;
     if args.dry_run {
         let of = saved.map(|saved| format!(" of cluster {}", saved.cluster)).unwrap_or_default();
         data_dir::ensure_empty(root)?;
         return print(&format!(
-            "plan: a new node in {} becomes a cluster of one, with the metadata{of} up to entry {index}\n",
+            "plan: a new node in {} becomes a cluster of one, with the metadata{of} up to entry \
+             {index}\n",
             root.display()
         ));
     }
+
     let who = format!("vsd snapshot, process {}", std::process::id());
     let loaded = data_dir::create_from_snapshot(root, &who, |folder| {
         load_metadata(&args.file, folder, &config)
     })?;
+
     let addr = config.node.advertised_addr();
     eprintln!("hint: start it with `{}`", complete_hint("vsd serve"));
     eprintln!(
-        "hint: start the old nodes, which keep their chunks, with `vsd serve --join {addr} --data-dir DIR`"
+        "hint: start the old nodes, which keep their chunks, with `vsd serve --join {addr} \
+         --data-dir DIR`"
     );
     print(&format!(
-        "{} is the only node of cluster {}, incarnation {}, with its metadata up to entry {index}\n",
+        "{} is the only node of cluster {}, incarnation {}, with its metadata up to entry \
+         {index}\n",
         loaded.node, loaded.cluster, loaded.incarnation
     ))
 }

@@ -115,7 +115,7 @@ pub(crate) fn to_json(result: &impl Serialize) -> Result<String, Failure> {
         .map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))
 }
 
-/// Rows under headings, each with whether its cells are numbers.
+/// Formats rows under headings. Each heading comes with whether its column is aligned to the right.
 pub(crate) fn format_table(headings: &[(&str, bool)], rows: &[Vec<String>]) -> String {
     let chars = |text: &str| text.chars().count();
     let width = |at: usize| {
@@ -123,6 +123,7 @@ pub(crate) fn format_table(headings: &[(&str, bool)], rows: &[Vec<String>]) -> S
         cells.chain([chars(headings[at].0)]).max().unwrap_or(0)
     };
     let widths: Vec<_> = (0..headings.len()).map(width).collect();
+
     let heading: Vec<_> = headings.iter().map(|(name, _)| (*name).to_owned()).collect();
     let mut text = String::new();
     for row in std::iter::once(&heading).chain(rows) {
@@ -154,6 +155,7 @@ pub(crate) struct NodeArgs {
 }
 
 impl NodeArgs {
+    /// Loads the configuration, with these flags over the file and the environment.
     pub(crate) fn config(&self) -> Result<Config, Failure> {
         let dir = self.data_dir.as_ref().map(|dir| dir.to_string_lossy().into_owned());
         let overrides = dir.map(|dir| ("node.data_dir".to_owned(), dir)).into_iter().collect();

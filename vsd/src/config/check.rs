@@ -1,7 +1,6 @@
 //! Checks of values that their types cannot express.
 
-use std::path::PathBuf;
-use std::{net::SocketAddr, time::Duration};
+use std::{net::SocketAddr, path::PathBuf, time::Duration};
 
 use tracing_subscriber::{EnvFilter, filter::LevelFilter};
 use vs_client::cli::flags::{is_host_port, not_host_port};
@@ -15,7 +14,8 @@ use super::{
     units::ByteSize,
 };
 
-/// Lowest rate of maintenance, in bytes per second: below it a single chunk takes longer than a minute.
+/// Lowest rate of maintenance, in bytes per second: below it a single chunk takes longer than a
+/// minute.
 const MAINTENANCE_RATE_MIN: u64 = 64 << 10;
 /// Crates whose name alone is a log filter.
 const LOG_TARGETS: &[&str] =
@@ -27,18 +27,28 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     let mut found = Findings::default();
     found.check_node(node);
     found.check_log_level(&log.level);
+
     found.require(
         metadata.snapshot_entries >= 100,
         "metadata.snapshot_entries",
         "must be at least 100",
     );
+    found.require(
+        (Duration::from_millis(400)..=Duration::from_secs(2))
+            .contains(&metadata.election_timeout.0),
+        "metadata.election_timeout",
+        "must lie between 400ms and 2s",
+    );
+
     found.check_storage(storage, &config.chunk_dirs());
     found.check_gateway(gateway);
+
     found.check_percent("upload.spool_full_percent", upload.spool_full_percent);
     let is_below = upload.spool_full_percent <= storage.full_percent;
     found.require(is_below, "upload.spool_full_percent", "must not be above storage.full_percent");
     let why = format!("{} is not between 1 and 64", upload.concurrency);
     found.require((1..=64).contains(&upload.concurrency), "upload.concurrency", why);
+
     found.require(media.memory_max.0 >= 256 << 20, "media.memory_max", "must be at least 256MiB");
     let is_within = (Duration::from_secs(1)..=media.timeout.0).contains(&media.stall_timeout.0);
     found.require(
@@ -46,6 +56,7 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
         "media.stall_timeout",
         "must be at least 1s and not above media.timeout",
     );
+
     for (key, path) in [
         ("node.data_dir", &node.data_dir),
         ("media.ffmpeg", &media.ffmpeg),
@@ -85,6 +96,7 @@ impl Findings {
             "node.advertise",
             why,
         );
+
         for (key, text) in [("node.zone", &node.zone), ("node.advertise", advertise)] {
             let why = format!("is longer than {NODE_TEXT_CHARS_MAX} characters");
             self.require(text.chars().count() <= NODE_TEXT_CHARS_MAX, key, why);
@@ -102,6 +114,7 @@ impl Findings {
         let has_only = |text: &str, marks: &str| {
             !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || marks.contains(c))
         };
+
         for host in &gateway.hosts {
             self.require(
                 has_only(host, "-._"),
@@ -110,13 +123,16 @@ impl Findings {
             );
         }
         for origin in &gateway.cors_origins {
-            let is_origin = matches!(origin.split_once("://"), Some(("http" | "https", host)) if has_only(host, "-._:[]"));
+            let parts = origin.split_once("://");
+            let is_origin =
+                matches!(parts, Some(("http" | "https", host)) if has_only(host, "-._:[]"));
             self.require(
                 is_origin,
                 "gateway.cors_origins",
                 format!("`{origin}` is not an origin like https://example.org"),
             );
         }
+
         let is_addr =
             gateway.http_listen.is_empty() || gateway.http_listen.parse::<SocketAddr>().is_ok();
         self.require(is_addr, "gateway.http_listen", "is not an address like 0.0.0.0:7480");
@@ -125,8 +141,10 @@ impl Findings {
         self.require(
             gateway.url.is_empty() || is_url,
             "gateway.url",
-            "is not an origin like https://films.example.org",
+            "is not an origin like https://films.example.org: the library needs a host name of \
+             its own, and no path",
         );
+
         let is_pair =
             gateway.certificate.as_os_str().is_empty() == gateway.key.as_os_str().is_empty();
         self.require(is_pair, "gateway.key", "and gateway.certificate are needed together");
@@ -151,7 +169,8 @@ impl Findings {
             && filter.split(',').all(is_meant)
             && EnvFilter::try_new(filter).is_ok();
         let why = format!(
-            "`{filter}` is not error, warn, info, debug, trace or a list like info,vsd::upload=debug"
+            "`{filter}` is not error, warn, info, debug, trace or a list like \
+             info,vsd::upload=debug"
         );
         self.require(is_valid, "log.level", why);
     }
@@ -175,6 +194,7 @@ impl Findings {
                 format!("{shown} is named twice"),
             );
         }
+
         for dir in &storage.plain_dirs {
             self.require(
                 chunk_dirs.contains(dir),
@@ -182,6 +202,7 @@ impl Findings {
                 format!("{} is not in storage.dirs", dir.display()),
             );
         }
+
         self.check_percent("storage.full_percent", storage.full_percent);
         self.check_percent("storage.warn_percent", storage.warn_percent);
         self.check_percent("storage.compact_garbage_percent", storage.compact_garbage_percent);
@@ -192,6 +213,7 @@ impl Findings {
             let why = format!("must be at least {}/s", ByteSize(MAINTENANCE_RATE_MIN));
             self.require(rate.0 >= MAINTENANCE_RATE_MIN, key, why);
         }
+
         let intervals = Duration::from_secs(60)..=Duration::from_millis(SCRUB_DEADLINE_MS);
         let why = "must be at least 1min and at most 30d";
         self.require(intervals.contains(&storage.scrub_interval.0), "storage.scrub_interval", why);

@@ -7,6 +7,7 @@ use std::{
     time::Duration,
 };
 
+use axum::http::Uri;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use vsd_core::meta::table::{NodeSpec, Role};
@@ -28,6 +29,7 @@ pub struct Config {
     pub limits: LimitsConfig,
 }
 
+/// The section `[node]`: the node's data directory, roles and addresses.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct NodeConfig {
@@ -40,10 +42,11 @@ pub struct NodeConfig {
     pub advertise: String,
     pub zone: String,
     pub insecure: bool,
-    /// Of a join token. Empty means none.
+    /// The file with a join token. Empty means none.
     pub token_file: PathBuf,
 }
 
+/// The section `[log]`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct LogConfig {
@@ -51,6 +54,7 @@ pub struct LogConfig {
     pub format: LogFormat,
 }
 
+/// How log lines are written to standard error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LogFormat {
@@ -58,13 +62,16 @@ pub enum LogFormat {
     Json,
 }
 
+/// The section `[metadata]`: Raft's snapshots and elections, and upgrades.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct MetadataConfig {
     pub snapshot_entries: u64,
     pub upgrade_delay: HumanDuration,
+    pub election_timeout: HumanDuration,
 }
 
+/// The section `[storage]`: the chunk directories, their maintenance, and encryption at rest.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct StorageConfig {
@@ -76,11 +83,12 @@ pub struct StorageConfig {
     pub scrub_interval: HumanDuration,
     pub compact_rate: ByteRate,
     pub compact_garbage_percent: u8,
-    /// Empty means the systemd credential `storage-key`, or no encryption.
+    /// Empty means the systemd credential `storage-key`, or else no encryption at rest.
     pub key_file: PathBuf,
     pub plain_dirs: Vec<PathBuf>,
 }
 
+/// The section `[upload]`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct UploadConfig {
@@ -88,6 +96,7 @@ pub struct UploadConfig {
     pub spool_full_percent: u8,
 }
 
+/// The section `[media]`: where ffmpeg and ffprobe are, and their limits.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct MediaConfig {
@@ -98,6 +107,7 @@ pub struct MediaConfig {
     pub timeout: HumanDuration,
 }
 
+/// The section `[gateway]`: how browsers and players reach the node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct GatewayConfig {
@@ -113,7 +123,7 @@ pub struct GatewayConfig {
     pub proxies: Vec<String>,
 }
 
-/// On each node. 0 means no limit.
+/// The section `[limits]`. Each limit applies to each node separately, and 0 means no limit.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct LimitsConfig {
@@ -142,7 +152,7 @@ impl Default for LimitsConfig {
     }
 }
 
-/// An entry of `gateway.proxies`.
+/// Parses an entry of `gateway.proxies`: a network or a single address.
 pub(crate) fn parse_network(text: &str) -> Option<IpNet> {
     text.parse().or_else(|_| text.parse::<IpAddr>().map(IpNet::from)).ok()
 }
@@ -207,6 +217,7 @@ impl NodeConfig {
         !self.listen.ip().is_loopback() && !self.insecure
     }
 
+    /// The advertised address without its port.
     pub(crate) fn advertised_host(&self) -> String {
         self.advertised_addr().rsplit_once(':').unwrap_or_default().0.to_owned()
     }
@@ -223,6 +234,8 @@ impl Default for MetadataConfig {
         Self {
             snapshot_entries: 20_000,
             upgrade_delay: HumanDuration(Duration::from_secs(7 * 86_400)),
+            // some heartbeats and a slow sync
+            election_timeout: HumanDuration(Duration::from_millis(400)),
         }
     }
 }
@@ -311,10 +324,21 @@ impl Config {
         .into()
     }
 
+    /// The names and addresses by which browsers may reach this node, for its certificate.
+    pub(crate) fn certified_hosts(&self) -> Vec<String> {
+        let url = self.gateway.url.parse::<Uri>().ok();
+        let of_url =
+            url.as_ref().and_then(Uri::host).map(|host| host.trim_matches(['[', ']']).to_owned());
+        self.own_hosts().into_iter().chain(self.gateway.hosts.clone()).chain(of_url).collect()
+    }
+
     /// Where browsers reach a library with accounts.
     pub(crate) fn web_url(&self) -> String {
+        if !self.gateway.url.is_empty() {
+            return self.gateway.url.trim_end_matches('/').to_owned();
+        }
+
         match self.gateway.http_listen.parse::<SocketAddr>() {
-            _ if !self.gateway.url.is_empty() => self.gateway.url.trim_end_matches('/').to_owned(),
             Ok(plain) if plain.ip().is_unspecified() => {
                 format!("http://{}:{}", *REACHABLE_HOST, plain.port())
             }
@@ -323,7 +347,7 @@ impl Config {
         }
     }
 
-    /// The directories of chunks.
+    /// The chunk directories: `storage.dirs`, or else `chunks` in the data directory.
     pub(crate) fn chunk_dirs(&self) -> Vec<PathBuf> {
         if self.storage.dirs.is_empty() {
             vec![self.node.data_dir.join("chunks")]

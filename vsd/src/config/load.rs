@@ -40,6 +40,7 @@ impl Config {
         for (key, text) in &sources.overrides {
             values.add(key, parse_value(key, text), String::new());
         }
+
         let Values { table, places, mut mistakes } = values;
         let mut config: Self =
             table.try_into().map_err(|error: toml::de::Error| config_error(error.message()))?;
@@ -47,6 +48,7 @@ impl Config {
         for (key, why) in wrong_values(&config) {
             mistakes.push(format!("{}{key}: {why}", places.get(key).map_or("", String::as_str)));
         }
+
         match &mistakes[..] {
             [] => Ok(config),
             [only] => Err(config_error(only)),
@@ -65,7 +67,8 @@ impl Config {
             &mut self.media.ffmpeg,
             &mut self.media.ffprobe,
         ];
-        for path in paths.into_iter().chain(&mut self.storage.dirs) {
+        let chunk_dirs = self.storage.dirs.iter_mut().chain(&mut self.storage.plain_dirs);
+        for path in paths.into_iter().chain(chunk_dirs) {
             // earlier builds made a folder named `~`, and a library in it stays in use
             if let Ok(below) = path.strip_prefix("~")
                 && !path.join("node.toml").exists()
@@ -96,6 +99,7 @@ impl Values {
                 .filter(|line| !line.trim().is_empty())
                 .fold(failure, Failure::because)
         })?;
+
         let mut entries = Vec::new();
         for (section, value) in file {
             match value {
@@ -105,6 +109,7 @@ impl Values {
                 value => entries.push((section, value)),
             }
         }
+
         for (key, value) in entries {
             let line = line_of(&text, &key).map(|line| format!(":{line}")).unwrap_or_default();
             self.add(&key, Ok(value), format!("{}{line}: ", path.display()));
@@ -196,6 +201,7 @@ fn line_of(text: &str, key: &str) -> Option<usize> {
     Some(text[..key.span()?.start].matches('\n').count() + 1)
 }
 
+/// The `VSD_…` variables of this process, without those that are not valid Unicode.
 pub(crate) fn environment() -> Vec<(String, String)> {
     std::env::vars_os()
         .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))

@@ -1,7 +1,9 @@
-//! The daemon's configuration: a TOML file, overridden by the environment, then by `--set` and flags.
+//! The daemon's configuration: a TOML file, overridden by the environment, then by `--set` and
+//! flags.
 //!
 //! Invariants:
-//! - Every key has a default, an environment twin `VSD_SECTION_KEY`, and a line in `config/vsd.toml` (a test holds them equal).
+//! - Every key has a default, an environment variable `VSD_SECTION_KEY`, and a line in
+//!   `config/vsd.toml` (a test holds them equal).
 //! - Unknown keys, wrong units and impossible values are errors that name where they stand.
 
 mod check;

@@ -1,113 +1,102 @@
-//! Nodes, consensus, jobs and totals as JSON: once, or as server-sent events whenever they change.
+//! Nodes, consensus, jobs and totals as JSON.
 
-use std::{
-    collections::HashMap, convert::Infallible, sync::atomic::Ordering::Relaxed, time::Duration,
-};
+use std::{sync::atomic::Ordering::Relaxed, time::Duration};
 
-use axum::{
-    extract::State,
-    http::StatusCode,
-    response::{
-        IntoResponse,
-        sse::{Event, KeepAlive, Sse},
-    },
-};
-use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
-use tokio::{sync::mpsc, time::timeout};
-use tokio_stream::wrappers::ReceiverStream;
-use tonic::Request;
-use vs_client::json::{
-    cluster::{ClusterRow, JobRow, NodeRow, RepairRow},
-    values::non_empty,
+use axum::{extract::State, http::StatusCode, response::IntoResponse};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tokio::time::timeout;
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
+use vs_json::{
+    cluster::{ClusterRow, JobRow},
     video::RedundancyRow,
 };
-use vs_core::{
-    error::{ErrorCode, Failure},
-    limit::PAGE_ITEMS_MAX,
-};
-use vs_wire::v1::{self, Consistency, admin_server::Admin};
+use vs_wire::v1::{self, Consistency};
 
 use super::{
     guard::API_VERSION,
-    http::{Params, Reply, json_reply},
+    json::{Health, HealthStatus, Page, Totals},
     state::{Gateway, Shared},
-    videos::{ListParams, page_json},
 };
-use crate::caller::{REQUEST, this_request};
+use crate::{
+    admin::{problems::Severity, status::Survey},
+    call::Call,
+    http::{problem::Reply, request::Params, response::json},
+};
 
-const EVENT_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a status waits for what only the leader knows.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(1);
 
-#[derive(Debug, Default, Deserialize)]
+/// The query string of a list that has no filter.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct Paging {
+    /// 1 to 1,000; 100 by default.
     limit: u32,
+    /// `next` of the page before.
     page_token: String,
 }
 
-fn list_json(items: impl Iterator<Item = impl Serialize>, next: &str) -> Value {
-    json!({ "items": items.collect::<Vec<_>>(), "next": non_empty(next) })
-}
-
-fn nodes_json(nodes: &[v1::NodeInfo]) -> Value {
-    list_json(nodes.iter().filter(|node| !node.hidden).map(|node| NodeRow::new(node, None)), "")
-}
-
 pub(super) async fn nodes(State(gateway): Shared) -> Reply {
-    json_reply(nodes_json(&gateway.services.node_infos(&gateway.catch_up().await.view())?))
+    let meta = &gateway.services.meta;
+    let nodes = meta.node_infos(&meta.freshest().await.view())?;
+    Ok(json(&Page::of_nodes(&nodes)))
 }
 
 pub(super) async fn consensus(State(gateway): Shared) -> Reply {
-    json_reply(ClusterRow::new(&gateway.services.meta.cluster_state()))
+    Ok(json(&ClusterRow::new(&gateway.services.meta.cluster_state())))
 }
 
 pub(super) async fn redundancy(
     State(gateway): Shared,
+    call: Call,
     Params(Paging { limit, page_token }): Params<Paging>,
 ) -> Reply {
-    let page = gateway
-        .services
-        .list_redundancies(v1::ListRedundancyRequest { limit, page_token, ..Default::default() })
-        .await?;
-    json_reply(list_json(page.items.iter().map(RedundancyRow::new), &page.next_page_token))
+    let request = v1::ListRedundancyRequest { limit, page_token, ..Default::default() };
+    let page = gateway.library().list_redundancies(&call.caller, request).await?;
+    Ok(json(&Page::new(page.items.iter().map(RedundancyRow::new), &page.next_page_token)))
 }
 
 pub(super) async fn jobs(
     State(gateway): Shared,
     Params(Paging { limit, page_token }): Params<Paging>,
 ) -> Reply {
-    let page = gateway
-        .services
-        .jobs(v1::ListJobsRequest { limit, page_token, ..Default::default() })
-        .await?;
-    json_reply(list_json(page.items.iter().map(JobRow::new), &page.next_page_token))
+    let request = v1::ListJobsRequest { limit, page_token, ..Default::default() };
+    let page = gateway.services.jobs(request).await?;
+    Ok(json(&Page::new(page.items.iter().map(JobRow::new), &page.next_page_token)))
 }
 
-pub(super) async fn health(State(gateway): Shared) -> Reply {
+pub(super) async fn health(State(gateway): Shared, call: Call) -> Reply {
     let has_quorum = gateway.services.meta.read().await.is_ok();
-    let status = gateway.services.build_status(Consistency::Stale).await?;
-    let (_, catalog) = gateway.services.meta.catalog().await.map_err(Failure::from)?;
-    let is_degraded = catalog.assets().any(|(_, asset, _)| asset.is_damaged)
-        || status.nodes.iter().any(|node| node.state == "down");
-    let (code, word) = match (has_quorum, is_degraded) {
-        (false, _) => (StatusCode::SERVICE_UNAVAILABLE, "no_quorum"),
-        (true, true) => (StatusCode::OK, "degraded"),
-        (true, false) => (StatusCode::OK, "ok"),
+    let Survey { status, problems, .. } = gateway.services.survey(&call.caller).await?;
+    let is_degraded = problems.iter().any(|problem| problem.severity == Severity::Failure);
+    let (code, health) = match (has_quorum, is_degraded) {
+        (false, _) => (StatusCode::SERVICE_UNAVAILABLE, HealthStatus::NoQuorum),
+        (true, true) => (StatusCode::OK, HealthStatus::Degraded),
+        (true, false) => (StatusCode::OK, HealthStatus::Ok),
     };
-    let totals = json!({
-        "videos": status.videos_by_status, "views": catalog.assets().map(|(.., usage)| usage.views).sum::<u64>(),
-        "logical_bytes": status.logical_bytes, "physical_bytes": status.physical_bytes,
-        "served_bytes": gateway.chunks.served_bytes.load(Relaxed),
-    });
-    let body = json!({
-        "status": word, "api_version": API_VERSION, "version": status.version, "notes": status.notes, "totals": totals,
-    });
-    Ok((code, json_reply(body)).into_response())
+
+    let (_, catalog) = gateway.services.meta.catalog().await.map_err(Failure::from)?;
+    let totals = Totals {
+        videos: status.videos_by_status.into_iter().collect(),
+        views: catalog.assets().map(|(.., usage)| usage.views).sum(),
+        logical_bytes: status.logical_bytes,
+        physical_bytes: status.physical_bytes,
+        served_bytes: gateway.all_served_bytes.load(Relaxed),
+    };
+
+    let body = Health {
+        status: health,
+        api_version: API_VERSION,
+        version: status.version,
+        notes: status.notes,
+        totals,
+    };
+    Ok((code, json(&body)).into_response())
 }
 
 impl Gateway {
+    /// The jobs that have not ended. None if the leader does not tell their progress in time.
     pub(super) async fn open_jobs(&self) -> Option<Vec<v1::Job>> {
         let request = v1::ListJobsRequest {
             consistency: Consistency::Stale.into(),
@@ -118,49 +107,9 @@ impl Gateway {
         Some(page.items.into_iter().filter(|job| job.ended_at_ms.is_none()).collect())
     }
 
+    /// What repair does. None if the leader does not answer in time.
     pub(super) async fn repair(&self) -> Option<v1::RepairStatusResponse> {
-        let asked = self.services.repair_status(Request::new(v1::RepairStatusRequest::default()));
-        Some(timeout(LEADER_TIMEOUT, asked).await.ok()?.ok()?.into_inner())
+        let asking = self.services.repair.repair_status(v1::RepairStatusRequest::default());
+        timeout(LEADER_TIMEOUT, Box::pin(asking)).await.ok()?.ok()
     }
-
-    /// Each kind of event, if it is known now.
-    async fn watched(&self) -> [(&'static str, Option<Value>); 5] {
-        let newest = ListParams::default();
-        let (jobs, repair, videos) =
-            tokio::join!(self.open_jobs(), self.repair(), self.list(&newest, Consistency::Stale));
-        let state = self.services.meta.cluster_state();
-        [
-            ("cluster", Some(json!(ClusterRow::new(&state)))),
-            ("nodes", Some(nodes_json(&state.nodes))),
-            ("jobs", jobs.map(|jobs| list_json(jobs.iter().map(JobRow::new), ""))),
-            ("repair", repair.map(|repair| json!(RepairRow::new(&repair)))),
-            ("videos", videos.ok().map(page_json)),
-        ]
-    }
-}
-
-pub(super) async fn events(State(gateway): Shared) -> Reply {
-    let slot = gateway.event_slots.clone().try_acquire_owned();
-    let slot = slot.map_err(|_| {
-        Failure::new(ErrorCode::Busy, "too many clients follow the events of this node")
-    })?;
-    let (sender, events) = mpsc::channel::<Result<_, Infallible>>(1);
-    tokio::spawn(REQUEST.scope(this_request(), async move {
-        let (_slot, mut sent, mut shutdown) =
-            (slot, HashMap::new(), gateway.services.shutdown.clone());
-        while !sender.is_closed() {
-            for (name, value) in gateway.watched().await {
-                if let Some(value) = value.filter(|value| sent.get(name) != Some(value)) {
-                    drop(
-                        sender.send(Ok(Event::default().event(name).data(value.to_string()))).await,
-                    );
-                    sent.insert(name, value);
-                }
-            }
-            if timeout(EVENT_INTERVAL, shutdown.wait_for(|stops| *stops)).await.is_ok() {
-                return;
-            }
-        }
-    }));
-    Ok(Sse::new(ReceiverStream::new(events)).keep_alive(KeepAlive::default()).into_response())
 }

@@ -1,13 +1,14 @@
 //! Keeps other web sites away from the library, and sets the headers that every answer has.
 //!
-//! A site can point its own name at this node (DNS rebinding), so `Host` must be a name that no stranger controls. It can
-//! also send requests from its own origin, which may be an IP address, so an `Origin` must be this site or a configured one.
+//! A site can point its own name at this node (DNS rebinding), so `Host` must be a name that no
+//! stranger controls. It can also send requests from its own origin, which may be an IP address, so
+//! an `Origin` must be this site or a configured one.
 
 use std::{net::IpAddr, sync::Arc};
 
 use axum::{
     extract::{Request, State},
-    http::{HeaderValue, Method, StatusCode, header, uri::Authority},
+    http::{HeaderValue, Method, StatusCode, header},
     middleware::Next,
     response::{IntoResponse, Response},
 };
@@ -16,8 +17,14 @@ use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 use vsd_core::access::caller::Caller;
 
-use super::http::{Problem, header_text};
-use crate::{caller::this_request, config::Config};
+use crate::{
+    call::Call,
+    config::Config,
+    http::{
+        problem::Problem,
+        request::{header_text, host_of, name_of},
+    },
+};
 
 /// Rises when a route or a key goes, or changes its meaning.
 pub(super) const API_VERSION: &str = "1";
@@ -39,11 +46,30 @@ const CORS_HEADERS: [(&str, &str); 3] = [
     ("access-control-expose-headers", "*"),
 ];
 
+/// A Chromecast or the page of another site may read below a link, and do nothing else.
+const LINK_CORS_HEADERS: [(&str, &str); 5] = [
+    ("access-control-allow-origin", "*"),
+    ("access-control-allow-methods", "GET, HEAD"),
+    ("access-control-allow-headers", "*"),
+    ("access-control-expose-headers", "*"),
+    ("cross-origin-resource-policy", "cross-origin"),
+];
+
+/// The sites whose pages may read an answer.
+enum Readers {
+    ThisSite,
+    Origin(HeaderValue),
+    Any,
+}
+
+/// The host names and origins that this gateway answers to.
 #[derive(Debug)]
 pub(super) struct AllowedNames {
     /// The advertised name, and those of the machine.
     own: Vec<String>,
+    /// `gateway.hosts`.
     configured: Vec<String>,
+    /// Where browsers reach the library.
     url: String,
     cors_origins: Vec<String>,
     cluster: watch::Receiver<Arc<v1::ClusterState>>,
@@ -60,42 +86,47 @@ impl AllowedNames {
         }
     }
 
-    /// Returns the origin that CORS lets read the answer, if it is another one.
-    fn check(&self, request: &Request) -> Result<Option<HeaderValue>, Failure> {
+    /// Refuses a request of another site, or says whose pages may read its answer.
+    fn check(&self, call: &Call, request: &Request) -> Result<Readers, Failure> {
+        // With accounts, a site that points its name here gets nothing, because it has no cookie.
+        let has_accounts = !matches!(call.caller, Caller::Anybody);
         let host = host_of(request);
-        let name = host.map(name_of).unwrap_or_default();
+        if !has_accounts {
+            self.check_name(&host.map(name_of).unwrap_or_default())?;
+        }
+
+        if reads_link(call, request) {
+            return Ok(Readers::Any);
+        }
+        let Some(origin) = header_text(request.headers(), header::ORIGIN) else {
+            return Ok(Readers::ThisSite);
+        };
+
+        // A proxy in front may send another `Host` than the browser did.
+        let site = origin.split_once("://").map_or("", |(_, site)| site);
+        let is_own_url = has_accounts && origin == self.url;
+        if host == Some(site) || is_own_url || contains(&self.configured, site) {
+            return Ok(Readers::ThisSite);
+        }
+
+        let is_read_by_node = request.method() == Method::GET && self.is_node(site);
+        if is_read_by_node || contains(&self.cors_origins, origin) {
+            return Ok(Readers::Origin(request.headers()[header::ORIGIN].clone()));
+        }
+
+        let what = format!("pages of `{origin}` may not use this library");
+        Err(Failure::new(ErrorCode::Denied, what).hint("add it to gateway.cors_origins"))
+    }
+
+    fn check_name(&self, name: &str) -> Result<(), Failure> {
         let is_ip = name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
-        // with accounts such a site gets nothing, because it lacks the cookie
-        if matches!(this_request().caller, Caller::Anybody)
-            && !is_ip
-            && !contains(&self.own, &name)
-            && !contains(&self.configured, &name)
-        {
-            return Err(Failure::new(
-                ErrorCode::Denied,
-                format!("this library does not answer to the name `{name}`"),
-            )
-            .hint("use its IP address, or add the name to gateway.hosts"));
+        if is_ip || contains(&self.own, name) || contains(&self.configured, name) {
+            return Ok(());
         }
-        let Some(origin) = header_text(request.headers(), header::ORIGIN) else { return Ok(None) };
-        let site = origin.split_once("://").unwrap_or_default().1;
-        // a proxy in front may send another `Host` than the browser did
-        if host == Some(site)
-            || origin == self.url && !matches!(this_request().caller, Caller::Anybody)
-            || contains(&self.configured, site)
-        {
-            return Ok(None);
-        }
-        if contains(&self.cors_origins, origin)
-            || (request.method() == Method::GET && self.is_node(site))
-        {
-            return Ok(request.headers().get(header::ORIGIN).cloned());
-        }
-        Err(Failure::new(
-            ErrorCode::Denied,
-            format!("pages of `{origin}` may not use this library"),
-        )
-        .hint("add it to gateway.cors_origins"))
+
+        let what = format!("this library does not answer to the name `{name}`");
+        Err(Failure::new(ErrorCode::Denied, what)
+            .hint("use its IP address, or add the name to gateway.hosts"))
     }
 
     /// The page of a gateway that has died goes on playing here.
@@ -104,48 +135,51 @@ impl AllowedNames {
         let is_it = |node: &v1::NodeInfo| {
             node.addr.eq_ignore_ascii_case(site) || numeric.as_ref() == Some(&node.addr)
         };
-        self.cluster.borrow().nodes.iter().any(|node| node.state != "out" && is_it(node))
+        self.cluster.borrow().nodes.iter().any(|node| !node.is_removed() && is_it(node))
     }
 }
 
-pub(crate) fn host_of(request: &Request) -> Option<&str> {
-    request
-        .uri()
-        .authority()
-        .map(Authority::as_str)
-        .or(header_text(request.headers(), header::HOST))
+/// Whether a request, or the one that it is the preflight of, only reads below `/s/`. The secret of
+/// a link is in its path and no cookie counts there, so a site without the secret gets nothing.
+fn reads_link(call: &Call, request: &Request) -> bool {
+    let method = preflight_method(request).unwrap_or(request.method().as_str());
+    call.link.is_some() && matches!(method, "GET" | "HEAD")
 }
 
-pub(crate) fn name_of(host: &str) -> String {
-    host.parse::<Authority>()
-        .map(|host| host.host().trim_end_matches('.').to_owned())
-        .unwrap_or_default()
+fn preflight_method(request: &Request) -> Option<&str> {
+    let asked = header_text(request.headers(), header::ACCESS_CONTROL_REQUEST_METHOD);
+    asked.filter(|_| request.method() == Method::OPTIONS)
 }
 
 fn contains(names: &[String], name: &str) -> bool {
     !name.is_empty() && names.iter().any(|known| known.eq_ignore_ascii_case(name))
 }
 
+/// The middleware in front of every route of the gateway.
 pub(super) async fn guard(
     State(names): State<Arc<AllowedNames>>,
+    call: Call,
     request: Request,
     next: Next,
 ) -> Response {
-    let is_preflight = request.method() == Method::OPTIONS
-        && request.headers().contains_key(header::ACCESS_CONTROL_REQUEST_METHOD);
-    let mut response = match names.check(&request) {
+    let readers = names.check(&call, &request);
+    let answer_other_site = async |request: Request, next: Next| match preflight_method(&request) {
+        Some(_) => StatusCode::NO_CONTENT.into_response(),
+        None => next.run(request).await,
+    };
+
+    let mut response = match readers {
         Err(failure) => Problem::from(failure).into_response(),
-        Ok(None) => next.run(request).await,
-        Ok(Some(origin)) => {
-            let response = if is_preflight {
-                StatusCode::NO_CONTENT.into_response()
-            } else {
-                next.run(request).await
-            };
-            ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin)], CORS_HEADERS, response)
-                .into_response()
+        Ok(Readers::ThisSite) => next.run(request).await,
+        Ok(Readers::Origin(origin)) => {
+            let allowed = [(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin)];
+            (allowed, CORS_HEADERS, answer_other_site(request, next).await).into_response()
+        }
+        Ok(Readers::Any) => {
+            (LINK_CORS_HEADERS, answer_other_site(request, next).await).into_response()
         }
     };
+
     for (name, value) in DEFAULT_HEADERS {
         response.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
     }

@@ -1,19 +1,29 @@
 //! The gateway: web pages, HLS and DASH, uploads and the JSON API, over HTTP on the node's port.
 //!
+//! The gate (`port/gate.rs` and `port/pass.rs`) has found the caller of a request, and has checked
+//! the permission (`Need`) that its route requires in [`routes`]. Here `guard` checks its `Host`
+//! and `Origin`, and it then reaches its handler. A handler that has an argument `call: Call` gets
+//! the caller in it. It gives that to a service, such as [`crate::library`], and turns the result
+//! into JSON, a page or a playlist.
+//!
 //! Invariants:
-//! - It stores nothing. Chunks come through `vs-client` and are verified, so it needs no storage of its own.
+//! - It stores nothing. Chunks are fetched from the nodes that have them and are verified, so it
+//!   needs no storage of its own.
 //! - Playing needs no quorum.
-//! - Every route is behind [`guard`], and in `proto/openapi.json`.
+//! - Every route is behind `guard`.
 
 mod cluster;
-pub(crate) mod guard;
-pub(crate) mod http;
+mod events;
+mod form;
+mod guard;
+mod json;
 mod media;
+mod original;
 pub(crate) mod routes;
 pub(crate) mod state;
 mod streams;
 mod thumbnails;
-mod tus;
+pub(crate) mod tus;
 mod uploads;
 mod videos;
-pub(crate) mod web;
+mod web;

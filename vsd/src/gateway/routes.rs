@@ -1,99 +1,261 @@
-//! Every route of the gateway.
+//! Every route of the gateway, with what its caller needs and how the OpenAPI file describes it.
+//!
+//! Links have no routes of their own. The gate turns `/s/SECRET` into `/watch/{id}`, and
+//! `/s/SECRET/FILE` into `/videos/{id}/FILE`, with the video of the link.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use axum::{
     Extension, Router,
     handler::Handler,
     http::StatusCode,
     middleware::{from_fn, from_fn_with_state, map_request},
-    routing::{self, MethodRouter},
 };
+use vs_json::{
+    cluster::{ClusterRow, JobRow, NodeRow},
+    video::{RedundancyRow, SessionRow},
+};
+use vsd_core::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    cluster,
-    guard::guard,
-    http::{Problem, invalid, limit_idle_time, not_found, typed},
+    cluster, events, form,
+    guard::{API_VERSION, guard},
+    json::{Health, Manifest, Page, Video, VideoDetail, Views},
+    original,
     state::Gateway,
-    streams, thumbnails, tus, uploads, videos,
+    streams::{self, DASH, HLS},
+    thumbnails, tus, uploads, videos,
     web::{frame, library, login, status, upload, watch},
 };
+use crate::{
+    http::{
+        openapi,
+        problem::{Problem, invalid, not_found},
+        request::limit_idle_time,
+        response::{JSON, typed},
+        route::{Header, Route, RouteSpec, router_of},
+    },
+    operations::probes,
+};
 
-const OPENAPI: &str = include_str!("../../../proto/openapi.json");
+// Besides these there are `Need::Play`, which is the scope `read` or a link to the video,
+// `Need::Download`, which is that scope or a link that allows downloads, and `Need::Account`, which
+// is any token of an account.
+const READ: Need = Need::Scope(Scope::Read);
+const UPLOAD: Need = Need::Scope(Scope::Upload);
+const OPERATE: Need = Need::Scope(Scope::Operate);
 
-macro_rules! routes {
-    ($($method:ident $path:literal => $handler:expr,)*) => {
-        vec![$((stringify!($method), $path, routing::$method($handler)),)*]
-    };
+const HTML: &str = "text/html";
+const ANY_TYPE: &str = "*/*";
+const URL_ENCODED: &str = "application/x-www-form-urlencoded";
+const ORIGINAL_TYPES: [&str; 3] = ["video/*", "audio/*", "application/octet-stream"];
+
+static OPENAPI: LazyLock<String> =
+    LazyLock::new(|| format!("{:#}\n", openapi::describe(&all_specs(), API_VERSION)));
+
+type Routes = Vec<Route<Arc<Gateway>>>;
+
+fn page_routes() -> Routes {
+    vec![
+        Route::new("GET /", READ, library::page)
+            .summary("The library page")
+            .query::<library::Shown>()
+            .gives(HTML),
+        Route::new("GET /watch/{id}", Need::Play, watch::page)
+            .summary("The page of a video")
+            .gives(HTML),
+        Route::new("POST /watch/{id}", UPLOAD, watch::change)
+            .summary("Its forms: save, trash or restore")
+            .takes::<watch::PageForm>(URL_ENCODED)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+        Route::new("GET /login", Need::Nothing, login::page).summary("The log-in page").gives(HTML),
+        Route::new("POST /login", Need::Nothing, login::login)
+            .summary("Log in")
+            .takes::<login::LoginForm>(URL_ENCODED)
+            .answers(StatusCode::SEE_OTHER, "Sets the session cookie")
+            .answers(StatusCode::UNAUTHORIZED, "Wrong name or password")
+            .answers(StatusCode::TOO_MANY_REQUESTS, "Too many wrong passwords"),
+        Route::new("POST /logout", Need::Nothing, login::logout)
+            .summary("End the session")
+            .answers(StatusCode::SEE_OTHER, "To the log-in page"),
+        Route::new("GET /status", OPERATE, status::page).summary("The status page").gives(HTML),
+        Route::new("GET /upload", UPLOAD, upload::page)
+            .summary("The upload page")
+            .query::<upload::Posted>()
+            .gives(HTML),
+        Route::new("GET /assets/{version}/{file}", Need::Nothing, frame::asset)
+            .summary("Style sheet, scripts and icon")
+            .gives(ANY_TYPE),
+    ]
 }
 
-fn routes() -> Vec<(&'static str, &'static str, MethodRouter<Arc<Gateway>>)> {
-    let tus = || from_fn(tus::check_version);
-    routes! {
-        get "/" => library::page,
-        get "/watch/{id}" => watch::page,
-        post "/watch/{id}" => watch::change,
-        get "/login" => login::page,
-        post "/login" => login::login,
-        post "/logout" => login::logout,
-        get "/status" => status::page,
-        get "/upload" => upload::page,
-        get "/assets/{version}/{file}" => frame::asset,
-        get "/openapi.json" => async || typed("application/json", OPENAPI),
-        get "/videos" => videos::list,
-        get "/search" => videos::list,
-        get "/videos/{id}" => videos::get,
-        patch "/videos/{id}" => videos::edit,
-        delete "/videos/{id}" => videos::trash,
-        post "/videos/{id}/restore" => videos::restore,
-        get "/videos/{id}/views" => videos::views,
-        post "/videos/{id}/views" => videos::count_view,
-        get "/videos/{id}/manifest" => videos::manifest,
-        get "/videos/{id}/stream" => streams::original,
-        get "/videos/{id}/thumbnail" => thumbnails::poster,
-        get "/videos/{id}/thumbnail.ppm" => thumbnails::terminal_poster,
-        get "/videos/{id}/master.m3u8" => streams::playlist,
-        get "/videos/{id}/source.m3u8" => streams::playlist,
-        get "/videos/{id}/manifest.mpd" => streams::playlist,
-        get "/videos/{id}/source.mpd" => streams::playlist,
-        get "/videos/{id}/tracks/{track}/{version}/{file}" => streams::track_file,
-        post "/upload" => uploads::form,
-        get "/uploads/{id}" => uploads::get,
-        options "/uploads" => tus::describe.layer(tus()),
-        post "/uploads" => tus::create.layer(tus()),
-        head "/uploads/{id}" => tus::offset.layer(tus()),
-        patch "/uploads/{id}" => tus::append.layer(tus()),
-        delete "/uploads/{id}" => tus::terminate.layer(tus()),
-        get "/nodes" => cluster::nodes,
-        get "/cluster/status" => cluster::consensus,
-        get "/redundancy" => cluster::redundancy,
-        get "/jobs" => cluster::jobs,
-        get "/health" => cluster::health,
-        get "/events" => cluster::events,
-    }
+fn video_routes() -> Routes {
+    vec![
+        Route::new("GET /videos", READ, videos::list)
+            .summary("List videos")
+            .query::<videos::ListParams>()
+            .gives_json::<Page<Video>>(),
+        Route::new("GET /search", READ, videos::list)
+            .summary("The same as /videos")
+            .query::<videos::ListParams>()
+            .gives_json::<Page<Video>>(),
+        Route::new("GET /videos/{id}", READ, videos::get)
+            .summary("One video")
+            .gives_json::<VideoDetail>(),
+        Route::new("PATCH /videos/{id}", UPLOAD, videos::edit)
+            .summary("Edit it")
+            .takes::<videos::EditBody>(JSON)
+            .gives_json::<Video>(),
+        Route::new("DELETE /videos/{id}", UPLOAD, videos::trash)
+            .summary("Move it to the trash")
+            .gives_json::<Video>(),
+        Route::new("POST /videos/{id}/restore", UPLOAD, videos::restore)
+            .summary("Take it out of the trash")
+            .gives_json::<Video>(),
+        Route::new("GET /videos/{id}/views", READ, videos::views)
+            .summary("Its views, and the bytes that this node has served since its start")
+            .gives_json::<Views>(),
+        Route::new("POST /videos/{id}/views", Need::Play, videos::count_view)
+            .summary("Count a view")
+            .gives_json::<Views>(),
+        Route::new("GET /videos/{id}/manifest", READ, videos::manifest)
+            .summary("Its tracks, with their playlists")
+            .gives_json::<Manifest>(),
+    ]
 }
 
+fn playback_routes() -> Routes {
+    vec![
+        Route::new("GET /videos/{id}/stream", Need::Download, original::stream)
+            .summary("The uploaded file, as an attachment")
+            .headers(&[Header::optional("Range", "One range of bytes.")])
+            .answers_with(StatusCode::OK, &ORIGINAL_TYPES)
+            .answers_with(StatusCode::PARTIAL_CONTENT, &ORIGINAL_TYPES)
+            .answers(StatusCode::NOT_MODIFIED, "If-None-Match names this file")
+            .answers(StatusCode::PRECONDITION_FAILED, "If-Match names another file"),
+        Route::new("GET /videos/{id}/thumbnail", Need::Play, thumbnails::poster)
+            .summary("Its poster")
+            .gives("image/*"),
+        Route::new("GET /videos/{id}/thumbnail.ppm", READ, thumbnails::terminal_poster)
+            .summary("The same in 32 by 18 pixels, for terminals")
+            .gives(thumbnails::PPM),
+        Route::new("GET /videos/{id}/chapters.vtt", Need::Play, streams::chapters)
+            .summary("Its chapters as WebVTT, without cues if it has none")
+            .gives("text/vtt"),
+        Route::new("GET /videos/{id}/master.m3u8", Need::Play, streams::hls_for_browsers)
+            .summary("HLS of what browsers play, with all renditions")
+            .gives(HLS),
+        Route::new("GET /videos/{id}/source.m3u8", Need::Play, streams::hls_of_source)
+            .summary("HLS of the tracks of the file")
+            .gives(HLS),
+        Route::new("GET /videos/{id}/manifest.mpd", Need::Play, streams::dash_for_browsers)
+            .summary("DASH of what browsers play, with all renditions")
+            .gives(DASH),
+        Route::new("GET /videos/{id}/source.mpd", Need::Play, streams::dash_of_source)
+            .summary("DASH of the tracks of the file")
+            .gives(DASH),
+        Route::new(
+            "GET /videos/{id}/tracks/{track}/{version}/{file}",
+            Need::Play,
+            streams::track_file,
+        )
+        .summary("index.m3u8, init.mp4, N.m4s, N.vtt, all.vtt, storyboard.vtt or N.jpg")
+        .gives(ANY_TYPE),
+    ]
+}
+
+fn upload_routes() -> Routes {
+    let check_tus = || from_fn(tus::check_version);
+    vec![
+        Route::new("POST /upload", UPLOAD, form::upload)
+            .summary("Upload one file, with the fields in any order; Location names the upload")
+            .takes::<form::UploadForm>("multipart/form-data")
+            .answers_json::<SessionRow>(StatusCode::ACCEPTED),
+        Route::new("GET /uploads/{id}", UPLOAD, uploads::get)
+            .summary("What has become of an upload")
+            .gives_json::<SessionRow>(),
+        Route::new("OPTIONS /uploads", UPLOAD, tus::describe.layer(check_tus()))
+            .summary("tus: version and extensions")
+            .answers(StatusCode::NO_CONTENT, "They are in the headers"),
+        Route::new("POST /uploads", UPLOAD, tus::create.layer(check_tus()))
+            .summary("tus: begin an upload")
+            .headers(&[tus::RESUMABLE, tus::LENGTH, tus::METADATA])
+            .answers(StatusCode::CREATED, "Location names it"),
+        Route::new("HEAD /uploads/{id}", UPLOAD, tus::offset.layer(check_tus()))
+            .summary("tus: its durable bytes")
+            .headers(&[tus::RESUMABLE])
+            .answers(StatusCode::OK, "Upload-Offset counts them"),
+        Route::new("PATCH /uploads/{id}", UPLOAD, tus::append.layer(check_tus()))
+            .summary("tus: append bytes; the last one finishes it")
+            .headers(&[tus::RESUMABLE, tus::OFFSET, tus::CHECKSUM])
+            .takes::<form::FileBytes>(tus::BYTES_TYPE)
+            .answers(StatusCode::NO_CONTENT, "Upload-Offset counts the durable bytes"),
+        Route::new("DELETE /uploads/{id}", UPLOAD, tus::terminate.layer(check_tus()))
+            .summary("tus: cancel it")
+            .headers(&[tus::RESUMABLE])
+            .answers(StatusCode::NO_CONTENT, "It is cancelled"),
+    ]
+}
+
+fn cluster_routes() -> Routes {
+    vec![
+        Route::new("GET /nodes", READ, cluster::nodes)
+            .summary("The nodes")
+            .gives_json::<Page<NodeRow>>(),
+        Route::new("GET /cluster/status", READ, cluster::consensus)
+            .summary("Leader and members of Raft")
+            .gives_json::<ClusterRow>(),
+        Route::new("GET /redundancy", READ, cluster::redundancy)
+            .summary("The scheme of each video")
+            .query::<cluster::Paging>()
+            .gives_json::<Page<RedundancyRow>>(),
+        Route::new("GET /jobs", OPERATE, cluster::jobs)
+            .summary("Open and recent jobs")
+            .query::<cluster::Paging>()
+            .gives_json::<Page<JobRow>>(),
+        Route::new("GET /health", READ, cluster::health)
+            .summary("ok, degraded or no_quorum, with totals")
+            .gives_json::<Health>()
+            .answers_json::<Health>(StatusCode::SERVICE_UNAVAILABLE),
+        Route::new("GET /events", OPERATE, events::follow)
+            .summary("cluster, nodes, jobs, repair and videos, whenever they change")
+            .gives("text/event-stream"),
+        Route::new("GET /openapi.json", Need::Account, async || typed(JSON, OPENAPI.as_str()))
+            .summary("This file")
+            .gives(JSON),
+    ]
+}
+
+fn routes() -> Routes {
+    let groups =
+        [page_routes(), video_routes(), playback_routes(), upload_routes(), cluster_routes()];
+    groups.into_iter().flatten().collect()
+}
+
+/// The routes of the gateway and the probes, for the gate and the OpenAPI file.
+pub(crate) fn all_specs() -> Vec<RouteSpec> {
+    let of_gateway = routes().into_iter().map(|route| route.spec);
+    of_gateway.chain(probes::routes().into_iter().map(|route| route.spec)).collect()
+}
+
+/// The router for requests that the gate has admitted.
 pub(crate) fn router(gateway: Arc<Gateway>) -> Router {
-    let router = routes()
-        .into_iter()
-        .fold(Router::new(), |router, (_, path, handler)| router.route(path, handler));
-    let router = router
-        .fallback(async || {
-            Problem::from(not_found("such page").hint("/openapi.json lists the routes"))
-        })
-        .method_not_allowed_fallback(async || {
-            Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("the route has no such method"))
-        })
+    let no_page =
+        async || Problem::from(not_found("such page").hint("/openapi.json lists the routes"));
+    let no_method =
+        async || Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("the route has no such method"));
+
+    let router = router_of(routes())
+        .fallback(no_page)
+        .method_not_allowed_fallback(no_method)
         .layer(map_request(limit_idle_time));
     with_guard(router, gateway)
 }
 
 /// Answers with the [`Problem`] among the extensions of a request, as a route would.
 pub(crate) fn refusals(gateway: Arc<Gateway>) -> Router {
-    with_guard(
-        Router::new().fallback(async |Extension(problem): Extension<Problem>| problem),
-        gateway,
-    )
+    let refuse = async |Extension(problem): Extension<Problem>| problem;
+    with_guard(Router::new().fallback(refuse), gateway)
 }
 
 fn with_guard(router: Router<Arc<Gateway>>, gateway: Arc<Gateway>) -> Router {
@@ -105,31 +267,30 @@ fn with_guard(router: Router<Arc<Gateway>>, gateway: Arc<Gateway>) -> Router {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::{BTreeMap, BTreeSet};
-
-    use serde_json::Value;
+    use std::fs;
 
     use super::*;
 
     #[test]
-    fn the_openapi_file_has_exactly_these_routes() {
-        let mut file: Value = serde_json::from_str(OPENAPI).expect("it is JSON");
-        let paths: BTreeMap<String, BTreeMap<String, Value>> =
-            serde_json::from_value(file["paths"].take()).expect("paths");
-        let described: BTreeSet<_> = paths
-            .iter()
-            .flat_map(|(path, methods)| {
-                methods.keys().map(|method| (method.as_str(), path.as_str()))
-            })
-            .collect();
-        let of_every_node = [("get", "/metrics"), ("get", "/healthz")];
-        assert_eq!(
-            described,
-            routes()
-                .into_iter()
-                .map(|(method, path, _)| (method, path))
-                .chain(of_every_node)
-                .collect()
-        );
+    fn the_openapi_file_is_what_the_routes_say() {
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../proto/openapi.json");
+        if std::env::var_os("VS_FIX").is_some() {
+            fs::write(path, &*OPENAPI).expect("the file can be written");
+        }
+
+        let kept = fs::read_to_string(path).expect("the file can be read");
+        assert!(kept == *OPENAPI, "proto/openapi.json is stale: run `make fix`");
+    }
+
+    /// The gate takes `HEAD` for `GET`, so another need would not be checked.
+    #[test]
+    fn a_route_for_head_needs_what_its_get_needs() {
+        let specs = all_specs();
+        for spec in &specs {
+            if let Some(path) = spec.name().strip_prefix("HEAD ") {
+                let get = specs.iter().find(|other| other.name() == format!("GET {path}"));
+                assert_eq!(get.map(|get| get.need), Some(spec.need), "{path}");
+            }
+        }
     }
 }

@@ -6,7 +6,6 @@ use std::{
         Arc,
         atomic::{AtomicU64, Ordering::Relaxed},
     },
-    time::Duration,
 };
 
 use axum::extract::State;
@@ -16,16 +15,13 @@ use moka::{
     policy::EvictionPolicy,
 };
 use tokio::sync::Semaphore;
-use vs_client::{
-    connect::{FailoverClient, chunk::ChunkClient},
-    read::{reader::VideoReader, video::VideoManifest},
-};
 use vs_core::{
-    error::{ErrorCode, Failure},
+    error::Failure,
     id::{AssetId, Version, VideoId},
+    manifest::TrackKind,
 };
-use vs_wire::v1::Consistency;
 use vsd_core::{
+    access::caller::Caller,
     meta::{
         View,
         table::{AssetRecord, VideoRecord},
@@ -33,25 +29,21 @@ use vsd_core::{
     stream::presentation::Presentation,
 };
 
-use super::{
-    guard::AllowedNames,
-    http::not_found,
-    media::{ChunkCache, Media},
-};
+use super::{guard::AllowedNames, media::Media};
 use crate::{
     access::passwords::Passwords,
-    api::services::{Services, asset_of, find_video},
+    admin::services::Services,
     config::Config,
-    join::request::source_ip,
+    ffmpeg::runner::FfmpegRunner,
+    library::{
+        find::{asset_of, find_playable},
+        reader::OPEN_VIDEO_TTL,
+        service::Library,
+    },
     meta::StateRead,
     metrics::Metrics,
-    rpc::internal_error,
-    upload::runner::FfmpegRunner,
 };
 
-pub(super) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long it is believed which nodes are up.
-const MEDIA_TTL: Duration = Duration::from_secs(60);
 /// Thumbnails and indexes each get this part of the cache.
 const SMALL_CACHE_DIVISOR: u64 = 8;
 const COUNTED_VIDEOS_MAX: u64 = 10_000;
@@ -59,28 +51,30 @@ const THUMBNAILS_AT_ONCE: usize = 2;
 const EVENT_STREAMS_MAX: usize = 64;
 const CHECKED_BODIES_MAX: usize = 4;
 
+/// The gateway, as a handler takes it.
 pub(super) type Shared = State<Arc<Gateway>>;
 
+/// The services that the routes call, and the caches and limits of this gateway.
 #[derive(Debug)]
 pub(crate) struct Gateway {
     pub(super) services: Services,
-    /// This node, as any client reaches it.
-    pub(super) client: FailoverClient,
+
     pub(super) passwords: Arc<Passwords>,
     pub(super) names: Arc<AllowedNames>,
     pub(super) ffmpeg: FfmpegRunner,
-    pub(super) chunks: Arc<ChunkCache>,
     /// By the hash of their track and their name.
     pub(super) thumbnails: Cache<String, Bytes>,
-    /// The number of tracks changes without the version while a video is processed.
+    /// The key also counts the tracks, since a video that is processed gains some in one version.
     media: Cache<(VideoId, AssetId, Version, usize), Arc<Media>>,
     /// Since this node has started.
     pub(super) served_bytes: Cache<VideoId, Arc<AtomicU64>>,
+    pub(super) all_served_bytes: Arc<AtomicU64>,
     pub(super) thumbnail_slots: Semaphore,
     pub(super) event_slots: Arc<Semaphore>,
     pub(super) checksum_slots: Semaphore,
 }
 
+/// A cache that holds at most `bytes_max`, and drops what was used least recently.
 fn cache<K, V>(bytes_max: u64, bytes_of: fn(&V) -> usize) -> CacheBuilder<K, V, Cache<K, V>>
 where
     K: Eq + Hash + Send + Sync + 'static,
@@ -90,100 +84,99 @@ where
     Cache::builder().max_capacity(bytes_max).eviction_policy(EvictionPolicy::lru()).weigher(weigh)
 }
 
+/// The part of `gateway.cache` that the node's reader gets for chunks.
+pub(crate) fn chunk_cache_bytes(config: &Config) -> u64 {
+    config.gateway.cache.0 - 2 * (config.gateway.cache.0 / SMALL_CACHE_DIVISOR)
+}
+
 impl Gateway {
     pub(crate) fn new(config: &Config, services: Services, passwords: Arc<Passwords>) -> Self {
         let small = config.gateway.cache.0 / SMALL_CACHE_DIVISOR;
-        let chunks = ChunkCache {
-            client: ChunkClient::with_local_address(source_ip(config)),
-            cache: cache(config.gateway.cache.0 - 2 * small, Bytes::len).build(),
-            fetched_bytes: 0.into(),
-            served_bytes: 0.into(),
-        };
+
         Self {
-            client: FailoverClient::new(vec![config.node.advertised_addr()]),
             names: Arc::new(AllowedNames::new(config, services.meta.watch_cluster_state())),
             services,
             passwords,
             ffmpeg: FfmpegRunner::new(config.media.clone()),
-            chunks: Arc::new(chunks),
             thumbnails: cache(small, Bytes::len).build(),
-            media: cache(small, |media: &Arc<Media>| media.memory_bytes())
-                .time_to_live(MEDIA_TTL)
+            media: cache(small, |media: &Arc<Media>| media.video.memory_bytes())
+                .time_to_live(OPEN_VIDEO_TTL)
                 .build(),
             served_bytes: Cache::new(COUNTED_VIDEOS_MAX),
+            all_served_bytes: Arc::default(),
             thumbnail_slots: Semaphore::new(THUMBNAILS_AT_ONCE),
             event_slots: Arc::new(Semaphore::new(EVENT_STREAMS_MAX)),
             checksum_slots: Semaphore::new(CHECKED_BODIES_MAX),
         }
     }
 
-    /// The newest state if there is a quorum, and otherwise this node's. Stale reads are as new as that afterwards.
-    pub(super) async fn catch_up(&self) -> StateRead {
-        let has_leader = self.services.meta.watch_cluster_state().borrow().leader.is_some();
-        let newest = self
-            .services
-            .state(if has_leader { Consistency::Linearizable } else { Consistency::Stale })
-            .await;
-        newest.map_or_else(|_| self.services.meta.local(), |(state, _)| state)
+    pub(super) fn library(&self) -> &Library {
+        &self.services.library
     }
 
-    /// A video that is not in the trash, as this state has it.
-    pub(super) async fn open(&self, state: StateRead, name: &str) -> Result<Arc<Media>, Failure> {
-        let (video, asset) = find_listed(&state.view(), name)?;
+    /// Opens a video for playing, if the caller may see it. `name` is its id, a unique prefix of
+    /// that, or its title. It asks the leader whether this node is up to date, and goes by this
+    /// node's state if there is no quorum.
+    pub(super) async fn open(&self, caller: &Caller, name: &str) -> Result<Arc<Media>, Failure> {
+        self.open_in(self.services.meta.freshest().await, caller, name).await
+    }
+
+    /// Like [`Self::open`], but looks the video up in `state`.
+    pub(super) async fn open_in(
+        &self,
+        state: StateRead,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<Arc<Media>, Failure> {
+        // All callers share the cache, so the check of this one comes before it.
+        let video = find_playable(&state.view(), caller, name)?;
+        let asset = asset_of(&state.view(), &video)?;
+
         let key = (video.id, asset.id, asset.version, asset.tracks.len());
         let load = async {
-            let manifest =
-                VideoManifest::load_from(&self.client, &video.id.to_string(), true, CALL_TIMEOUT)
-                    .await?;
-            if manifest.asset != asset.id {
-                return Err(Failure::new(ErrorCode::Busy, "the video was just uploaded again"));
-            }
             let served_bytes = self.served_bytes.entry(video.id).or_default().await.into_value();
             tokio::task::block_in_place(|| {
-                Ok(Arc::new(Media {
-                    presentation: Presentation::load(&state.view(), &asset)
-                        .map_err(internal_error)?,
-                    chunk_lists: Media::list_chunks(&state.view(), &asset)
-                        .map_err(internal_error)?,
-                    tracks: asset.tracks,
-                    reader: VideoReader::new(manifest, true),
-                    chunks: self.chunks.clone(),
-                    served_bytes,
-                }))
+                self.load_media(&state.view(), &video, asset, served_bytes)
             })
         };
         self.media.try_get_with(key, Box::pin(load)).await.map_err(Arc::unwrap_or_clone)
     }
 
+    fn load_media(
+        &self,
+        view: &View<'_>,
+        video: &VideoRecord,
+        asset: AssetRecord,
+        served_bytes: Arc<AtomicU64>,
+    ) -> Result<Arc<Media>, Failure> {
+        Ok(Arc::new(Media {
+            presentation: Presentation::load(view, &asset)?,
+            video: self.library().open_video(view, video, &asset)?,
+            chapters: asset.chapters().to_vec(),
+            tracks: asset
+                .tracks
+                .into_iter()
+                .filter(|track| track.kind != TrackKind::Hidden)
+                .collect(),
+            reader: self.services.reader.clone(),
+            served_bytes,
+            all_served_bytes: self.all_served_bytes.clone(),
+        }))
+    }
+
     pub(crate) fn metrics(&self, to: &mut Metrics) {
-        let cached = self.chunks.cache.weighted_size()
+        let served = self.all_served_bytes.load(Relaxed);
+        let fetched = self.services.reader.fetched_bytes();
+        let cached = self.services.reader.cached_bytes()
             + self.thumbnails.weighted_size()
             + self.media.weighted_size();
-        [
-            (
-                "served_bytes_total",
-                "Bytes of videos sent to players.",
-                self.chunks.served_bytes.load(Relaxed),
-            ),
-            (
-                "fetched_bytes_total",
-                "Bytes of chunks that the cache lacked.",
-                self.chunks.fetched_bytes.load(Relaxed),
-            ),
-            ("cache_bytes", "Bytes in the cache.", cached),
-        ]
-        .into_iter()
-        .for_each(|(name, help, value)| to.total(&format!("gateway_{name}"), help, value));
-    }
-}
 
-fn find_listed(view: &View<'_>, name: &str) -> Result<(VideoRecord, AssetRecord), Failure> {
-    let video = find_video(view, name)?;
-    if video.trashed.is_some() {
-        return Err(not_found(&format!("video `{name}`"))
-            .because("it is in the trash")
-            .hint(format!("vsctl restore {}", video.id)));
+        to.total("gateway_served_bytes_total", "Bytes of videos sent to players.", served);
+        to.total(
+            "gateway_fetched_bytes_total",
+            "Bytes of chunks that were not in the cache.",
+            fetched,
+        );
+        to.total("gateway_cache_bytes", "Bytes in the cache.", cached);
     }
-    let asset = asset_of(view, &video)?;
-    Ok((video, asset))
 }

@@ -1,165 +1,201 @@
-//! What players fetch: playlists, the files of a track, and the original.
+//! What players fetch: playlists, and the files of a track.
 
 use std::sync::Arc;
 
 use axum::{
     extract::State,
-    http::{HeaderMap, StatusCode, Uri, header},
-    response::IntoResponse,
+    http::header,
+    response::{IntoResponse, Response},
 };
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use vs_core::{
     error::Failure,
     manifest::{Track, TrackKind},
-    text::sanitize,
 };
-use vsd_core::stream::{
-    dash, hls,
-    presentation::{Audience, track_version},
-    retime::Retimer,
-    thumbnails::{storyboard, strip},
-    webvtt,
+use vsd_core::{
+    access::caller::Caller,
+    stream::{
+        dash, hls,
+        presentation::{Audience, track_version},
+        retime::Retimer,
+        thumbnails::{storyboard, strip},
+        webvtt,
+    },
 };
 
 use super::{
-    http::{InPath, Problem, Reply, invalid, not_found, typed},
     media::Media,
     state::{Gateway, Shared},
 };
-use crate::storage::http::{CACHE_FOR_EVER, RequestedRange, requested_range};
+use crate::{
+    call::Call,
+    http::{
+        problem::{Reply, not_found},
+        request::InPath,
+        response::typed,
+    },
+    storage::http::CACHE_FOR_EVER,
+};
 
-const HLS: &str = "application/vnd.apple.mpegurl";
+pub(super) const HLS: &str = "application/vnd.apple.mpegurl";
+pub(super) const DASH: &str = "application/dash+xml";
 const VTT: &str = "text/vtt; charset=utf-8";
 
-/// `master.m3u8`, `manifest.mpd`, `source.m3u8` or `source.mpd`.
-pub(super) async fn playlist(State(gateway): Shared, InPath(id): InPath, uri: Uri) -> Reply {
-    let media = gateway.open(gateway.catch_up().await, &id).await?;
-    let (stem, ending) = uri.path().rsplit_once('.').unwrap_or_default();
-    let audience = if stem.ends_with("/source") { Audience::Source } else { Audience::Browsers };
-    Ok(match ending {
-        "mpd" => typed("application/dash+xml", dash::manifest(media.playable()?, audience)),
-        _ => typed(HLS, hls::master_playlist(media.playable()?, audience)),
-    })
+/// `master.m3u8`.
+pub(super) async fn hls_for_browsers(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+) -> Reply {
+    let media = gateway.open(&call.caller, &name).await?;
+    Ok(typed(HLS, hls::master_playlist(media.playable()?, Audience::Browsers)))
 }
 
+/// `source.m3u8`.
+pub(super) async fn hls_of_source(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+) -> Reply {
+    let media = gateway.open(&call.caller, &name).await?;
+    Ok(typed(HLS, hls::master_playlist(media.playable()?, Audience::Source)))
+}
+
+/// `manifest.mpd`.
+pub(super) async fn dash_for_browsers(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+) -> Reply {
+    let media = gateway.open(&call.caller, &name).await?;
+    Ok(typed(DASH, dash::manifest(media.playable()?, Audience::Browsers)))
+}
+
+/// `source.mpd`.
+pub(super) async fn dash_of_source(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+) -> Reply {
+    let media = gateway.open(&call.caller, &name).await?;
+    Ok(typed(DASH, dash::manifest(media.playable()?, Audience::Source)))
+}
+
+/// `chapters.vtt`.
+pub(super) async fn chapters(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let media = gateway.open(&call.caller, &name).await?;
+    Ok(typed(VTT, webvtt::chapters(&media.chapters, media.playable()?.duration_us())))
+}
+
+/// A file below a track, by its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum TrackFile {
+    /// `index.m3u8`
+    Playlist,
+    /// `init.mp4`
+    Init,
+    /// `N.m4s`
+    Piece(u32),
+    /// `all.vtt`
+    AllSubtitles,
+    /// `N.vtt`
+    SubtitlePiece(u32),
+    /// `storyboard.vtt`
+    Storyboard,
+    /// `N.jpg`: a row of the storyboard's pictures.
+    Strip(u32),
+}
+
+impl TrackFile {
+    fn parse(name: &str) -> Option<Self> {
+        Some(match name.split_once('.')? {
+            ("index", "m3u8") => Self::Playlist,
+            ("init", "mp4") => Self::Init,
+            ("all", "vtt") => Self::AllSubtitles,
+            ("storyboard", "vtt") => Self::Storyboard,
+            (number, "m4s") => Self::Piece(number.parse().ok()?),
+            (number, "vtt") => Self::SubtitlePiece(number.parse().ok()?),
+            (number, "jpg") => Self::Strip(number.parse().ok()?),
+            _ => return None,
+        })
+    }
+
+    /// Whether a track of this kind has such a file.
+    fn belongs_to(self, kind: TrackKind) -> bool {
+        match self {
+            Self::Playlist => {
+                matches!(kind, TrackKind::Video | TrackKind::Audio | TrackKind::Subtitle)
+            }
+            Self::Init | Self::Piece(_) => matches!(kind, TrackKind::Video | TrackKind::Audio),
+            Self::AllSubtitles | Self::SubtitlePiece(_) => kind == TrackKind::Subtitle,
+            Self::Storyboard | Self::Strip(_) => kind == TrackKind::Video,
+        }
+    }
+}
+
+/// The path has the version of the track, so caches may keep its files for ever.
 pub(super) async fn track_file(
     State(gateway): Shared,
-    InPath([id, name, version, file]): InPath<[String; 4]>,
+    call: Call,
+    InPath([video, track_name, version, file_name]): InPath<[String; 4]>,
 ) -> Reply {
-    let (media, at) = find_track(&gateway, &id, &name, &version).await?;
-    let (track, presentation) = (&media.tracks[at], media.playable()?);
-    let no_file = || not_found(&format!("file `{file}` in track {name}"));
-    let (stem, ending) = file.split_once('.').ok_or_else(no_file)?;
+    let (media, at) = find_track(&gateway, &call.caller, &video, &track_name, &version).await?;
+    let track = &media.tracks[at];
+    let presentation = media.playable()?;
+    let stream = presentation.stream(&track_name);
+
+    let no_file = || not_found(&format!("file `{file_name}` in track {track_name}"));
+    let file = TrackFile::parse(&file_name).filter(|file| file.belongs_to(track.kind));
     let mp4 = if track.kind == TrackKind::Audio { "audio/mp4" } else { "video/mp4" };
-    let response = match (
-        stem.parse::<u32>().map_err(|_| stem),
-        ending,
-        track.kind,
-        presentation.stream(&name),
-    ) {
-        // its target duration depends on the other tracks
-        (
-            Err("index"),
-            "m3u8",
-            TrackKind::Video | TrackKind::Audio | TrackKind::Subtitle,
-            stream,
-        ) => {
+
+    let response: Response = match (file.ok_or_else(no_file)?, stream) {
+        // Its target duration depends on the other tracks, so it is not kept for ever.
+        (TrackFile::Playlist, _) => {
             return Ok(typed(HLS, hls::media_playlist(presentation, stream)));
         }
-        (Err("init"), "mp4", _, Some(_)) => typed(mp4, Retimer::new(&track.init).1),
-        (Ok(no), "m4s", _, Some(stream)) => {
-            let range = stream.pieces.get(no as usize).ok_or_else(no_file)?.bytes.clone();
-            typed(
-                mp4,
-                media.send(range.end - range.start, media.read_fragments(track, range)).await?,
-            )
+        (TrackFile::AllSubtitles, _) => typed(VTT, media.read_whole(track).await?),
+        (TrackFile::SubtitlePiece(number), _) => {
+            let all = media.read_whole(track).await?;
+            typed(VTT, webvtt::piece(&String::from_utf8_lossy(&all), number))
         }
-        (Err("all"), "vtt", TrackKind::Subtitle, _) => typed(VTT, media.read_whole(track).await?),
-        (Ok(no), "vtt", TrackKind::Subtitle, _) => {
-            typed(VTT, webvtt::piece(&String::from_utf8_lossy(&media.read_whole(track).await?), no))
+        (_, None) => return Err(no_file().into()),
+        (TrackFile::Init, Some(_)) => {
+            let (_, init) = Retimer::new(&track.init);
+            typed(mp4, init)
         }
-        (Err("storyboard"), "vtt", TrackKind::Video, Some(stream)) => {
-            typed(VTT, storyboard(stream))
+        (TrackFile::Piece(number), Some(stream)) => {
+            let range = stream.pieces.get(number as usize).ok_or_else(no_file)?.bytes.clone();
+            let length = range.end - range.start;
+            typed(mp4, media.send(length, media.read_fragments(track, range)).await?)
         }
-        (Ok(no), "jpg", TrackKind::Video, Some(stream)) => {
-            let recipe = strip(stream, no as usize).ok_or_else(no_file)?;
-            typed("image/jpeg", gateway.picture(&media, track, &no.to_string(), recipe).await?)
+        (TrackFile::Storyboard, Some(stream)) => typed(VTT, storyboard(stream)),
+        (TrackFile::Strip(number), Some(stream)) => {
+            let recipe = strip(stream, number as usize).ok_or_else(no_file)?;
+            typed("image/jpeg", gateway.picture(&media, track, &number.to_string(), recipe).await?)
         }
-        _ => return Err(no_file().into()),
     };
     Ok(([(header::CACHE_CONTROL, CACHE_FOR_EVER)], response).into_response())
 }
 
-/// Asks the leader only for a track that this node does not know: the playlist may be of another gateway.
+/// The video, and the position of the track among its tracks.
 async fn find_track(
     gateway: &Gateway,
-    id: &str,
+    caller: &Caller,
+    video: &str,
     name: &str,
     version: &str,
 ) -> Result<(Arc<Media>, usize), Failure> {
-    let find = |media: Arc<Media>| {
-        let is_it = |track: &Track| track.name == name && track_version(track) == version;
-        let at = media
-            .tracks
-            .iter()
-            .position(is_it)
-            .ok_or_else(|| not_found(&format!("track `{name}` in this version")))?;
-        Ok((media, at))
-    };
-    match gateway.open(gateway.services.meta.local(), id).await.and_then(find) {
-        Err(_) => gateway.open(gateway.catch_up().await, id).await.and_then(find),
-        found => found,
+    let is_meant = |track: &Track| track.name == name && track_version(track) == version;
+
+    // A player asks for many pieces, so this node's own state is tried first.
+    if let Ok(media) = gateway.open_in(gateway.services.meta.local(), caller, video).await
+        && let Some(at) = media.tracks.iter().position(is_meant)
+    {
+        return Ok((media, at));
     }
-}
 
-/// The uploaded file may be anything, so a browser must never show it as a page of this site.
-pub(super) async fn original(
-    State(gateway): Shared,
-    InPath(id): InPath,
-    headers: HeaderMap,
-) -> Reply {
-    let media = gateway.open(gateway.catch_up().await, &id).await?;
-    let track = media
-        .first(TrackKind::Original)
-        .ok_or_else(|| not_found("original").because("it was not kept"))?;
-    let (length, etag) = (track.bytes, format!("\"{}\"", track.sha256));
-    let response =
-        match requested_range(&headers, track.sha256, usize::try_from(length).map_err(invalid)?) {
-            RequestedRange::All => media.send(length, media.read(track, 0..length)).await?,
-            RequestedRange::Part(range) => {
-                let (start, end) = (range.start as u64, range.end as u64);
-                let body = media.send(end - start, media.read(track, start..end)).await?;
-                (
-                    StatusCode::PARTIAL_CONTENT,
-                    [(header::CONTENT_RANGE, format!("bytes {start}-{}/{length}", end - 1))],
-                    body,
-                )
-                    .into_response()
-            }
-            RequestedRange::Unsatisfiable => {
-                let problem = Problem(
-                    StatusCode::RANGE_NOT_SATISFIABLE,
-                    invalid("no byte of the file is in the range"),
-                );
-                return Ok(([(header::CONTENT_RANGE, format!("bytes */{length}"))], problem)
-                    .into_response());
-            }
-        };
-    let name = attachment(&media.reader.manifest().video.file_name);
-    let headers = [
-        (header::ETAG, etag),
-        (header::CONTENT_DISPOSITION, name),
-        (header::ACCEPT_RANGES, "bytes".to_owned()),
-    ];
-    Ok(typed("application/octet-stream", (headers, response)))
-}
-
-/// RFC 6266, with a plain name for clients that know no other.
-fn attachment(file_name: &str) -> String {
-    let plain =
-        file_name.replace(|c: char| !c.is_ascii_alphanumeric() && !" .-()".contains(c), "_");
-    format!(
-        "attachment; filename=\"{plain}\"; filename*=UTF-8''{}",
-        utf8_percent_encode(&sanitize(file_name), NON_ALPHANUMERIC)
-    )
+    // The playlist may be of another gateway that is ahead of this one.
+    let media = gateway.open(caller, video).await?;
+    let at = media.tracks.iter().position(is_meant);
+    let at = at.ok_or_else(|| not_found(&format!("track `{name}` in this version")))?;
+    Ok((media, at))
 }

@@ -1,10 +1,11 @@
-//! Posters and storyboard strips. ffmpeg makes them of a few fragments when they are first asked for.
+//! Posters and storyboard strips. ffmpeg makes them of a few fragments when they are first asked
+//! for.
 
 use std::sync::Arc;
 
 use axum::{
     extract::State,
-    http::{HeaderMap, StatusCode, header},
+    http::{HeaderMap, header},
     response::IntoResponse,
 };
 use bytes::Bytes;
@@ -21,30 +22,44 @@ use vs_core::{
 use vsd_core::{
     encode::worker::Encoder,
     stream::{
-        presentation::track_version,
+        presentation::{Stream, track_version},
         retime::Retimer,
-        thumbnails::{self, Recipe},
+        thumbnails::{self, CONTRAST_ENOUGH, POSTER_REVISION, Recipe},
     },
     upload::host::Program,
 };
 
 use super::{
-    http::{InPath, Reply, header_text, not_found, typed},
     media::Media,
     state::{Gateway, Shared},
 };
+use crate::{
+    call::Call,
+    http::{
+        problem::{Reply, not_found},
+        request::InPath,
+        response::typed,
+    },
+    storage::conditional::unmet_condition,
+};
+
+pub(super) const PPM: &str = "image/x-portable-pixmap";
 
 pub(super) async fn poster(
     State(gateway): Shared,
-    InPath(id): InPath,
+    call: Call,
+    InPath(name): InPath,
     headers: HeaderMap,
 ) -> Reply {
-    let media = gateway.open(gateway.catch_up().await, &id).await?;
+    let media = gateway.open(&call.caller, &name).await?;
     let track = poster_source(&media)?;
-    let etag = format!("\"{}\"", track_version(track));
-    if header_text(&headers, header::IF_NONE_MATCH) == Some(&etag) {
-        return Ok((StatusCode::NOT_MODIFIED, [(header::ETAG, etag)]).into_response());
+
+    let version = format!("{}-{POSTER_REVISION}", track_version(track));
+    let etag = format!("\"{version}\"");
+    if let Some(status) = unmet_condition(&headers, version) {
+        return Ok((status, [(header::ETAG, etag)]).into_response());
     }
+
     let kind = match track.codec.as_str() {
         "png" => "image/png",
         "webp" => "image/webp",
@@ -53,17 +68,22 @@ pub(super) async fn poster(
     Ok(typed(kind, ([(header::ETAG, etag)], gateway.poster(&media, track).await?)))
 }
 
-pub(super) async fn terminal_poster(State(gateway): Shared, InPath(id): InPath) -> Reply {
-    let media = gateway.open(gateway.catch_up().await, &id).await?;
+pub(super) async fn terminal_poster(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+) -> Reply {
+    let media = gateway.open(&call.caller, &name).await?;
     let track = poster_source(&media)?;
-    let (input, (input_args, output_args)) =
-        (gateway.poster(&media, track).await?, thumbnails::terminal_poster_args());
-    let small = gateway
-        .convert(track, "ppm", input_args, stream::iter([Ok(input)]).boxed(), &output_args)
-        .await?;
-    Ok(typed("image/x-portable-pixmap", small))
+
+    let poster = gateway.poster(&media, track).await?;
+    let input = stream::iter([Ok(poster)]).boxed();
+    let (input_args, output_args) = thumbnails::terminal_poster_args();
+    let small = gateway.convert(track, "ppm", input_args, input, &output_args).await?;
+    Ok(typed(PPM, small))
 }
 
+/// The poster that was uploaded, or else the video track to make one of.
 fn poster_source(media: &Media) -> Result<&Track, Failure> {
     media
         .first(TrackKind::Poster)
@@ -76,11 +96,45 @@ impl Gateway {
         if track.kind == TrackKind::Video
             && let Some(stream) = media.playable()?.picture()
         {
-            return self.picture(media, track, "poster", thumbnails::poster(stream)).await;
+            return self.poster_of_frames(media, stream).await;
         }
         media.read_whole(track).await
     }
 
+    /// The first candidate that shows something, or else the one that shows most.
+    async fn poster_of_frames(
+        &self,
+        media: &Arc<Media>,
+        stream: &Stream,
+    ) -> Result<Bytes, Failure> {
+        let mut best: Option<(u8, Bytes)> = None;
+        for (number, recipe) in thumbnails::poster_candidates(stream).into_iter().enumerate() {
+            let name = format!("poster-{number}");
+            let image = match self.picture(media, &stream.track, &name, recipe).await {
+                Ok(image) => image,
+                // A blank poster is better than none.
+                Err(_) if best.is_some() => break,
+                Err(failure) => return Err(failure),
+            };
+
+            let (input_args, output_args) = thumbnails::brightness_args();
+            let input = stream::iter([Ok(image.clone())]).boxed();
+            let name = format!("{name}-brightness");
+            let brightness =
+                self.convert(&stream.track, &name, input_args, input, output_args).await?;
+
+            let contrast = thumbnails::contrast(&brightness);
+            if best.as_ref().is_none_or(|(best, _)| contrast > *best) {
+                best = Some((contrast, image));
+            }
+            if contrast == CONTRAST_ENOUGH {
+                break;
+            }
+        }
+        best.map(|(_, image)| image).ok_or_else(|| not_found("picture in this video"))
+    }
+
+    /// The picture that a recipe makes of a track. The cache keeps it under `name`.
     pub(super) async fn picture(
         &self,
         media: &Arc<Media>,
@@ -96,6 +150,8 @@ impl Gateway {
         self.convert(track, name, recipe.input_args, input, &recipe.output_args).await
     }
 
+    /// Has ffmpeg make a picture of `input`, unless the cache has it. Callers that ask for the same
+    /// one share one process.
     async fn convert(
         &self,
         track: &Track,
@@ -108,6 +164,8 @@ impl Gateway {
             let _slot = self.thumbnail_slots.acquire().await;
             let (mut sender, received) = mpsc::channel(0);
             let mut process = self.ffmpeg.start(input_args, received, output_args).await?;
+
+            // ffmpeg stops reading once it has the frames that it needs.
             let feeding = async move {
                 while let Some(bytes) = input.try_next().await?
                     && sender.send(bytes).await.is_ok()
@@ -126,8 +184,10 @@ impl Gateway {
                     Ok(image.into())
                 }
             };
+
             try_join(feeding, reading).await.map(|((), image)| image)
         };
+
         self.thumbnails
             .try_get_with(format!("{}/{name}", track.sha256), Box::pin(make))
             .await

@@ -1,10 +1,10 @@
-//! Deletes this node's replicas that the cluster does not need. [`vsd_core::gc::planner`] decides; here chunks are
-//! listed, metadata is read, and the store deletes.
+//! Deletes this node's replicas that the cluster does not need. [`vsd_core::gc::planner`] decides;
+//! here chunks are listed, metadata is read, and the store deletes.
 //!
 //! Invariants:
 //! - DUR-2: decisions are made by linearizable reads only. Without a quorum nothing is deleted.
-//! - Deletes come in small groups, each followed by a pause as long as itself, so that a PUT waits for little more than its
-//!   own fsync.
+//! - Deletes come in small groups, each followed by a pause as long as itself, so that a PUT waits
+//!   for little more than its own fsync.
 //! - It may be stopped at any moment: nothing of a pass is stored.
 
 #[cfg(test)]
@@ -29,9 +29,9 @@ use vsd_core::{
     storage::ChunkKey,
 };
 
-use crate::metrics::{Metrics, Value};
 use crate::{
     meta::handle::Meta,
+    metrics::{Metrics, Value},
     storage::{
         gc_fence::AssetWatch,
         store::{ChunkStore, GcStats},
@@ -62,8 +62,10 @@ struct GcCounters {
 }
 
 impl GarbageCollector {
+    /// Starts garbage collection of `store` in a task.
     pub(crate) fn start(meta: Meta, store: Arc<ChunkStore>, node: NodeId) -> Self {
-        let (counters, stop) = (Arc::<GcCounters>::default(), CancellationToken::new());
+        let counters = Arc::<GcCounters>::default();
+        let stop = CancellationToken::new();
         let task = GcTask {
             watch: store.watch_assets(),
             planner: GcPlanner::new(Duration::ZERO),
@@ -79,6 +81,7 @@ impl GarbageCollector {
         Self { counters, stop }
     }
 
+    /// Adds the counters of garbage collection to `to`.
     pub(crate) fn metrics(&self, to: &mut Metrics) {
         let GcCounters { dropped, dropped_bytes, outdated, failed, passes, pass_ms } =
             &*self.counters;
@@ -87,12 +90,13 @@ impl GarbageCollector {
             ("dropped_total", "Copies dropped because they were not wanted.", of(dropped)),
             ("dropped_bytes_total", "Bytes of those copies.", of(dropped_bytes)),
             ("kept_void_total", "Drops not made because a sender knew more.", of(outdated)),
-            ("kept_failed_total", "Drops that a data directory did not make.", of(failed)),
+            ("kept_failed_total", "Drops that a chunk directory did not make.", of(failed)),
             ("passes_total", "Times that every chunk was asked about.", of(passes)),
         ];
         for (name, help, value) in counters {
             to.total(&format!("sweep_{name}"), help, value);
         }
+
         let seconds = Value::Fraction(Duration::from_millis(of(pass_ms)).as_secs_f64());
         to.push(
             "sweep_pass_seconds",
@@ -130,7 +134,7 @@ struct GcTask {
     planner: GcPlanner,
     watch: AssetWatch,
     counters: Arc<GcCounters>,
-    /// Of this pass.
+    /// The results of the current pass so far.
     sum: GcStats,
     stop: CancellationToken,
 }
@@ -165,6 +169,7 @@ impl GcTask {
         Duration::from_millis(delay.unwrap_or(SettingName::DropDelay.default_value()))
     }
 
+    /// Gives the planner the next keys of the store, and yields between pages.
     async fn list(&mut self, mut after: Option<ChunkKey>) {
         let mut keys = Vec::new();
         while keys.len() < SLICE_KEYS_MAX {
@@ -189,7 +194,10 @@ impl GcTask {
                 return self.planner.abort_pass(self.began.elapsed());
             }
         };
-        let (node, stop, now) = (self.node, self.stop.clone(), self.began.elapsed());
+
+        let node = self.node;
+        let stop = self.stop.clone();
+        let now = self.began.elapsed();
         // if the task panics, the new planner starts over
         let mut planner = std::mem::replace(&mut self.planner, GcPlanner::new(now));
         let planned = tokio::task::spawn_blocking(move || {
@@ -207,6 +215,7 @@ impl GcTask {
             );
             (planner, planned)
         });
+
         match planned.await {
             Ok((planner, planned)) => {
                 self.planner = planner;
@@ -223,10 +232,12 @@ impl GcTask {
         let began = Instant::now();
         let GcStats { dropped, dropped_bytes, outdated, failed } =
             self.store.delete_unneeded(keys, decided_at).await;
+
         self.sum.dropped += dropped;
         self.sum.dropped_bytes += dropped_bytes;
         self.sum.outdated += outdated;
         self.sum.failed += failed;
+
         let of = &self.counters;
         let counts = [
             (&of.dropped, dropped),
@@ -237,6 +248,8 @@ impl GcTask {
         for (counter, more) in counts {
             counter.fetch_add(more, Relaxed);
         }
+
+        // Pause for as long as the deletes took, so that PUTs get their turn.
         tokio::time::sleep(began.elapsed()).await;
     }
 
@@ -246,6 +259,7 @@ impl GcTask {
         if self.counters.passes.swap(passes, Relaxed) == passes {
             return;
         }
+
         let ms = u64::try_from(self.planner.last_pass_duration().as_millis()).unwrap_or(u64::MAX);
         self.counters.pass_ms.store(ms, Relaxed);
         let GcStats { dropped, dropped_bytes, outdated, failed } = std::mem::take(&mut self.sum);

@@ -1,14 +1,14 @@
-//! Claims the storage directories, registers them with the cluster and opens them.
+//! Claims the chunk directories, registers them with the cluster and opens them.
 //!
-//! They are registered first because superblocks carry the id that the cluster gives, and because the cluster remembers
-//! that a sync failed before the restart (DSK-1).
+//! They are registered first because superblocks carry the id that the cluster gives, and because
+//! the cluster remembers that a sync failed before the restart (DSK-1).
 //!
 //! Invariants:
-//! - A directory that cannot be used does not affect the others; `vsctl status` says why. Until it can be used it is
-//!   missing for the cluster.
+//! - A directory that cannot be used does not affect the others; `vsctl status` says why. Until it
+//!   can be used it is missing for the cluster.
 //! - A fault is reported as fixed only once, and before anything is written to the directory again.
-//! - Without a quorum, registered directories are served by this node's own state (AVL-1). If the cluster knows of a fault
-//!   that this node does not, the node stops.
+//! - Without a quorum, registered directories are served by this node's own state (AVL-1). If the
+//!   cluster knows of a fault that this node does not, the node stops.
 //! - A node with new directories only waits until the cluster has registered them.
 
 use std::{
@@ -19,6 +19,7 @@ use std::{
 
 use nix::fcntl::Flock;
 use uuid::Uuid;
+use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{DirId, NodeId},
@@ -39,7 +40,7 @@ use crate::{
         directory::{DirLimits, Directory},
         disk::RealDisk,
         identity::{ClaimError, ClaimedDir, DirOwner},
-        key_file::keys_of_dir,
+        key_file::{LOST_KEY_HINT, keys_of_dir},
         store::{ChunkStore, UnusableDir},
     },
 };
@@ -58,29 +59,30 @@ pub(crate) struct NodeRegistration {
     node: NodeId,
     spec: NodeSpec,
     dirs: Vec<(DirId, DirSpec)>,
-    /// Set until the cluster knows of this start: the directories that are served as sound.
+    /// Set until the cluster knows of this start: the directories that are served as healthy.
     unregistered_dirs: Option<Vec<Uuid>>,
 }
 
 impl NodeRegistration {
-    /// Reports a start without a quorum, and failed syncs. False when the cluster knows of a fault in a directory that is
-    /// served as sound.
+    /// Reports a start without a quorum, and failed syncs. Returns false if the cluster knows of a
+    /// fault in a directory that is served as healthy.
     pub(crate) async fn report_changes(
         &mut self,
         meta: &Meta,
         failed: Vec<(DirId, String)>,
     ) -> Result<bool, Failure> {
-        if let Some(served_as_sound) = self.unregistered_dirs.clone() {
+        if let Some(served_as_healthy) = self.unregistered_dirs.clone() {
             self.register(meta).await?;
             let known = registered_dirs(&meta.read().await?.view(), self.node)?;
             self.unregistered_dirs = None;
             if known
                 .iter()
-                .any(|dir| served_as_sound.contains(&dir.key) && dir.uncleared_fault().is_some())
+                .any(|dir| served_as_healthy.contains(&dir.key) && dir.uncleared_fault().is_some())
             {
                 return Ok(false);
             }
         }
+
         self.report_faults(meta, failed).await?;
         Ok(true)
     }
@@ -98,6 +100,7 @@ impl NodeRegistration {
                 spec.fault.get_or_insert(why);
             }
         }
+
         if updated.dirs != self.dirs {
             updated.register(meta).await?;
             *self = updated;
@@ -110,14 +113,26 @@ impl NodeRegistration {
         loop {
             match self.register(meta).await {
                 Err(failure) if failure.code.is_retryable() => {
-                    if !std::mem::replace(&mut has_warned, true) {
-                        tracing::warn!(%failure, "waiting until the cluster has registered this node's storage directories");
+                    if !has_warned {
+                        has_warned = true;
+                        tracing::warn!(
+                            %failure,
+                            "waiting until the cluster has registered this node's chunk \
+                             directories"
+                        );
                     }
                     tokio::time::sleep(REGISTER_RETRY_DELAY).await;
                 }
                 answer => return answer,
             }
         }
+    }
+
+    /// Keeps only the `claimed` directories, and remembers that the cluster has not heard of this
+    /// start yet.
+    fn defer(&mut self, claimed: &[ClaimedDir]) {
+        self.dirs.retain(|(_, dir)| claimed.iter().any(|claimed| claimed.identity.key == dir.key));
+        self.unregistered_dirs = Some(self.dirs.iter().map(|(_, dir)| dir.key).collect());
     }
 
     async fn register(&self, meta: &Meta) -> Result<Vec<DirId>, Failure> {
@@ -132,10 +147,10 @@ impl NodeRegistration {
     }
 }
 
-/// Takes every directory of the configuration into use that can be.
+/// Opens every configured chunk directory that can be used.
 ///
 /// # Errors
-/// When none can be, or the cluster does not take them.
+/// When none can be used, or the cluster refuses to register them.
 pub(crate) async fn open_storage_dirs(
     config: &Config,
     data: &DataDir,
@@ -149,6 +164,8 @@ pub(crate) async fn open_storage_dirs(
     let known_here = registered_dirs(&state.view(), node)?;
     check_none_forgotten(config, &known_here)?;
     let mut claimed = claim_dirs(config, data, &known_here, &mut unusable);
+
+    // The ids are placeholders until the cluster, or else this node's state, has given them.
     let id = |claimed: &ClaimedDir| {
         known_here.iter().find(|dir| dir.key == claimed.identity.key).map(|dir| dir.id)
     };
@@ -163,23 +180,10 @@ pub(crate) async fn open_storage_dirs(
     };
     let ids = match answer {
         Ok(ids) => ids,
-        // without a quorum or a stable leader
+        // There is no quorum or no stable leader.
         Err(failure) if failure.code.is_retryable() => {
-            claimed.retain(|claimed| {
-                id(claimed).is_some() || {
-                    report_unusable(
-                        &mut unusable,
-                        claimed.path.clone(),
-                        "it is new, and a quorum is needed to register it".to_owned(),
-                    );
-                    false
-                }
-            });
-            registration
-                .dirs
-                .retain(|(_, dir)| claimed.iter().any(|claimed| claimed.identity.key == dir.key));
-            registration.unregistered_dirs =
-                Some(registration.dirs.iter().map(|(_, dir)| dir.key).collect());
+            drop_new_dirs(&mut claimed, &known_here, &mut unusable);
+            registration.defer(&claimed);
             tracing::warn!(
                 why = failure.what,
                 "no quorum: serving chunks by this node's own state"
@@ -188,25 +192,27 @@ pub(crate) async fn open_storage_dirs(
         }
         Err(failure) => return Err(failure),
     };
-    registration.dirs.iter_mut().zip(&ids).for_each(|((id, dir), given)| {
+    for ((id, dir), given) in registration.dirs.iter_mut().zip(&ids) {
         *id = *given;
         dir.fault_cleared = false;
-    });
+    }
 
     let assigned = claimed
         .iter_mut()
         .zip(&ids)
         .map(|(claimed, id)| assign_dir_id(claimed, *id))
         .collect::<Vec<_>>();
-    // the registration may have changed it
+
+    // The registration may have changed the state.
     let state =
         if registration.unregistered_dirs.is_none() { latest_state(meta).await? } else { state };
     let known = registered_dirs(&state.view(), node)?;
-    if let Some(served_as_sound) = &mut registration.unregistered_dirs {
-        served_as_sound.retain(|key| {
+    if let Some(served_as_healthy) = &mut registration.unregistered_dirs {
+        served_as_healthy.retain(|key| {
             known.iter().all(|dir| dir.key != *key || dir.uncleared_fault().is_none())
         });
     }
+
     let failed_fsync = |key: Uuid| {
         known.iter().any(|dir| dir.key == key && matches!(dir.state, DirState::ReadOnly { .. }))
     };
@@ -216,22 +222,19 @@ pub(crate) async fn open_storage_dirs(
         let path = claimed.path.clone();
         let opened = assigned.map_err(|why| why.to_string()).and_then(|is_marker_removed| {
             let failed_fsync = failed_fsync(claimed.identity.key) || !is_marker_removed;
-            open_dir(config, claimed, id, failed_fsync, keys, open_disk)
-                .map_err(|why| why.to_string())
+            open_dir(config, claimed, id, failed_fsync, keys, open_disk).map_err(why_not_opened)
         });
         match opened {
             Ok(dir) => dirs.push(dir),
             Err(why) => report_unusable(&mut unusable, path, why),
         }
     }
+
     if dirs.is_empty() {
-        return Err(unusable.into_iter().fold(
-            no_usable_dir(),
-            |failure, UnusableDir { path, why }| {
-                failure.because(format!("{}: {why}", path.display()))
-            },
-        ));
+        return Err(all_unusable(unusable));
     }
+
+    // Directories that did not open must be missing for the cluster too.
     if dirs.len() < claimed_count {
         registration.dirs.retain(|(id, _)| dirs.iter().any(|dir| dir.id() == *id));
         if registration.unregistered_dirs.is_none() {
@@ -240,6 +243,40 @@ pub(crate) async fn open_storage_dirs(
     }
     let store = ChunkStore::new(dirs, unusable).map_err(|error| no_usable_dir().because(error))?;
     Ok((store, registration))
+}
+
+/// Removes the directories that the cluster has not registered from `claimed`, and reports them.
+fn drop_new_dirs(
+    claimed: &mut Vec<ClaimedDir>,
+    known: &[DirRecord],
+    unusable: &mut Vec<UnusableDir>,
+) {
+    claimed.retain(|claimed| {
+        let is_known = known.iter().any(|dir| dir.key == claimed.identity.key);
+        if !is_known {
+            let why = "it is new, and a quorum is needed to register it".to_owned();
+            report_unusable(unusable, claimed.path.clone(), why);
+        }
+        is_known
+    });
+}
+
+fn why_not_opened(why: OpenError) -> String {
+    match why {
+        OpenError::Key { .. } => {
+            complete_hint(&format!("{why}; restore that key from your copy, or, {LOST_KEY_HINT}"))
+        }
+        why => why.to_string(),
+    }
+}
+
+/// The failure of a node without a usable directory, with the reason for each directory.
+fn all_unusable(unusable: Vec<UnusableDir>) -> Failure {
+    let mut failure = no_usable_dir();
+    for UnusableDir { path, why } in unusable {
+        failure = failure.because(format!("{}: {why}", path.display()));
+    }
+    failure
 }
 
 /// Claims the configured directories that exist and are this node's.
@@ -267,7 +304,8 @@ fn claim_dirs(
     all
 }
 
-/// Stores the cluster's id in a directory. False if its `fsck.toml` cannot be removed: it would cover a later fault too.
+/// Stores the cluster's id in a directory. False if its `fsck.toml` cannot be removed: it would
+/// cover a later fault too.
 fn assign_dir_id(claimed: &mut ClaimedDir, id: DirId) -> Result<bool, ClaimError> {
     claimed.set_id(id)?;
     if !claimed.fault_cleared {
@@ -275,7 +313,12 @@ fn assign_dir_id(claimed: &mut ClaimedDir, id: DirId) -> Result<bool, ClaimError
     }
     let removed = claimed.remove_fsck_marker();
     if let Err(error) = &removed {
-        tracing::warn!(dir = %id, path = %claimed.path.display(), %error, "cannot remove fsck.toml");
+        tracing::warn!(
+            dir = %id,
+            path = %claimed.path.display(),
+            %error,
+            "cannot remove fsck.toml"
+        );
     }
     Ok(removed.is_ok())
 }
@@ -324,10 +367,10 @@ async fn latest_state(meta: &Meta) -> Result<StateRead, Failure> {
 }
 
 fn report_unusable(unusable: &mut Vec<UnusableDir>, path: PathBuf, why: String) {
-    tracing::error!(path = %path.display(), why, "a storage directory is not in use");
+    tracing::error!(path = %path.display(), why, "a chunk directory is not in use");
     unusable.push(UnusableDir { path, why });
 }
 
 fn no_usable_dir() -> Failure {
-    Failure::new(ErrorCode::DataDir, "no storage directory can be used")
+    Failure::new(ErrorCode::DataDir, "no chunk directory can be used")
 }

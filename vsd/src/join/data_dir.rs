@@ -9,14 +9,15 @@
 //! | `upgrade.ms` | a command version, and for how long all nodes have been ready for it |
 //! | `meta/` | Raft log and state |
 //! | `meta.incarnation-N/` | the metadata of an earlier incarnation; never read |
-//! | `meta.of-NODE/` | what was left of the metadata when the node rejoined under a new id; never read |
+//! | `meta.of-NODE/` | the metadata from before the node rejoined under a new id; never read |
 //! | `meta.loading/` | a snapshot that is being loaded; complete once there is a `node.toml` |
 //! | `chunks/` | superblocks, unless the configuration names other directories |
 //! | `spool/` | uploads that are being received |
 //!
 //! Invariants:
 //! - Never two daemons on one directory.
-//! - A member's directory is never bootstrapped again: a lost log is an error, and not replaced by an empty one.
+//! - A member's directory is never bootstrapped again: a lost log is an error, and not replaced by
+//!   an empty one.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -40,10 +41,12 @@ use crate::{
     storage::identity::{self, create_dir_synced, write_atomically},
 };
 
-/// Format of the data directory. In format 1, `node.toml` had id and key of the only chunk directory.
+/// Format of the data directory. In format 1, `node.toml` had id and key of the only chunk
+/// directory.
 const FORMAT: u32 = 2;
 const LOADING: &str = "meta.loading";
 
+/// How far a node has come in becoming a member of its cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum NodeStage {
@@ -56,7 +59,7 @@ pub(crate) enum NodeStage {
     Member,
 }
 
-/// Whose directory this is.
+/// The content of `node.toml`: which node the data directory belongs to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct NodeIdentity {
     format: u32,
@@ -141,13 +144,23 @@ impl DataDir {
             .hint("name an empty or new directory with `--data-dir DIR`"));
         }
         if state == DirContents::Empty && new == InitMode::Refuse {
-            return Err(Failure::new(ErrorCode::DataDir, format!("{} is not initialized", root.display()))
-                .because("if a library was here, mount its disk")
-                .because(
-                    "`--join HOST:PORT` adds this machine to a cluster that exists; `--bootstrap` begins another one",
-                )
-                .hint("join a cluster with `vsd init --join HOST:PORT`, or begin a library with `vsd init`"));
+            return Err(Failure::new(
+                ErrorCode::DataDir,
+                format!("{} is not initialized", root.display()),
+            )
+            .because("if a library was here, mount its disk")
+            .because(
+                "`--join HOST:PORT` adds this machine to a cluster that exists; `--bootstrap` \
+                 begins another one",
+            )
+            .hint(
+                "join a cluster with `vsd init --join HOST:PORT`, or begin a library with `vsd \
+                 init`",
+            ));
         }
+
+        // The directory is classified again under the lock, because another process may have
+        // initialized it meanwhile.
         create_dir_synced(root).map_err(|error| data_dir_error(root, &error))?;
         let lock = lock(root, who)?;
         let identity = match (classify_dir(root)?, new.identity()) {
@@ -166,10 +179,12 @@ impl DataDir {
                 (identity, _) => identity,
             },
         };
+
         activate_loaded_snapshot(root).map_err(|error| data_dir_error(root, &error))?;
         for part in ["meta", "spool"] {
             create_dir_synced(&root.join(part)).map_err(|error| data_dir_error(root, &error))?;
         }
+
         let mut data = Self { root: root.to_owned(), identity, _lock: lock };
         data.upgrade()?;
         Ok(data)
@@ -190,19 +205,23 @@ impl DataDir {
                     .because(why)
             })?;
         }
+
         self.identity =
             NodeIdentity { format: FORMAT, dir: None, dir_key: None, ..self.identity.clone() };
         write_identity(&self.root, &self.identity)
     }
 
+    /// The folder of the Raft log and the state.
     pub(crate) fn meta(&self) -> PathBuf {
         self.root.join("meta")
     }
 
+    /// The default chunk directory.
     pub(crate) fn chunks(&self) -> PathBuf {
         self.root.join("chunks")
     }
 
+    /// The folder of uploads that are being received.
     pub(crate) fn spool(&self) -> PathBuf {
         self.root.join("spool")
     }
@@ -216,6 +235,7 @@ impl DataDir {
         Ok(())
     }
 
+    /// Stores the cluster and the id that the node was admitted with.
     pub(crate) fn set_admitted(
         &mut self,
         cluster: ClusterId,
@@ -247,13 +267,20 @@ impl DataDir {
         self.set_admitted(self.identity.cluster, incarnation, node)
     }
 
-    /// The node joins a later incarnation of its cluster: its metadata is set aside, and its chunks stay.
+    /// The node joins a later incarnation of its cluster: its metadata is set aside, and its chunks
+    /// stay.
     pub(crate) fn reset_for_incarnation(&mut self, incarnation: u64) -> Result<(), Failure> {
         let ended = self.identity.incarnation;
         let set_aside = set_aside(&self.root, &format!("meta.incarnation-{ended}"));
         if let Some(path) = set_aside.map_err(|error| data_dir_error(&self.root, &error))? {
-            tracing::warn!(path = %path.display(), ended, incarnation, "moved the metadata of the old incarnation aside");
+            tracing::warn!(
+                path = %path.display(),
+                ended,
+                incarnation,
+                "moved the metadata of the old incarnation aside"
+            );
         }
+
         let stage = NodeStage::Admitted;
         self.identity = NodeIdentity { stage, incarnation, ..self.identity.clone() };
         write_identity(&self.root, &self.identity)
@@ -278,13 +305,14 @@ impl DataDir {
     }
 }
 
-/// Renames the metadata folder to a free name and creates an empty one. None if it is empty already, as after an
-/// interruption.
+/// Renames the metadata folder to a free name and creates an empty one. None if it is empty
+/// already, as after an interruption.
 fn set_aside(root: &Path, name: &str) -> io::Result<Option<PathBuf>> {
     let meta = root.join("meta");
     if fs::read_dir(&meta)?.next().is_none() {
         return Ok(None);
     }
+
     let mut aside = root.join(name);
     for number in 2.. {
         if !aside.exists() {
@@ -306,8 +334,8 @@ fn activate_loaded_snapshot(root: &Path) -> io::Result<()> {
     }
 }
 
-/// Creates a node in an empty directory, with the metadata that `load` writes into a folder. Leftovers of an interrupted
-/// attempt are removed.
+/// Creates a node in an empty directory, with the metadata that `load` writes into a folder.
+/// Leftovers of an interrupted attempt are removed.
 pub(crate) fn create_from_snapshot(
     root: &Path,
     who: &str,
@@ -316,6 +344,7 @@ pub(crate) fn create_from_snapshot(
     ensure_empty(root)?;
     create_dir_synced(root).map_err(|error| data_dir_error(root, &error))?;
     let _lock = lock(root, who)?;
+
     let folder = root.join(LOADING);
     match fs::remove_dir_all(&folder) {
         Err(error) if error.kind() != ErrorKind::NotFound => {
@@ -323,10 +352,12 @@ pub(crate) fn create_from_snapshot(
         }
         _ => {}
     }
+
     let loaded = load(&folder)?;
     File::open(root)
         .and_then(|dir| dir.sync_all())
         .map_err(|error| data_dir_error(root, &error))?;
+
     let LoadedSnapshot { cluster, incarnation, node } = loaded;
     let stage = NodeStage::Member;
     let identity = NodeIdentity {
@@ -393,7 +424,7 @@ fn classify_dir(root: &Path) -> Result<DirContents, Failure> {
     classify_dir_ignoring(root, &[])
 }
 
-/// The same, ignoring files with these names.
+/// Classifies a directory as if files with these names were not in it.
 fn classify_dir_ignoring(root: &Path, names: &[&str]) -> Result<DirContents, Failure> {
     if root.join("node.toml").exists() {
         return Ok(DirContents::Ours);
@@ -403,6 +434,7 @@ fn classify_dir_ignoring(root: &Path, names: &[&str]) -> Result<DirContents, Fai
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(DirContents::Empty),
         Err(error) => return Err(data_dir_error(root, &error)),
     };
+
     let foreign = |entry: Result<fs::DirEntry, _>| {
         let ours = ["LOCK", "lost+found", "node.toml.new"];
         entry.is_ok_and(|e| !ours.iter().chain(names).any(|name| *e.file_name() == **name))
@@ -430,11 +462,9 @@ pub(crate) fn load_identity(root: &Path) -> Result<NodeIdentity, Failure> {
 pub(crate) fn lock(root: &Path, who: &str) -> Result<Flock<File>, Failure> {
     let path = root.join("LOCK");
     let file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(&path);
-    let mut lock = acquire_lock(
-        root,
-        file.map_err(|error| data_dir_error(root, &error))?,
-        FlockArg::LockExclusiveNonblock,
-    )?;
+    let file = file.map_err(|error| data_dir_error(root, &error))?;
+    let mut lock = acquire_lock(root, file, FlockArg::LockExclusiveNonblock)?;
+
     let written = lock.set_len(0).and_then(|()| writeln!(lock, "{who}"));
     written.map_err(|error| data_dir_error(root, &error))?;
     Ok(lock)
@@ -456,7 +486,9 @@ fn acquire_lock(root: &Path, file: File, kind: FlockArg) -> Result<Flock<File>, 
             return data_dir_error(root, &error.into())
                 .because("its file system refuses to lock the file LOCK");
         }
+
         let mut holder = String::new();
+        // The holder's name only adds detail to the error.
         let _ = file.read_to_string(&mut holder);
         Failure::new(ErrorCode::Conflict, format!("{} is in use", root.display()))
             .because(format!("held by {}", holder.trim()))
@@ -469,12 +501,14 @@ fn read_identity(root: &Path) -> Result<NodeIdentity, Failure> {
     struct Versioned {
         format: u32,
     }
+
     let path = root.join("node.toml");
     let text = fs::read_to_string(&path).map_err(|error| data_dir_error(root, &error))?;
     let damaged = |error: toml::de::Error| {
         Failure::new(ErrorCode::DataDir, format!("{} is damaged", path.display()))
             .because(error.message())
     };
+
     let Versioned { format } = toml::from_str(&text).map_err(damaged)?;
     if format > FORMAT {
         return Err(Failure::new(
@@ -538,7 +572,8 @@ mod tests {
         let scratch = tempfile::tempdir().expect("a scratch folder");
         let cluster = ClusterId::from_random([7; 16]);
         let text = format!(
-            "format = 1\nstage = \"member\"\ncluster = \"{cluster}\"\nnode = 1\ndir = 1\ndir_key = \"{}\"\n",
+            "format = 1\nstage = \"member\"\ncluster = \"{cluster}\"\nnode = 1\ndir = 1\ndir_key \
+             = \"{}\"\n",
             cluster.0
         );
         fs::write(scratch.path().join("node.toml"), text).expect("written");

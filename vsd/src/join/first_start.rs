@@ -13,10 +13,10 @@ use super::{
 };
 use crate::{config::Config, storage::identity::DirIdentity};
 
-/// How a node starts that has nothing yet.
+/// How a node with an empty data directory starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum StartMode {
-    /// As the first of a cluster. `is_old_given_up`: also where a library was before.
+    /// As the first node of a cluster. With `is_old_given_up`, even where a library was before.
     Bootstrap { is_old_given_up: bool },
     /// By joining the cluster that one of these nodes is a member of.
     Join(Vec<String>),
@@ -25,6 +25,7 @@ pub(crate) enum StartMode {
 }
 
 impl StartMode {
+    /// The nodes to ask for admission; none unless the node joins.
     pub(crate) fn members(&self) -> &[String] {
         if let Self::Join(members) = self { members } else { &[] }
     }
@@ -47,15 +48,16 @@ pub(crate) async fn open_data_dir(
             _ => {}
         }
     }
+
     let init = match mode {
         StartMode::Bootstrap { .. } => InitMode::Bootstrap(ClusterId::from_random(rand::random())),
         StartMode::Join(_) => InitMode::Join(Uuid::from_bytes(rand::random())),
         StartMode::Existing => InitMode::Refuse,
     };
     let data = DataDir::open(root, init, &config.node.listen.to_string())?;
-    if data.identity.stage == NodeStage::Bootstrapping
-        && ![Role::Metadata, Role::Storage].iter().all(|role| config.node.roles.contains(role))
-    {
+    let can_be_first =
+        [Role::Metadata, Role::Storage].iter().all(|role| config.node.roles.contains(role));
+    if data.identity.stage == NodeStage::Bootstrapping && !can_be_first {
         return Err(Failure::new(
             ErrorCode::Config,
             "the first node of a cluster needs the role `metadata`, and `storage` too",
@@ -64,7 +66,8 @@ pub(crate) async fn open_data_dir(
     Ok(data)
 }
 
-/// The node that the directories of `storage.dirs` belong to, besides those that are empty or lost.
+/// The node that all directories of `storage.dirs` belong to, if there is exactly one. Those that
+/// are empty or cannot be read are ignored.
 pub(crate) fn owner_of_chunks(config: &Config) -> Option<(ClusterId, NodeId)> {
     let owner = |dir: &std::path::PathBuf| {
         DirIdentity::read(dir).ok()?.map(|identity| (identity.cluster, identity.node))
@@ -77,7 +80,15 @@ pub(crate) fn owner_of_chunks(config: &Config) -> Option<(ClusterId, NodeId)> {
 /// Refuses a new node whose disks all belong to a node: that one has lost its data directory.
 fn check_chunks_unowned(config: &Config) -> Result<(), Failure> {
     let Some((cluster, node)) = owner_of_chunks(config) else { return Ok(()) };
-    Err(Failure::new(ErrorCode::DataDir, format!("there is no node in {}", config.node.data_dir.display()))
-        .because(format!("the data in storage.dirs belongs to {node} of cluster {cluster}; nothing was changed"))
-        .hint("mount the disk of node.data_dir; if it is lost, take the chunks back with `vsd rejoin HOST:PORT`"))
+    Err(Failure::new(
+        ErrorCode::DataDir,
+        format!("there is no node in {}", config.node.data_dir.display()),
+    )
+    .because(format!(
+        "the data in storage.dirs belongs to {node} of cluster {cluster}; nothing was changed"
+    ))
+    .hint(
+        "mount the disk of node.data_dir; if it is lost, take the chunks back with `vsd rejoin \
+         HOST:PORT`",
+    ))
 }

@@ -19,12 +19,15 @@ use crate::{
     storage::identity::{DirIdentity, IS_RETIRED},
 };
 
-/// Refuses to start without such a directory, whose videos would count as lost. One that cannot be read is a lost disk.
+/// Refuses to start if a directory with chunks of this node is not in the configuration, because
+/// its videos would count as lost. A directory that cannot be read counts as a lost disk.
 pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Result<(), Failure> {
+    // The configured directories come first; forgotten ones are appended.
     let mut dirs: Vec<_> = config.chunk_dirs().iter().flat_map(std::path::absolute).collect();
     let configured = dirs.len();
     // the default directory moves with the data directory
     let default = std::path::absolute(config.node.data_dir.join("chunks"));
+
     for path in known.iter().map(|dir| PathBuf::from(&dir.path)).chain(default) {
         let Some(key) = key_of(&path).filter(|key| known.iter().any(|dir| dir.key == *key)) else {
             continue;
@@ -32,26 +35,38 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
         if superblocks(&path).next().is_none() || path.join(IS_RETIRED).exists() {
             continue;
         }
-        match dirs.iter().position(|dir| key_of(dir) == Some(key)) {
-            Some(at)
-                if at < configured
-                    && !known
-                        .iter()
-                        .any(|dir| dir.key == key && dirs[at] == Path::new(&dir.path)) =>
-            {
-                retire_if_copied(&path, &dirs[at], &config.node.data_dir)?
-            }
-            Some(_) => {}
-            None => dirs.push(path),
+
+        let Some(at) = dirs.iter().position(|dir| key_of(dir) == Some(key)) else {
+            dirs.push(path);
+            continue;
+        };
+
+        // A configured directory that has this key under a new path may be a copy.
+        let is_known_path =
+            known.iter().any(|dir| dir.key == key && dirs[at] == Path::new(&dir.path));
+        if at < configured && !is_known_path {
+            retire_if_copied(&path, &dirs[at], &config.node.data_dir)?;
         }
     }
+
     let Some(first) = dirs.get(configured) else {
-        dirs.iter().for_each(|in_use| drop(fs::remove_file(in_use.join(IS_RETIRED))));
+        // A directory that is in use again is no longer retired. Most have no such file.
+        for in_use in &dirs {
+            let marker = in_use.join(IS_RETIRED);
+            if marker.exists()
+                && let Err(error) = fs::remove_file(&marker)
+            {
+                let path = marker.display();
+                tracing::warn!(%path, %error, "a chunk directory in use stays marked as retired");
+            }
+        }
         return Ok(());
     };
+
     let in_use = dirs.iter().filter(|dir| dir.exists() || config.storage.dirs.contains(dir));
     let line = toml::Value::from(in_use.map(|dir| dir.display().to_string()).collect::<Vec<_>>());
-    let (from, retired) = (shell_quote_path(first), shell_quote_path(&first.join(IS_RETIRED)));
+    let from = shell_quote_path(first);
+    let retired = shell_quote_path(&first.join(IS_RETIRED));
     let is_empty = |dir: &&PathBuf| {
         fs::read_dir(dir).is_ok_and(|mut files| {
             files.all(|file| file.is_ok_and(|file| file.file_name() == "lost+found"))
@@ -61,6 +76,7 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
         Some(empty) => format!("cp -a {from}/. {}", shell_quote_path(empty)),
         None => format!("cp -a {from} NEW_DIR, and add NEW_DIR to storage.dirs"),
     };
+
     Err(Failure::new(
         ErrorCode::Config,
         format!("{} holds chunks of this node and is not in storage.dirs", first.display()),
@@ -71,7 +87,8 @@ pub(super) fn check_none_forgotten(config: &Config, known: &[DirRecord]) -> Resu
     .hint(format!("to keep using it, write under [storage]: dirs = {line}")))
 }
 
-/// For two directories with one key: checks that `copy`, which is new to the node, has all of `old`, and marks that one as retired.
+/// For two directories with one key: checks that `copy`, which is new to the node, has all of
+/// `old`, and marks that one as retired.
 fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Failure> {
     let inode =
         |dir: &Path| fs::metadata(dir).map(|metadata| (metadata.dev(), metadata.ino())).ok();
@@ -81,17 +98,22 @@ fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Fail
     if inode(old) == inode(copy) || old.parent().is_some_and(is_other_root) {
         return Ok(());
     }
+
     let retired = old.join(IS_RETIRED);
-    let lacking = |from: &Path, to: &Path| {
+    let first_missing = |from: &Path, to: &Path| {
         superblocks(from)
             .find(|(name, bytes)| fs::metadata(to.join(name)).map_or(0, |file| file.len()) < *bytes)
     };
-    let Some((name, _)) = lacking(old, copy) else {
-        // or it would count as forgotten once the disk of the copy is lost
-        let _ = fs::write(retired, "");
+    let Some((name, _)) = first_missing(old, copy) else {
+        // Otherwise it would count as forgotten once the disk of the copy is lost.
+        if let Err(error) = fs::write(&retired, "") {
+            let path = retired.display();
+            tracing::warn!(%path, %error, "cannot mark a copied chunk directory as retired");
+        }
         return Ok(());
     };
-    let hint = match lacking(copy, old) {
+
+    let hint = match first_missing(copy, old) {
         None => format!(
             "finish the copy: `cp -a {}/. {}`",
             shell_quote_path(old),
@@ -102,6 +124,7 @@ fn retire_if_copied(old: &Path, copy: &Path, data_dir: &Path) -> Result<(), Fail
             old.display()
         ),
     };
+
     Err(Failure::new(
         ErrorCode::Config,
         format!("{} is an incomplete copy of {}", copy.display(), old.display()),

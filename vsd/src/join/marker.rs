@@ -1,4 +1,5 @@
-//! Keeps the node's marker, and checks by it that an empty data directory is not a lost library.
+//! Keeps the node's marker file up to date, and uses it to tell an empty data directory from a lost
+//! library.
 
 use std::{
     io,
@@ -14,7 +15,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    id::ClusterId,
+    id::{ClusterId, NodeId},
     text::shell_quote_path,
 };
 use vs_wire::v1;
@@ -23,6 +24,7 @@ use crate::{
     config::Config,
     meta::handle::Meta,
     storage::identity::{create_dir_synced, write_atomically},
+    tls::node::TLS_FILE,
 };
 
 /// How long a former member may take to say which cluster it is of.
@@ -40,7 +42,8 @@ pub(crate) struct MarkerFile {
 }
 
 impl MarkerFile {
-    /// None without `node.marker_dir` and without a home directory.
+    /// The marker of the configured data directory. Returns `None` if there is no folder for
+    /// markers.
     pub(crate) fn of(config: &Config) -> Option<Self> {
         let named = Some(config.node.marker_dir.clone()).filter(|dir| !dir.as_os_str().is_empty());
         // links are not followed: their target may be the disk that is missing
@@ -67,11 +70,18 @@ impl MarkerFile {
         NodeMarker::read(&self.path()).map(|marker| marker.members).unwrap_or_default()
     }
 
-    /// A node without a marker works, so a failure is only logged.
-    pub(crate) fn write(&self, cluster: ClusterId, members: Vec<String>) {
-        let (data_dir, addr) = (self.data_dir.display().to_string(), self.listen.clone());
-        let marker =
-            NodeMarker { cluster, data_dir, addr, members, start: complete_hint("vsd serve") };
+    /// Writes the marker. A node works without one, so a failure is only logged.
+    pub(crate) fn write(&self, cluster: ClusterId, node: NodeId, members: Vec<String>) {
+        let marker = NodeMarker {
+            cluster,
+            data_dir: self.data_dir.display().to_string(),
+            addr: self.listen.clone(),
+            members,
+            start: complete_hint("vsd serve"),
+            node: Some(node),
+            has_tls: self.data_dir.join(TLS_FILE).exists(),
+        };
+
         let write = || {
             create_dir_synced(&self.dir)?;
             write_atomically(
@@ -81,11 +91,15 @@ impl MarkerFile {
             )
         };
         if let Err(error) = write() {
-            tracing::warn!(path = %self.path().display(), %error, "cannot write the marker; set node.marker_dir");
+            tracing::warn!(
+                path = %self.path().display(),
+                %error,
+                "cannot write the marker; set node.marker_dir"
+            );
         }
     }
 
-    /// Writes the marker, and again whenever the other nodes change.
+    /// Writes the marker, and again whenever the other nodes change or the cluster gets TLS.
     pub(crate) fn keep_updated(self, cluster: ClusterId, meta: Meta) {
         let mut written = None;
         let mut update = move || {
@@ -93,11 +107,14 @@ impl MarkerFile {
                 let others =
                     nodes.into_iter().filter(|node| !node.removed && node.id != meta.node());
                 let members: Vec<_> = others.map(|node| node.spec.addr).collect();
-                if written.replace(members.clone()).as_ref() != Some(&members) {
-                    tokio::task::block_in_place(|| self.write(cluster, members));
+                let now = (members.clone(), meta.tls().authority());
+                if written.as_ref() != Some(&now) {
+                    written = Some(now);
+                    tokio::task::block_in_place(|| self.write(cluster, meta.node(), members));
                 }
             }
         };
+
         update();
         tokio::spawn(async move {
             loop {
@@ -107,18 +124,20 @@ impl MarkerFile {
         });
     }
 
-    /// For an empty data directory: refuses it if a library was there. `is_given_up` overrules that, unless other nodes
-    /// of that library run.
+    /// For an empty data directory: refuses it if a library was there. `is_given_up` overrules
+    /// that, unless other nodes of that library run.
     pub(crate) async fn check_no_library(&self, is_given_up: bool) -> Result<(), Failure> {
         let path = self.path();
         if !path.exists() {
             return Ok(());
         }
+
         let lost = Failure::new(
             ErrorCode::DataDir,
             format!("the library in {} is missing", self.data_dir.display()),
         );
         let lost = lost.because("the directory is empty: is its disk mounted?");
+
         let marker = NodeMarker::read(&path);
         if let Some(marker) = &marker
             && let Some(member) = living_member(marker).await
@@ -129,7 +148,7 @@ impl MarkerFile {
                     "to begin a second, separate library here: rm {}",
                     shell_quote_path(&path)
                 ))
-                .hint(join_hint(member)));
+                .hint(join_hint(marker, member)));
         }
         if is_given_up { Ok(()) } else { Err(explain_loss(lost, &path, marker)) }
     }
@@ -141,8 +160,22 @@ fn dir_of_unit() -> Option<PathBuf> {
         .find(|dir| dir.ends_with("vsd-marker"))
 }
 
-fn join_hint(members: &str) -> String {
-    format!("mount the disk; if it is lost, join as a new node with `vsd init --join {members}`")
+fn join_hint(marker: &NodeMarker, members: &str) -> String {
+    // Without `--endpoint` a hint would get the address of this node, which does not answer.
+    let vsctl = format!("vsctl --endpoint {members}");
+    let join = if marker.has_tls {
+        format!(
+            "as an admin run `{vsctl} node token > join.token`, then here `vsd init --join \
+             {members} --token-file join.token`"
+        )
+    } else {
+        format!("join as a new node with `vsd init --join {members}`")
+    };
+    let old = marker.node.map_or("NODE".to_owned(), |node| node.to_string());
+    format!(
+        "mount the disk; if it is lost, {join}, start the node, and remove its old id with \
+         `{vsctl} node rm {old} --lost`"
+    )
 }
 
 fn explain_loss(lost: Failure, path: &Path, marker: Option<NodeMarker>) -> Failure {
@@ -154,11 +187,12 @@ fn explain_loss(lost: Failure, path: &Path, marker: Option<NodeMarker>) -> Failu
     match marker.filter(|marker| !marker.members.is_empty()) {
         Some(marker) => lost
             .because("`--new` begins an empty library")
-            .hint(join_hint(&marker.members.join(","))),
+            .hint(join_hint(&marker, &marker.members.join(","))),
         None => lost.hint("mount the disk; to begin an empty library instead: `vsd init --new`"),
     }
 }
 
+/// The address of a former fellow member that still runs the marker's cluster.
 async fn living_member(marker: &NodeMarker) -> Option<&String> {
     let cluster_at = async |addr: &String| {
         let client = Client::connect(std::slice::from_ref(addr), PROBE_TIMEOUT).await.ok()?;
@@ -169,6 +203,7 @@ async fn living_member(marker: &NodeMarker) -> Option<&String> {
             status => status.ok()?.cluster_id.parse().ok(),
         }
     };
+
     let clusters = join_all(marker.members.iter().map(cluster_at)).await;
     marker
         .members

@@ -1,4 +1,5 @@
-//! A node's place in the cluster: its data directory, being admitted, its chunk directories coming into use.
+//! How a node becomes part of a cluster: its data directory, its admission, and opening its chunk
+//! directories.
 
 pub(crate) mod chunk_dirs;
 pub(crate) mod data_dir;

@@ -2,9 +2,12 @@
 //!
 //! Invariants:
 //! - A request with the same key is for the same node, so a lost answer creates no second one.
-//! - A directory of one cluster never joins another, and a node whose directory was emptied joins as a new one.
-//! - A node that has lost its log never keeps its id within an incarnation: it has forgotten its votes.
-//! - A node joins a later incarnation of its cluster only if `--join` names a member, and keeps its chunks.
+//! - A directory of one cluster never joins another, and a node whose directory was emptied joins
+//!   as a new one.
+//! - A node that has lost its log never keeps its id within an incarnation: it has forgotten its
+//!   votes.
+//! - A node joins a later incarnation of its cluster only if `--join` names a member, and keeps its
+//!   chunks.
 
 use std::{net::IpAddr, time::Duration};
 
@@ -41,7 +44,8 @@ pub(crate) fn source_ip(config: &Config) -> Option<IpAddr> {
     Some(config.node.listen.ip()).filter(|ip| !ip.is_unspecified())
 }
 
-/// Has a new node admitted by one of `members`. For a node that was a member, checks that they are of its cluster.
+/// Asks `members` to admit a new node. For a node that was a member, checks that they belong to its
+/// cluster.
 ///
 /// # Errors
 /// When the cluster refuses the node for good.
@@ -62,6 +66,7 @@ pub(crate) async fn join_cluster(
             return return_as_member(data, config, members).await;
         }
     }
+
     let (answer, seeds) = ask_until_admitted(data, config, members, false).await?;
     let cluster: ClusterId = answer.cluster_id.parse().map_err(|_| {
         Failure::new(ErrorCode::Internal, "the id of the cluster is not valid")
@@ -70,23 +75,25 @@ pub(crate) async fn join_cluster(
     let node = NodeId(answer.node);
     data.set_admitted(cluster, answer.incarnation, node)?;
     tracing::info!(%node, %cluster, "admitted");
+
     for (before, _) in seeds.iter().filter(|(other, addr)| *other != node && *addr == own_addr) {
         tracing::warn!(
-            "{before} had this address before; this is a new node, {node}, without its chunks. If {before} is \
-                     gone for good, remove it with `vsctl node rm {before}`"
+            "{before} had this address before; this is a new node, {node}, without its chunks. If \
+             {before} is gone for good, remove it with `vsctl node rm {before} --lost`"
         );
     }
     Ok(seeds)
 }
 
-/// Has a former member admitted without its log. It keeps its chunks, and gets a new id unless the cluster is in a later
-/// incarnation.
+/// Asks `members` to take back a former member without its log. It keeps its chunks, and gets a new
+/// id unless the cluster is in a later incarnation.
 pub(crate) async fn rejoin_cluster(
     data: &mut DataDir,
     config: &Config,
     members: &[String],
 ) -> Result<Seeds, Failure> {
-    let (previous, members) = (data.identity.node, other_nodes(config, members));
+    let previous = data.identity.node;
+    let members = other_nodes(config, members);
     if members.is_empty() {
         return Err(Failure::new(
             ErrorCode::DataDir,
@@ -98,6 +105,7 @@ pub(crate) async fn rejoin_cluster(
         )
         .hint("name a node of its cluster: `vsd rejoin HOST:PORT`"));
     }
+
     let (answer, seeds) = ask_until_admitted(data, config, &members, true).await?;
     let node = NodeId(answer.node);
     if node != previous {
@@ -115,7 +123,7 @@ pub(crate) async fn rejoin_cluster(
     Ok(seeds)
 }
 
-/// All machines may have the same list, with their own address in it.
+/// `members` without this node: all machines may have the same list, with their own address in it.
 fn other_nodes(config: &Config, members: &[String]) -> Vec<String> {
     members.iter().filter(|member| **member != config.node.advertised_addr()).cloned().collect()
 }
@@ -137,7 +145,8 @@ async fn ask_until_admitted(
             );
             if without_log && round > 0 {
                 tracing::warn!(
-                    "if the others have no quorum without this node, see `vsd recover --help` on one of them"
+                    "if the others have no quorum without this node, see `vsd recover --help` on \
+                     one of them"
                 );
             }
         }
@@ -146,8 +155,8 @@ async fn ask_until_admitted(
     unreachable!("the loop has no end")
 }
 
-/// Lets a node that was a member learn the others' addresses, and join a later incarnation of its cluster. Nobody needs
-/// to answer.
+/// Lets a node that was a member learn the others' addresses, and join a later incarnation of its
+/// cluster. Nobody needs to answer.
 async fn return_as_member(
     data: &mut DataDir,
     config: &Config,
@@ -158,6 +167,7 @@ async fn return_as_member(
     {
         data.set_incarnation(incarnation)?;
     }
+
     let Some((answer, seeds)) = send_join_requests(data, config, members, false).await? else {
         return Ok(Seeds::new());
     };
@@ -167,7 +177,7 @@ async fn return_as_member(
     Ok(seeds)
 }
 
-/// The first answer; none when no member can answer now.
+/// Asks each member once. Returns the first admission, or `None` if no member can answer now.
 async fn send_join_requests(
     data: &mut DataDir,
     config: &Config,
@@ -178,17 +188,21 @@ async fn send_join_requests(
     if !members.is_empty() {
         data.ensure_join_key()?;
     }
+
     let identity = &data.identity;
     let is_new = identity.stage == NodeStage::Joining;
     let tls = NodeTls::load(config, identity.node)?;
-    // a member starts also when the token is gone that it joined with
+
+    // A member must start even if the token that it joined with is gone.
     let is_returning = !is_new && !without_log;
     let file = Some(&*config.node.token_file)
         .filter(|file| !file.as_os_str().is_empty() && !members.is_empty());
-    let token = file
-        .map(read_token)
-        .filter(|token| token.is_ok() || !is_returning || tls.authority().is_none())
-        .transpose()?;
+    let token = match file.map(read_token) {
+        None => None,
+        Some(Ok(token)) => Some(token),
+        Some(Err(_)) if is_returning && tls.authority().is_some() => None,
+        Some(Err(failure)) => return Err(failure),
+    };
     if config.node.needs_tls()
         && token.is_none()
         && tls.authority().is_none()
@@ -197,6 +211,7 @@ async fn send_join_requests(
         return Err(Failure { code: ErrorCode::Config, ..token_needed() }
             .because("or with `--insecure`, if it has no TLS"));
     }
+
     let request = v1::JoinRequest {
         secret: token.map(|token| token.secret.0.to_vec()).unwrap_or_default(),
         key: identity.join_key.map(|key| key.to_string()).unwrap_or_default(),
@@ -213,6 +228,7 @@ async fn send_join_requests(
         node: identity.node.0,
         incarnation: identity.incarnation,
     };
+
     for member in members {
         let credentials = token.map(|token| tls.credentials(token.authority));
         let asked = call_addr(
@@ -227,7 +243,8 @@ async fn send_join_requests(
             Ok(answer) if answer.incarnation < identity.incarnation => {
                 tracing::warn!(
                     member,
-                    "the member has an earlier incarnation of the cluster; start it with `--join` first"
+                    "the member has an earlier incarnation of the cluster; start it with `--join` \
+                     first"
                 );
             }
             Ok(answer) => {

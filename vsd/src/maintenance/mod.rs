@@ -1,4 +1,5 @@
-//! A thread for each chunk directory that scrubs and compacts it, and the answers to `vsctl scrub` and `vsctl compact`.
+//! A thread for each chunk directory that scrubs and compacts it, and the answers to `vsctl scrub`
+//! and `vsctl compact`.
 
 pub(crate) mod service;
 pub(crate) mod worker;

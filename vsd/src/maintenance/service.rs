@@ -14,8 +14,8 @@ use vsd_core::maintenance::{
 };
 
 use super::worker::MaintenanceWorker;
-use crate::metrics::Metrics;
 use crate::{
+    metrics::Metrics,
     storage::directory::Directory,
     system::{as_millis, wall_ms},
 };
@@ -45,6 +45,7 @@ impl MaintenanceService {
         &self.workers
     }
 
+    /// The state of scrub or compaction in each chunk directory.
     pub(crate) fn status(&self, job: CareJob) -> Result<v1::GetCareResponse, Failure> {
         Ok(v1::GetCareResponse { items: self.dir_statuses(job)?, node: self.node.0 })
     }
@@ -58,6 +59,8 @@ impl MaintenanceService {
         Ok(self.workers.iter().map(status).collect())
     }
 
+    /// Starts, pauses, resumes or stops a job in every chunk directory. A dry run changes nothing,
+    /// and for the start of a compaction returns its plan.
     pub(crate) async fn control(
         &self,
         request: v1::OrderCareRequest,
@@ -77,6 +80,7 @@ impl MaintenanceService {
                 percent(asked).ok_or_else(|| invalid("garbage_percent is not between 1 and 99"))?,
             ),
         };
+
         let job = request.job();
         let mut answer =
             v1::OrderCareResponse { node: self.node.0, ..v1::OrderCareResponse::default() };
@@ -93,6 +97,7 @@ impl MaintenanceService {
                 };
             }
         }
+
         answer.items = self.dir_statuses(job)?;
         Ok(answer)
     }
@@ -118,13 +123,14 @@ impl MaintenanceService {
             }
             Ok::<_, io::Error>(all)
         };
+
         let planned = tokio::task::spawn_blocking(plan).await.map_err(io::Error::other).flatten();
         planned.map_err(|error| {
             Failure::new(ErrorCode::Internal, "cannot read the superblocks").because(error)
         })
     }
 
-    /// All metrics, each with its help and type before its values.
+    /// Adds the metrics of scrub and compaction to `to`.
     pub(crate) fn metrics(&self, to: &mut Metrics) {
         let counts: Vec<_> =
             self.workers.iter().map(|worker| (worker.dir().id(), worker.counts())).collect();
@@ -133,17 +139,20 @@ impl MaintenanceService {
             to.total(name, help, values().map(|(_, value)| value).sum());
             to.per_dir(name, help, values());
         }
+
         let running = |state| u64::from(state == RunState::Running);
         let scrubs: Vec<_> =
             self.workers.iter().map(|worker| (worker.dir().id(), worker.scrub_status())).collect();
         let states = scrubs.iter().map(|(dir, status)| (*dir, running(status.state)));
         to.per_dir("scrubbing", "1 while chunks are being checked.", states);
+
         let ended = |last: &ScrubReport| last.ended_at_ms / 1_000;
         let complete = |(dir, status): &(_, ScrubStatus)| {
             Some((*dir, status.last.as_ref().filter(|last| last.is_complete).map(ended)?))
         };
         let help = "When every chunk had been checked last, in seconds since 1970.";
         to.per_dir("scrub_ended_timestamp_seconds", help, scrubs.iter().filter_map(complete));
+
         let compacting =
             self.workers.iter().map(|of| (of.dir().id(), running(of.compaction_status().state)));
         to.per_dir("compacting", "1 while superblocks are being compacted.", compacting);
@@ -195,6 +204,7 @@ fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
         whole: run.is_complete,
         ..v1::CareRun::default()
     };
+
     let mut notes = Vec::new();
     if status.is_rate_raised {
         let rate = human_bytes(status.bytes_per_s_max);
@@ -208,6 +218,7 @@ fn scrub_status(worker: &MaintenanceWorker) -> v1::CareStatus {
             status.unreadable
         ));
     }
+
     v1::CareStatus {
         dir: worker.dir().id().0,
         path: worker.dir().path().display().to_string(),
@@ -239,13 +250,18 @@ fn compaction_status(worker: &MaintenanceWorker) -> v1::CareStatus {
         whole: run.is_complete,
         ..v1::CareRun::default()
     };
+
     let (superblock, bytes_done, bytes_total) = match status.superblock {
         Some((superblock, done, total)) => (Some(superblock), done, total),
         None => (None, 0, 0),
     };
     let blocked = status.blocked_superblocks.iter().map(|(superblock, chunks)| {
-        format!("superblock {superblock} cannot be compacted until {chunks} unreadable chunks in it are repaired")
+        format!(
+            "superblock {superblock} cannot be compacted until {chunks} unreadable chunks in it \
+             are repaired"
+        )
     });
+
     v1::CareStatus {
         dir: worker.dir().id().0,
         path: worker.dir().path().display().to_string(),

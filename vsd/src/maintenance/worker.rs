@@ -1,14 +1,15 @@
-//! Maintenance of one storage directory: a low-priority thread in which [`vsd_core::maintenance`] scrubs and compacts.
+//! Maintenance of one chunk directory: a low-priority thread in which [`vsd_core::maintenance`]
+//! scrubs and compacts.
 //!
-//! `scrub.toml` has the progress of a pass, what is paused, and which chunks are damaged. It is replaced once a minute and
-//! at the end; without it maintenance starts from the beginning.
+//! `scrub.toml` has the progress of a pass, what is paused, and which chunks are damaged. It is
+//! replaced once a minute and at the end; without it maintenance starts from the beginning.
 
 #[cfg(test)]
 mod tests;
 
 use std::{
     collections::BTreeMap,
-    io::{self},
+    io,
     sync::{Arc, Condvar, Mutex, PoisonError},
     thread::{self, JoinHandle},
     time::{Duration, Instant},
@@ -16,6 +17,7 @@ use std::{
 
 use futures::executor::block_on;
 use serde::{Deserialize, Serialize};
+use vs_core::sync::lock;
 use vsd_core::{
     maintenance::{
         self, BURST_BYTES, COMPACTION_BATCH_BYTES, ChunkCursor, CompactionConfig, CompactionStatus,
@@ -53,7 +55,8 @@ struct MaintenanceFile {
     checkpoint: maintenance::MaintenanceCheckpoint,
 }
 
-/// The maintenance of one chunk directory. Ends with [`shutdown`](Self::shutdown) or when it is dropped.
+/// The maintenance of one chunk directory. Ends with [`shutdown`](Self::shutdown) or when it is
+/// dropped.
 #[derive(Debug)]
 pub(crate) struct MaintenanceWorker<D: Disk = RealDisk> {
     shared: Arc<WorkerShared<D>>,
@@ -106,7 +109,9 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
             damaged,
             wall_ms(),
         ));
-        let (name, began) = (format!("maintain-{}", dirs[dir_index].id()), Instant::now());
+
+        let name = format!("maintain-{}", dirs[dir_index].id());
+        let began = Instant::now();
         let shared = Arc::new(WorkerShared {
             dirs,
             dir_index,
@@ -115,6 +120,7 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
             flags: Mutex::default(),
             wakeup: Condvar::new(),
         });
+
         let of_thread = Arc::clone(&shared);
         let thread = thread::Builder::new().name(name).spawn(move || {
             if let Err(error) = rustix::process::setpriority_process(None, NICE) {
@@ -125,7 +131,7 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
         Ok(Self { shared, thread: Mutex::new(Some(thread)) })
     }
 
-    /// The workers of all directories.
+    /// Starts a worker for each directory.
     ///
     /// # Errors
     /// When no thread can be started.
@@ -136,7 +142,7 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
         (0..dirs.len()).map(|dir_index| Self::start(Arc::clone(dirs), dir_index, config)).collect()
     }
 
-    /// Returns whether the action changed anything.
+    /// Applies an operator's action to the scrub. Returns whether it changed anything.
     pub(crate) fn control_scrub(&self, action: MaintenanceAction) -> bool {
         let changed = self
             .shared
@@ -145,7 +151,8 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
         changed
     }
 
-    /// Returns whether the action changed anything. `garbage_percent` is for a start.
+    /// Applies an operator's action to compaction. Returns whether it changed anything.
+    /// `garbage_percent` counts only for a start.
     pub(crate) fn control_compaction(
         &self,
         action: MaintenanceAction,
@@ -168,6 +175,7 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
         self.shared.with_state(|state| state.compact_status(self.shared.now()))
     }
 
+    /// What scrubs have checked and found.
     pub(crate) fn counts(&self) -> ScrubCounters {
         self.shared.with_state(|state| state.counts())
     }
@@ -192,11 +200,14 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
             .into_iter()
             .map(|info| (info.number, info.allocated_bytes))
             .collect();
-        let (mut planned, mut skip) = (Vec::new(), maintenance::blocked_superblocks(&*self.shared));
+
+        let mut planned = Vec::new();
+        let mut skip = maintenance::blocked_superblocks(&*self.shared);
         while planned.len() < PLAN_MAX
             && let Some(found) = Compaction::plan(reader, percent, &skip)?
         {
-            let (superblock, move_bytes) = (found.superblock(), found.bytes_total());
+            let superblock = found.superblock();
+            let move_bytes = found.bytes_total();
             let free_bytes =
                 taken.get(&superblock).copied().unwrap_or(0).saturating_sub(move_bytes);
             planned.push(PlannedCompaction { superblock, move_bytes, free_bytes });
@@ -207,7 +218,7 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
 }
 
 impl<D: Disk> MaintenanceWorker<D> {
-    /// Ends the current work soon.
+    /// Asks the thread to end, without waiting for it.
     pub(crate) fn request_stop(&self) {
         self.shared.wake(|flags| flags.stop = true);
     }
@@ -215,7 +226,7 @@ impl<D: Disk> MaintenanceWorker<D> {
     /// Ends the current work, saves the progress, and blocks until then.
     pub(crate) fn shutdown(&self) {
         self.request_stop();
-        let thread = self.thread.lock().unwrap_or_else(PoisonError::into_inner).take();
+        let thread = lock(&self.thread).take();
         if thread.is_some_and(|thread| thread.join().is_err()) {
             tracing::error!("the maintenance thread panicked");
         }
@@ -234,7 +245,7 @@ impl<D: Disk> WorkerShared<D> {
     }
 
     fn wake(&self, action: impl FnOnce(&mut WakeFlags)) {
-        action(&mut self.flags.lock().unwrap_or_else(PoisonError::into_inner));
+        action(&mut lock(&self.flags));
         self.wakeup.notify_all();
     }
 }
@@ -253,7 +264,7 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
 
     /// A panic elsewhere leaves the state consistent: its values are figures, or replaced whole.
     fn with_state<T>(&self, with: impl FnOnce(&mut MaintenanceState) -> T) -> T {
-        with(&mut self.state.lock().unwrap_or_else(PoisonError::into_inner))
+        with(&mut lock(&self.state))
     }
 
     fn reader(&self) -> &EngineReader<D> {
@@ -294,12 +305,16 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
         if let Err(error) =
             text.and_then(|text| write_atomically(self.dir().path(), STATE_FILE, &text))
         {
-            tracing::warn!(dir = %self.dir().id(), %error, "cannot write {STATE_FILE}; maintenance starts over after a restart");
+            tracing::warn!(
+                dir = %self.dir().id(),
+                %error,
+                "cannot write {STATE_FILE}; maintenance starts over after a restart"
+            );
         }
     }
 
     async fn wait_for_action(&self, wait: Duration) {
-        let flags = self.flags.lock().unwrap_or_else(PoisonError::into_inner);
+        let flags = lock(&self.flags);
         let is_quiet = |flags: &mut WakeFlags| !flags.has_action && !flags.stop;
         let waited = self
             .wakeup
@@ -310,29 +325,49 @@ impl<D: Disk + 'static> MaintenanceHost for WorkerShared<D> {
     }
 
     fn is_stopping(&self) -> bool {
-        self.flags.lock().unwrap_or_else(PoisonError::into_inner).stop
+        lock(&self.flags).stop
     }
 
     fn on_event(&self, event: MaintenanceEvent<'_>) {
         let dir = self.dir().id();
         match event {
             MaintenanceEvent::ChunkUnreadable(key, error) => {
-                tracing::warn!(%dir, chunk = %key.hash, asset = %key.asset, "cannot read a chunk: {error}");
+                tracing::warn!(
+                    %dir,
+                    chunk = %key.hash,
+                    asset = %key.asset,
+                    "cannot read a chunk: {error}"
+                );
             }
             MaintenanceEvent::ScrubFinished(pass) => {
-                tracing::info!(%dir, chunks = pass.chunks, damaged = pass.damaged, "every chunk was checked");
+                tracing::info!(
+                    %dir,
+                    chunks = pass.chunks,
+                    damaged = pass.damaged,
+                    "every chunk was checked"
+                );
             }
             MaintenanceEvent::CompactionStarted(superblock, bytes) => {
                 tracing::debug!(%dir, superblock, bytes, "compacting")
             }
             MaintenanceEvent::CompactionFinished(run) => {
-                tracing::info!(%dir, superblocks = run.superblocks, freed_bytes = run.freed_bytes, "compacted");
+                tracing::info!(
+                    %dir,
+                    superblocks = run.superblocks,
+                    freed_bytes = run.freed_bytes,
+                    "compacted"
+                );
             }
             MaintenanceEvent::CompactionBlocked(why) => {
                 tracing::warn!(%dir, why, "compaction is blocked")
             }
             MaintenanceEvent::SuperblockBlocked(superblock, chunks) => {
-                tracing::warn!(%dir, superblock, chunks, "cannot compact the superblock: it has damaged chunks");
+                tracing::warn!(
+                    %dir,
+                    superblock,
+                    chunks,
+                    "cannot compact the superblock: it has damaged chunks"
+                );
             }
         }
     }
@@ -348,17 +383,26 @@ fn load_saved<D: Disk + 'static>(dir: &Directory<D>) -> Option<MaintenanceFile> 
         Ok(text) => text,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
         Err(error) => {
-            tracing::warn!(dir = %dir.id(), %error, "cannot read {STATE_FILE}; maintenance starts from the beginning");
+            tracing::warn!(
+                dir = %dir.id(),
+                %error,
+                "cannot read {STATE_FILE}; maintenance starts from the beginning"
+            );
             return None;
         }
     };
+
     match toml::from_str::<MaintenanceFile>(&text)
         .map_err(|error| error.message().to_owned())
         .and_then(check_format)
     {
         Ok(saved) => Some(saved),
         Err(why) => {
-            tracing::warn!(dir = %dir.id(), why, "{STATE_FILE} is not valid; maintenance starts from the beginning");
+            tracing::warn!(
+                dir = %dir.id(),
+                why,
+                "{STATE_FILE} is not valid; maintenance starts from the beginning"
+            );
             None
         }
     }

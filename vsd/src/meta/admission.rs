@@ -1,6 +1,6 @@
 //! A member's half of joining: registers new nodes, and takes back nodes that were members.
 
-use std::{net::IpAddr, time::Duration};
+use std::{net::IpAddr, sync::Once, time::Duration};
 
 use uuid::Uuid;
 use vs_core::{
@@ -9,15 +9,20 @@ use vs_core::{
     id::NodeId,
 };
 use vs_wire::v1;
-use vsd_core::access::caller::check_token;
-use vsd_core::meta::{
-    AccessCommand, Command,
-    table::{AccountRole, AuditFacts, Grant, NodeRecord, NodeSpec, Reason, Response},
+use vsd_core::{
+    access::caller::check_token,
+    meta::{
+        AccessCommand, Command,
+        table::{AccountRole, AuditFacts, Grant, NodeRecord, NodeSpec, Reason, Response},
+    },
 };
 
 use super::meta_node::MetaNode;
-use crate::raft::{propose::CommandOrigin, quorum::probe_node, types::MetaError};
-use crate::{system::wall_ms, tls::node::Transport};
+use crate::{
+    raft::{propose::CommandOrigin, quorum::probe_node, types::MetaError},
+    system::wall_ms,
+    tls::node::Transport,
+};
 
 /// How long a node that is to be replaced may take to show that it still runs.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -25,6 +30,7 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 pub(crate) const JOIN_HINT: &str =
     "save the output of `vsctl node token` in a file, and add `--token-file FILE`";
 
+/// The refusal of a node that has no valid certificate or join token.
 pub(crate) fn token_needed() -> Failure {
     Failure::new(ErrorCode::Unauthenticated, "this cluster takes a node only with a join token")
         .hint(JOIN_HINT)
@@ -38,6 +44,7 @@ impl MetaNode {
         transport: Transport,
     ) -> Result<v1::JoinResponse, Failure> {
         let has_token = self.authorize(&join, transport).await?;
+
         let me = self.peers.me();
         let node = if join.cluster_id.is_empty() {
             self.register(Command::NodeJoin { key: key_of(&join)?, spec: spec_of(&join)? }).await?
@@ -59,6 +66,7 @@ impl MetaNode {
                 self.readmit(&join).await?
             }
         };
+
         let state = self.state.read();
         let nodes = state.view().all_nodes().map_err(MetaError::from)?;
         let member = |record: NodeRecord| v1::Member {
@@ -75,8 +83,21 @@ impl MetaNode {
         })
     }
 
+    /// Whether this node's state says that `node` was removed. False if the state cannot be read.
     pub(crate) fn is_removed(&self, node: NodeId) -> bool {
-        self.state.read().view().node(node).is_ok_and(|node| node.is_some_and(|node| node.removed))
+        // Requests of other nodes ask this all the time, so the error is logged only once.
+        static LOGGED: Once = Once::new();
+
+        let record = self.state.read().view().node(node);
+        match record {
+            Ok(record) => record.is_some_and(|record| record.removed),
+            Err(error) => {
+                LOGGED.call_once(|| {
+                    tracing::error!(%node, %error, "cannot read whether a node was removed");
+                });
+                false
+            }
+        }
     }
 
     /// A member needs its certificate, any other node a token. Returns whether a token was used.
@@ -87,11 +108,12 @@ impl MetaNode {
     ) -> Result<bool, Failure> {
         let is_new = join.cluster_id.is_empty();
         if transport == Transport::Plain {
-            // once the others are on their way to TLS, a node without a log could not follow them
-            let may_join = self.tls.is_open()
-                && (self.tls.authority().is_none() || !is_new && !join.without_log);
+            // Once the cluster has begun to switch to TLS, a node without a log could not follow.
+            let has_log = !is_new && !join.without_log;
+            let may_join = self.tls.is_open() && (self.tls.authority().is_none() || has_log);
             return if may_join { Ok(false) } else { Err(token_needed()) };
         }
+
         self.read_barrier.wait().await?;
         let node = NodeId(join.node);
         let known = self.state.read().view().node(node).map_err(MetaError::from)?;
@@ -101,6 +123,7 @@ impl MetaNode {
         {
             return Ok(false);
         }
+
         if join.secret.is_empty() {
             return Err(if self.is_removed(node) {
                 token_needed().because(format!("{node} was removed"))
@@ -108,6 +131,7 @@ impl MetaNode {
                 token_needed()
             });
         }
+
         let hash = Hash::of(&join.secret);
         let token = self.state.read().view().token(hash).map_err(MetaError::from)?;
         let token =
@@ -115,6 +139,7 @@ impl MetaNode {
         if !matches!(token.grant, Grant::Join { .. }) {
             return Err(token_needed().because("this token is one of an account"));
         }
+
         let maker = token
             .account
             .map(|id| self.state.read().view().account(id))
@@ -123,17 +148,14 @@ impl MetaNode {
         if maker.flatten().is_some_and(|maker| maker.role != AccountRole::Admin) {
             return Err(token_needed().because("who made this token is no longer an admin"));
         }
-        self.proposals
-            .propose(
-                CommandOrigin::Node,
-                AccessCommand::TokenUse { hash, key: key_of(join)? }.into(),
-            )
-            .await?
-            .into_result()?;
+
+        let command = AccessCommand::TokenUse { hash, key: key_of(join)? };
+        self.proposals.propose(CommandOrigin::Node, command.into()).await?.into_result()?;
         Ok(true)
     }
 
-    /// Leaves out a member that only tells its address, and an attempt that will be repeated.
+    /// Records a join in the audit log, unless a member only reports its address or the attempt
+    /// will be repeated.
     pub(crate) fn audit_join(
         &self,
         join: &v1::JoinRequest,
@@ -149,15 +171,14 @@ impl MetaNode {
         };
         let token =
             if join.secret.is_empty() { String::new() } else { Hash::of(&join.secret).short() };
-        let (from, action, subject, outcome) =
-            (from.to_string(), "Peer/Join".to_owned(), join.addr.clone(), outcome.to_owned());
+
         self.audit.record(AuditFacts {
             who,
             token,
-            from,
-            action,
-            subject,
-            outcome,
+            from: from.to_string(),
+            action: "Peer/Join".to_owned(),
+            subject: join.addr.clone(),
+            outcome: outcome.to_owned(),
             is_refusal: answer.is_err(),
         });
     }
@@ -180,6 +201,7 @@ impl MetaNode {
                 kept_id => return kept_id,
             }
         }
+
         let previous = NodeId(join.node);
         if previous == self.node || probe_node(&self.peers, previous, PROBE_TIMEOUT).await.answered
         {
@@ -190,19 +212,22 @@ impl MetaNode {
             .because("this directory is a copy of that node's; nothing was changed")
             .hint("join as a new node with an empty one: `--data-dir DIR`"));
         }
+
         self.read_barrier.wait().await?;
         self.register(Command::NodeRejoin { key: key_of(join)?, spec: spec_of(join)?, previous })
             .await
     }
 
-    /// Takes a node back under its old id, and records its address; [`crate::raft::offline`] says why one of an earlier
-    /// incarnation may.
+    /// Takes a node back under its old id, and records its address; [`crate::raft::offline`] says
+    /// why one of an earlier incarnation may.
     async fn readmit(&self, join: &v1::JoinRequest) -> Result<NodeId, Failure> {
-        let (me, node) = (self.peers.me(), NodeId(join.node));
+        let me = self.peers.me();
+        let node = NodeId(join.node);
         if join.incarnation > me.incarnation {
             self.peers.note_incarnation(join.incarnation, &join.addr);
             return Ok(node);
         }
+
         self.read_barrier.wait().await?;
         let known = self.state.read().view().node(node).map_err(MetaError::from)?;
         let is_older = join.incarnation < me.incarnation;
@@ -214,6 +239,7 @@ impl MetaNode {
                 ..MetaError::Removed { node, member }.into()
             });
         }
+
         let readmitted = match known {
             // a node that never left only reports its address
             Some(known) if !is_older && known.spec.addr == join.addr => return Ok(node),
@@ -235,9 +261,11 @@ impl MetaNode {
             }
             Err(refused) => refused,
         };
+
         let why = match refused.code {
             ErrorCode::NotFound => {
-                "it joined after the entry that the cluster was recovered from; its chunks are kept, and not used"
+                "it joined after the entry that the cluster was recovered from; its chunks are \
+                 kept, and not used"
             }
             _ => "its directory was not changed",
         };

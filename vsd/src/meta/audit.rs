@@ -10,7 +10,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 use uuid::Uuid;
-use vs_core::{id::NodeId, token::redact};
+use vs_core::{id::NodeId, sync::lock, token::redact};
 use vsd_core::{
     access::audit::RefusalQueue,
     meta::{
@@ -21,7 +21,6 @@ use vsd_core::{
 
 use crate::{
     raft::{
-        peers::lock,
         propose::{CommandOrigin, Proposals},
         state::StateStore,
     },
@@ -29,9 +28,13 @@ use crate::{
 };
 
 const INTERVAL: Duration = Duration::from_secs(1);
+/// The log warns once a batch has failed this often. A single failure is normal when leaders
+/// change.
+const FAILURES_BEFORE_WARNING: u64 = 5;
 const CHANGES_WAITING_MAX: usize = 10_000;
 const SUBJECT_BYTES_MAX: usize = 300;
 
+/// The audit entries that wait to be proposed.
 #[derive(Debug, Default)]
 pub(crate) struct AuditLog {
     changes: Mutex<Vec<(AuditEntry, oneshot::Sender<()>)>>,
@@ -40,7 +43,8 @@ pub(crate) struct AuditLog {
 }
 
 impl AuditLog {
-    /// What is returned resolves once a change is in the log, and at once for a refusal.
+    /// Queues an entry. The receiver resolves once a change is in the log, and at once for a
+    /// refusal.
     pub(crate) fn record(&self, mut facts: AuditFacts) -> oneshot::Receiver<()> {
         facts.subject = redact(&facts.subject);
         facts.subject.truncate(facts.subject.floor_char_boundary(SUBJECT_BYTES_MAX));
@@ -51,6 +55,7 @@ impl AuditLog {
             facts,
             count: 1,
         };
+
         let (waiter, written) = oneshot::channel();
         if entry.facts.is_refusal {
             lock(&self.refusals).push(entry);
@@ -63,6 +68,7 @@ impl AuditLog {
         written
     }
 
+    /// Proposes the queued entries, for ever.
     pub(super) async fn run(
         self: Arc<Self>,
         node: NodeId,
@@ -71,27 +77,57 @@ impl AuditLog {
     ) {
         let began = Instant::now();
         loop {
+            // Refusals and expired entries wake nobody, so a timeout is normal here.
             let _ = timeout(INTERVAL, self.has_changes.notified()).await;
+
+            // The waiters are woken by being dropped, at the end of this round.
             let (mut entries, _waiters): (Vec<_>, Vec<_>) = lock(&self.changes).drain(..).unzip();
             entries.extend(std::iter::from_fn(|| lock(&self.refusals).pop(began.elapsed())));
-            entries.iter_mut().for_each(|entry| entry.node = node);
+            for entry in &mut entries {
+                entry.node = node;
+            }
+
             if matches!(state.read().view().security(), Ok(None)) {
                 continue;
             }
+
+            // If there is nothing to write but old entries have expired, an empty batch removes
+            // them.
             let is_due = entries.is_empty()
                 && state.read().view().expired_audit(wall_ms()).is_ok_and(|old| !old.is_empty());
             for batch in entries.chunks(AUDIT_BATCH_MAX).chain(is_due.then_some(&[][..])) {
-                while proposals
-                    .propose(
-                        CommandOrigin::Node,
-                        AccessCommand::Audit { entries: batch.to_vec() }.into(),
-                    )
-                    .await
-                    .is_err()
-                {
-                    sleep(INTERVAL).await;
+                write_batch(&proposals, batch).await;
+            }
+        }
+    }
+}
+
+/// Proposes a batch until the metadata log answers. A rejected batch is not proposed again.
+async fn write_batch(proposals: &Proposals, batch: &[AuditEntry]) {
+    let entries = batch.len();
+    let mut failures = 0;
+    let response = loop {
+        let command = AccessCommand::Audit { entries: batch.to_vec() };
+        match proposals.propose(CommandOrigin::Node, command.into()).await {
+            Ok(response) => break response,
+            Err(error) => {
+                failures += 1;
+                if failures == FAILURES_BEFORE_WARNING {
+                    tracing::warn!(%error, entries, "cannot write to the audit log; will retry");
                 }
             }
+        }
+        sleep(INTERVAL).await;
+    };
+
+    match response.into_result() {
+        Ok(_) => {}
+        // Nothing is lost, and the next round tries again.
+        Err(rejection) if batch.is_empty() => {
+            tracing::debug!(%rejection, "expired audit entries not removed");
+        }
+        Err(rejection) => {
+            tracing::error!(%rejection, entries, "audit entries were rejected and are lost");
         }
     }
 }

@@ -1,12 +1,12 @@
 //! Cluster status: the leader, how far each replica is, and which nodes are up.
 //!
-//! Every node sends the leader a heartbeat once a second and gets the state of the cluster in reply. So each node can
-//! show it from memory; without a quorum it shows the last state and its age. None of it is replicated, and no decision
-//! that must be right depends on it.
+//! Every node sends the leader a heartbeat once a second and gets the state of the cluster in
+//! reply. So each node can show it from memory; without a quorum it shows the last state and its
+//! age. None of it is replicated, and no decision that must be right depends on it.
 
 use std::{
     collections::{BTreeMap, HashMap},
-    sync::{Arc, Mutex, OnceLock},
+    sync::{Arc, Mutex, MutexGuard, OnceLock},
     time::{Duration, Instant},
 };
 
@@ -14,8 +14,9 @@ use tokio::sync::watch;
 use vs_core::{
     id::{Epoch, NodeId},
     state::NodeState,
+    sync::lock,
 };
-use vs_wire::v1;
+use vs_wire::{MemberStatus, v1};
 use vsd_core::{
     cluster::{self, health::FailureDetector, view::DiskUsage},
     meta::{
@@ -27,9 +28,9 @@ use vsd_core::{
 
 use crate::{
     raft::{
-        leadership::{CONTACT_TIMEOUT, CurrentLeader, Leadership, Metrics},
-        peers::{Peers, lock},
-        quorum::raft_state_name,
+        leadership::{CurrentLeader, Leadership, Metrics},
+        peers::Peers,
+        quorum::{find_removal, raft_state_name},
         state::StateStore,
     },
     system::{as_millis, wall_ms},
@@ -53,7 +54,8 @@ const STATUS_HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 const STATUS_HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often the state is rebuilt: watchers get a change within this time.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
-/// With more nodes, heartbeats are answered with the state of the last refresh: building one takes long.
+/// With more nodes, heartbeats are answered with the state of the last refresh: building one takes
+/// long.
 const FRESH_ANSWER_NODES_MAX: usize = 16;
 /// A state older than this says nothing about other nodes any more.
 const STATE_MAX_AGE: Duration = Duration::from_secs(3);
@@ -61,14 +63,14 @@ const STATE_MAX_AGE: Duration = Duration::from_secs(3);
 /// Reads what a node reports of its disks; the cluster knows the rest of a [`v1::NodeInfo`].
 pub(crate) type NodeInfoSource = Box<dyn Fn() -> v1::NodeInfo + Send + Sync>;
 
-/// Clones share it.
+/// Keeps the cluster's status up to date. Clones share their state.
 #[derive(Clone)]
-pub(crate) struct ClusterMonitor(Arc<MetaNode>);
+pub(crate) struct ClusterMonitor(Arc<Inner>);
 
-struct MetaNode {
+struct Inner {
     leadership: Leadership,
-    pub(crate) peers: Peers,
-    pub(crate) state: StateStore,
+    peers: Peers,
+    state: StateStore,
     layouts: LayoutCache,
     timing: Timing,
     node_info: OnceLock<NodeInfoSource>,
@@ -90,7 +92,7 @@ impl ClusterMonitor {
         layouts: LayoutCache,
         timing: Timing,
     ) -> Self {
-        Self(Arc::new(MetaNode {
+        Self(Arc::new(Inner {
             leadership,
             peers,
             state,
@@ -105,16 +107,18 @@ impl ClusterMonitor {
         }))
     }
 
-    /// From now on this node reports its disks.
+    /// Sets where this node gets the report of its disks. Only the first call has an effect.
     pub(crate) fn set_node_info_source(&self, own: NodeInfoSource) {
         let _ = self.0.node_info.set(own);
     }
 
-    /// The state as it is now.
+    /// The state as it is now. It is empty if the metadata cannot be read, which the refresh loop
+    /// logs.
     pub(crate) fn current(&self) -> v1::ClusterState {
         self.build_state().unwrap_or_default()
     }
 
+    /// The state that a heartbeat is answered with.
     pub(crate) fn heartbeat_answer(&self) -> v1::ClusterState {
         let last = self.0.state_sender.borrow().clone();
         let is_own = last.leader == Some(self.0.leadership.node().0);
@@ -125,31 +129,30 @@ impl ClusterMonitor {
         }
     }
 
+    /// A receiver of the state, which is rebuilt every [`REFRESH_INTERVAL`].
     pub(crate) fn watch(&self) -> watch::Receiver<Arc<v1::ClusterState>> {
         self.0.state_sender.subscribe()
     }
 
-    /// On the leader: a node has reported.
+    /// On the leader: records the heartbeat of a node.
     pub(crate) fn record_heartbeat(&self, from: NodeId, report: v1::HeartbeatRequest) {
-        self.restart_watch_in_new_term();
-        lock(&self.0.health).record_heartbeat(from, self.0.leadership.now_ms());
+        self.health().record_heartbeat(from, self.0.leadership.now_ms());
         lock(&self.0.reports).insert(from, report);
     }
 
-    /// Whether the node has reported to this leader. A new leader takes every node for up until it would have reported.
+    /// Whether the node has reported to this leader. A new leader takes every node for up until it
+    /// would have reported.
     pub(crate) fn is_heard(&self, node: NodeId) -> bool {
-        self.restart_watch_in_new_term();
-        node == self.0.leadership.node() || lock(&self.0.health).has_heard_from(node)
+        node == self.0.leadership.node() || self.health().has_heard_from(node)
     }
 
     /// Whether a node is up, and for how long it has been down.
     pub(crate) fn liveness(&self, node: NodeId) -> (NodeState, u64) {
-        self.restart_watch_in_new_term();
         let now_ms = self.0.leadership.now_ms();
         if node == self.0.leadership.node() {
             return (NodeState::Up, 0);
         }
-        let health = lock(&self.0.health);
+        let health = self.health();
         (health.liveness(node, now_ms), health.down_ms(node, now_ms))
     }
 
@@ -161,8 +164,7 @@ impl ClusterMonitor {
     async fn refresh_loop(&self) {
         let mut metrics = self.0.leadership.watch();
         loop {
-            self.restart_watch_in_new_term();
-            lock(&self.0.health).check_stall(self.0.leadership.now_ms());
+            self.health().check_stall(self.0.leadership.now_ms());
 
             let leads = self.0.leadership.current_leader() == CurrentLeader::ThisNode;
             match self.build_state() {
@@ -179,10 +181,13 @@ impl ClusterMonitor {
         }
     }
 
-    /// A follower gets no heartbeats, so by what it has seen all other nodes are long down. Whatever uses the failure
-    /// detector calls this first: the next refresh would be too late for a decision that is made right after an election.
-    /// The watch also starts again when a leader has lost its quorum and got it back.
-    fn restart_watch_in_new_term(&self) {
+    /// The failure detector, which starts again with each term that this node leads, and when it
+    /// gets a lost quorum back.
+    ///
+    /// A follower gets no heartbeats, so by what it has seen all other nodes are long down. The
+    /// next refresh would be too late to correct that for a decision that is made right after an
+    /// election.
+    fn health(&self) -> MutexGuard<'_, FailureDetector> {
         let mut watched_term = lock(&self.0.watched_term);
         let term = self.0.leadership.leader_term();
 
@@ -192,6 +197,7 @@ impl ClusterMonitor {
             *lock(&self.0.reports) = self.previous_reports();
         }
         *watched_term = term;
+        lock(&self.0.health)
     }
 
     /// What the previous leader sent: a new leader uses it until the others report.
@@ -202,6 +208,7 @@ impl ClusterMonitor {
         for heard_ms in received.nodes.iter_mut().filter_map(|node| node.heard_ms.as_mut()) {
             *heard_ms += as_millis(at.elapsed());
         }
+
         let member = |id| received.members.iter().find(|member| member.id == id).cloned();
         let report = |node: &v1::NodeInfo| {
             (
@@ -232,11 +239,31 @@ impl ClusterMonitor {
                     }
                 }
             }
+
+            // No leader talks to a node that was removed, so it may never have got the entry that
+            // removed it.
             let leads = self.0.leadership.current_leader();
+            if leads == CurrentLeader::Unknown {
+                self.check_log_for_removal();
+                tokio::spawn(find_removal(self.0.leadership.clone(), self.0.peers.clone()));
+            }
+
             tokio::select! {
                 () = tokio::time::sleep(STATUS_HEARTBEAT_INTERVAL) => {}
                 () = self.0.leadership.wait_until_deposed(leads) => {}
             }
+        }
+    }
+
+    /// Notices that this node was removed, if it has the entry that says so but reaches no voter.
+    fn check_log_for_removal(&self) {
+        let state = self.0.state.read();
+        let view = state.view();
+        if view.node(self.0.leadership.node()).is_ok_and(|own| own.is_some_and(|own| own.removed))
+            && let Ok(nodes) = view.all_nodes()
+            && let Some(member) = nodes.iter().find(|node| !node.removed)
+        {
+            self.0.peers.record_removal(member.id);
         }
     }
 
@@ -275,6 +302,7 @@ impl ClusterMonitor {
             CurrentLeader::ThisNode => self.build_from_heartbeats(&metrics)?,
             CurrentLeader::Other(_) | CurrentLeader::Unknown => self.build_from_leader(&metrics)?,
         };
+
         let membership = metrics.membership_config.membership();
         let elected = self.0.leadership.election_stats();
         state.leader = match leads {
@@ -287,11 +315,12 @@ impl ClusterMonitor {
         state.quorum = state.voters / 2 + 1;
         state.at_ms = wall_ms();
         state.elections = elected.count;
-        if let (CurrentLeader::ThisNode, Some(last)) | (CurrentLeader::Other(_), Some(last)) =
-            (leads, elected.last)
+        if leads != CurrentLeader::Unknown
+            && let Some(last) = elected.last
         {
             state.last_election_ms = state.last_election_ms.or(Some(as_millis(last.elapsed())));
         }
+
         for node in &mut state.nodes {
             node.leader = state.leader == Some(node.id);
             node.voter = membership.voter_ids().any(|voter| voter == node.id);
@@ -299,8 +328,10 @@ impl ClusterMonitor {
         Ok(state)
     }
 
+    /// On the leader: the state from Raft's metrics and the heartbeats of the other nodes.
     fn build_from_heartbeats(&self, metrics: &Metrics) -> Result<v1::ClusterState, TableError> {
-        self.restart_watch_in_new_term();
+        // In a new term this also takes over the reports that the previous leader had.
+        drop(self.health());
 
         let read = self.0.state.read();
         let view = read.view();
@@ -308,6 +339,7 @@ impl ClusterMonitor {
         let replication = metrics.replication.clone().unwrap_or_default();
         let membership = metrics.membership_config.membership();
         let reports = lock(&self.0.reports).clone();
+
         let mut members = Vec::new();
         for (id, _) in membership.nodes() {
             let node = NodeId(*id);
@@ -319,6 +351,7 @@ impl ClusterMonitor {
                 });
                 continue;
             }
+
             let mut member =
                 reports.get(&node).and_then(|report| report.member.clone()).unwrap_or_default();
             member.id = *id;
@@ -327,25 +360,30 @@ impl ClusterMonitor {
             member.r#match = replication.get(id).copied().flatten().map_or(0, |id| id.index);
             member.lag = own.last.saturating_sub(member.r#match);
             member.heartbeat_ms = self.0.peers.last_answer(node).map(|at| as_millis(at.elapsed()));
+
             // a node that does not answer is not shown as taking part
             let is_down = self.liveness(node).0 == NodeState::Down
-                || self.0.peers.since_answer(node) > CONTACT_TIMEOUT;
-            member.state = match (is_down, member.voter) {
-                (true, _) => "down",
-                (false, true) if member.state == "candidate" => "candidate",
-                (false, true) => "follower",
-                (false, false) => "learner",
-            }
-            .to_owned();
+                || self.0.peers.since_answer(node) > self.0.leadership.contact_timeout();
+            let status = match (is_down, member.voter) {
+                (true, _) => MemberStatus::Down,
+                (false, true) if member.status() == MemberStatus::Candidate => {
+                    MemberStatus::Candidate
+                }
+                (false, true) => MemberStatus::Follower,
+                (false, false) => MemberStatus::Learner,
+            };
+            status.as_str().clone_into(&mut member.state);
             members.push(member);
         }
+
         let nodes = node_infos(&view, &self.0.layouts, |node| {
             if node == self.0.leadership.node() {
                 return (self.own_node(), NodeState::Up, Some(0));
             }
             let live =
                 reports.get(&node).and_then(|report| report.node.clone()).unwrap_or_default();
-            let (now_ms, health) = (self.0.leadership.now_ms(), lock(&self.0.health));
+            let now_ms = self.0.leadership.now_ms();
+            let health = self.health();
             let silent_ms = health.silent_ms(node, now_ms);
             // until it reports, its last heartbeat is the one that the previous leader got
             let heard_ms =
@@ -356,6 +394,7 @@ impl ClusterMonitor {
                 heard_ms,
             )
         })?;
+
         let epoch = view.current_epoch()?.map_or(0, |epoch| epoch.0);
         Ok(v1::ClusterState { members, nodes, epoch, ..v1::ClusterState::default() })
     }
@@ -369,13 +408,17 @@ impl ClusterMonitor {
         };
         state.age_ms = Some(as_millis(age)).filter(|_| age < Duration::MAX);
         state.last_election_ms = None;
+
         if age > STATE_MAX_AGE {
-            state.members.iter_mut().for_each(|member| {
+            for member in &mut state.members {
                 "unknown".clone_into(&mut member.state);
                 member.heartbeat_ms = None;
-            });
-            state.nodes.iter_mut().for_each(|node| update_state(node, NodeState::without_reports));
+            }
+            for node in &mut state.nodes {
+                update_state(node, NodeState::without_reports);
+            }
         }
+
         let me = self.0.leadership.node().0;
         if let Some(member) = state.members.iter_mut().find(|member| member.id == me) {
             let own = self.own_member(metrics);
@@ -387,14 +430,18 @@ impl ClusterMonitor {
                 ..own
             };
         }
+
         if let Some(node) = state.nodes.iter_mut().find(|node| node.id == me) {
             let own = self.own_node();
             update_state(node, NodeState::seen_by_itself);
-            (node.chunks, node.chunk_bytes) = (own.chunks, own.chunk_bytes);
-            (node.disk_used_bytes, node.disk_total_bytes) =
-                (own.disk_used_bytes, own.disk_total_bytes);
+            node.chunks = own.chunks;
+            node.chunk_bytes = own.chunk_bytes;
+            node.disk_used_bytes = own.disk_used_bytes;
+            node.disk_total_bytes = own.disk_total_bytes;
             node.disk_room_bytes = own.disk_room_bytes;
-            (node.damaged, node.dirs_changed) = (own.damaged, own.dirs_changed);
+            node.damaged = own.damaged;
+            node.dirs_changed = own.dirs_changed;
+            node.report = own.report;
         }
         Ok(state)
     }
@@ -410,6 +457,7 @@ impl ClusterMonitor {
             voter: membership.voter_ids().any(|voter| voter == *id),
             ..v1::Member::default()
         };
+
         let nodes = node_infos(&view, &self.0.layouts, |_| {
             (v1::NodeInfo::default(), NodeState::Unknown, None)
         })?;
@@ -423,16 +471,23 @@ impl ClusterMonitor {
 fn log_state_changes(before: &v1::ClusterState, now: &v1::ClusterState) {
     for node in &now.nodes {
         // one that has just joined may not have been heard yet
-        let unlisted = if before.nodes.is_empty() { "up" } else { "unknown" };
+        let unlisted = if before.nodes.is_empty() { NodeState::Up } else { NodeState::Unknown };
         let was = before
             .nodes
             .iter()
             .find(|other| other.id == node.id)
-            .map_or(unlisted, |other| other.state.as_str());
-        let (id, now) = (NodeId(node.id), node.state.as_str());
-        match now {
-            _ if was == now || was == "unknown" => {}
-            "down" | "suspect" => tracing::warn!(node = %id, was, "the node is {now}"),
+            .map_or(unlisted, v1::NodeInfo::status);
+        let id = NodeId(node.id);
+        if was == node.status() || was == NodeState::Unknown {
+            continue;
+        }
+
+        let was = was.as_str();
+        let now = &node.state;
+        match node.status() {
+            NodeState::Down | NodeState::Suspect => {
+                tracing::warn!(node = %id, was, "the node is {now}")
+            }
             _ => tracing::info!(node = %id, was, "the node is {now}"),
         }
     }
@@ -440,14 +495,14 @@ fn log_state_changes(before: &v1::ClusterState, now: &v1::ClusterState) {
 
 /// Changes the state that a node is shown in.
 fn update_state(node: &mut v1::NodeInfo, how: impl Fn(NodeState) -> NodeState) {
-    how(NodeState::from_name(&node.state)).as_str().clone_into(&mut node.state);
+    how(node.status()).as_str().clone_into(&mut node.state);
 }
 
 /// The part of the state that decisions need.
 pub(crate) fn to_cluster_view(state: &v1::ClusterState) -> cluster::ClusterView {
     let node = |info: &v1::NodeInfo| cluster::ClusterNode {
         id: NodeId(info.id),
-        state: NodeState::from_name(&info.state),
+        state: info.status(),
         disk_used_bytes: info.disk_used_bytes,
         disk_total_bytes: info.disk_total_bytes,
         disk_available_bytes: info.disk_room_bytes,
@@ -492,7 +547,7 @@ pub(crate) fn addrs_with_role(state: &v1::ClusterState, role: Role) -> Vec<Strin
         .nodes
         .iter()
         .filter(has_role)
-        .filter(|node| NodeState::from_name(&node.state).is_up())
+        .filter(|node| node.status().is_up())
         .map(|node| node.addr.clone())
         .collect()
 }
@@ -504,22 +559,14 @@ pub(crate) fn node_info(record: &NodeRecord, live: v1::NodeInfo) -> v1::NodeInfo
         .iter()
         .filter_map(|name| name.parse().ok())
         .filter(|role| !Role::REGISTERED.contains(role));
+    let roles = record.spec.roles.iter().copied().chain(reported);
+
     v1::NodeInfo {
         id: record.id.0,
         addr: record.spec.addr.clone(),
-        roles: record
-            .spec
-            .roles
-            .iter()
-            .copied()
-            .chain(reported)
-            .map(|role| role.as_str().to_owned())
-            .collect(),
+        roles: roles.map(|role| role.as_str().to_owned()).collect(),
         zone: record.zone().to_owned(),
-        state: NodeState::from_name(&live.state)
-            .with_desired(record.desired_state, record.removed)
-            .as_str()
-            .to_owned(),
+        state: live.status().with_desired(record.desired_state, record.removed).as_str().to_owned(),
         version: record.spec.release().to_owned(),
         command_version: record.spec.command_version(),
         joined_at_ms: record.joined_ms,

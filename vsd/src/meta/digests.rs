@@ -1,7 +1,9 @@
-//! Compares the metadata of all nodes: each makes a digest of its whole state right after one entry of the log.
+//! Compares the metadata of all nodes: each makes a digest of its whole state right after one entry
+//! of the log.
 //!
-//! The entry is a [`Command::Mark`], after which every node keeps its state for a while. The chain over all changes
-//! ([`crate::raft::generation`]) also shows replicas that once differed and agree now.
+//! The entry is a [`Command::Mark`], after which every node keeps its state for a while. The chain
+//! over all changes ([`crate::raft::generation`]) also shows replicas that once differed and agree
+//! now.
 
 use std::time::Duration;
 
@@ -89,6 +91,7 @@ impl MetaNode {
         if !reached {
             return Err(MetaError::OutcomeUnknown(CATCH_UP));
         }
+
         let marked = self.state.take_marked(index);
         let marked =
             marked.ok_or_else(|| MetaError::stopped("a snapshot has replaced the marked entry"))?;
@@ -112,12 +115,14 @@ impl MetaNode {
             }
             unreachable!("the loop has no end")
         };
+
         let made = tokio::time::timeout(SNAPSHOT_TIMEOUT, made).await;
         let index = made.unwrap_or(Err(MetaError::OutcomeUnknown(SNAPSHOT_TIMEOUT)))?;
         Ok(v1::SnapshotResponse { index, bytes: self.state.snapshot_bytes() })
     }
 }
 
+/// Hashes every record of the state, each key and value with its length.
 fn digest(index: u64, state: &StateRead) -> Result<v1::DigestResponse, MetaError> {
     let mut hasher = Hasher::default();
     let mut from = Vec::new();
@@ -135,6 +140,8 @@ fn digest(index: u64, state: &StateRead) -> Result<v1::DigestResponse, MetaError
             }
         }
     }
-    let (state, chain) = (hasher.finish().0.to_vec(), state.chain()?.to_vec());
+
+    let chain = state.chain()?.to_vec();
+    let state = hasher.finish().0.to_vec();
     Ok(v1::DigestResponse { index, state, chain, records })
 }

@@ -2,7 +2,7 @@
 
 use std::{
     ops::Deref,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex},
 };
 
 use futures::future::BoxFuture;
@@ -16,6 +16,7 @@ use vs_core::{
     id::NodeId,
     layout::{Layout, LayoutNode},
     placement::FullNodes,
+    sync::lock,
 };
 use vs_wire::v1;
 use vsd_core::{
@@ -26,6 +27,7 @@ use vsd_core::{
     meta::{
         Command, CommandEntry, LayoutCache, Txn,
         apply::apply,
+        apply::next_upgrade_step,
         global_log_index,
         table::{LeaderTerm, Response},
     },
@@ -39,8 +41,8 @@ use super::{
     peer_service::PeerAcceptor,
 };
 use crate::{
-    caller::audit,
-    metrics::Metrics,
+    call::Call,
+    metrics::{Metrics, Value},
     raft::{
         database::OpenError, generation::StateRead, leadership::CurrentLeader,
         propose::CommandOrigin, types::MetaError,
@@ -84,9 +86,9 @@ impl std::fmt::Debug for Meta {
 impl Drop for RaftRuntime {
     fn drop(&mut self) {
         self.stop.cancel();
-        let runtime = self.runtime.lock().unwrap_or_else(PoisonError::into_inner).take();
+        let runtime = lock(&self.runtime).take();
         if let Some(runtime) = runtime {
-            // a thread that serves tasks must not wait for a runtime to end
+            // A thread that serves tasks must not wait for a runtime to end.
             runtime.shutdown_background();
         }
     }
@@ -104,6 +106,7 @@ impl Meta {
             .enable_all()
             .build()
             .map_err(OpenError::io(&options.dir))?;
+
         let handle = runtime.handle().clone();
         let opened = runtime.spawn(start_raft(options)).await;
         match opened.unwrap_or_else(|error| Err(OpenError::Bootstrap(error.to_string()))) {
@@ -127,43 +130,73 @@ impl Meta {
         PeerAcceptor::new(self.inner.clone(), self.threads.handle.clone())
     }
 
-    /// Applies a command of this node. A command that the rules forbid gets a rejection as its response.
+    /// Applies a command of this node. A command that the rules forbid gets a rejection as its
+    /// response.
     ///
     /// # Errors
     /// When there is no answer.
     pub(crate) async fn propose(&self, command: Command) -> Result<Response, MetaError> {
-        self.propose_for(CommandOrigin::Node, command).await
+        self.propose_as(CommandOrigin::Node, command).await
     }
 
-    /// Applies a command on behalf of a client.
+    /// Applies a command on behalf of a call, and notes it for the audit log.
     ///
     /// # Errors
     /// When there is no answer.
     pub(crate) async fn propose_for(
         &self,
+        call: &Call,
+        command: Command,
+    ) -> Result<Response, MetaError> {
+        if let Some(subject) = subject_of(&command) {
+            call.audit(subject);
+        }
+        self.propose_as(call.origin, command).await
+    }
+
+    async fn propose_as(
+        &self,
         origin: CommandOrigin,
         command: Command,
     ) -> Result<Response, MetaError> {
-        subject_of(&command).into_iter().for_each(audit);
         let proposed: BoxFuture<'_, _> = Box::pin(self.inner.proposals.propose(origin, command));
         proposed.await
     }
 
-    /// Applies a command, or with `dry_run` only checks it. Returns this node's state once it has the change.
+    /// Applies a command, or with `dry_run` only checks it. Returns this node's state once it has
+    /// the change.
     pub(crate) async fn change(
         &self,
-        origin: CommandOrigin,
+        call: &Call,
         command: impl Into<Command>,
         dry_run: bool,
     ) -> Result<StateRead, Failure> {
-        let command = command.into();
-        if dry_run {
-            self.dry_run(command).await
+        let response = if dry_run {
+            self.dry_run(command.into()).await?
         } else {
-            self.propose_for(origin, command).await
-        }?
-        .into_result()?;
+            self.propose_for(call, command.into()).await?
+        };
+        response.into_result()?;
         Ok(self.read().await?)
+    }
+
+    /// The same for a command of this node, which is not audited.
+    pub(crate) async fn change_as_node(
+        &self,
+        command: impl Into<Command>,
+    ) -> Result<StateRead, Failure> {
+        self.propose(command.into()).await?.into_result()?;
+        Ok(self.read().await?)
+    }
+
+    /// Takes the next step towards this build's command version, if this node's state calls for
+    /// one. The leader does that by itself, but a moment later.
+    pub(crate) async fn take_upgrade_step(&self) -> Result<(), Failure> {
+        let step = next_upgrade_step(self.local().tables())?;
+        if let Some(step) = step {
+            self.change_as_node(step).await?;
+        }
+        Ok(())
     }
 
     /// The state, with everything that was acknowledged before this call.
@@ -174,8 +207,8 @@ impl Meta {
         Ok(self.read_with_index().await?.0)
     }
 
-    /// The same, with an index among those of all incarnations: the state holds everything up to it, and it is not below
-    /// that of anything that was applied anywhere before this call.
+    /// The same, with an index among those of all incarnations: the state holds everything up to
+    /// it, and it is not below that of anything that was applied anywhere before this call.
     ///
     /// # Errors
     /// When no quorum confirms that there is nothing newer.
@@ -204,9 +237,12 @@ impl Meta {
     pub(crate) async fn catalog(
         &self,
     ) -> Result<(StateRead, impl Deref<Target = Catalog> + use<>), MetaError> {
-        let (node, mut kept) = (self.inner.clone(), self.catalog.clone().lock_owned().await);
+        let node = self.inner.clone();
+        let mut kept = self.catalog.clone().lock_owned().await;
+
         let updated = tokio::task::spawn_blocking(move || {
             let (state, changed) = node.state.generation().read_changes();
+            // The catalog is taken out, so after a failed update the next call builds it anew.
             let catalog = match kept.take().zip(changed) {
                 Some((mut catalog, keys)) => {
                     keys.iter()
@@ -276,7 +312,7 @@ impl Meta {
         });
     }
 
-    /// The part of it that decisions need.
+    /// The part of the cluster's state that decisions need.
     pub(crate) fn cluster_view(&self) -> cluster::ClusterView {
         cluster_view::to_cluster_view(&self.inner.monitor.watch().borrow())
     }
@@ -286,7 +322,8 @@ impl Meta {
         self.inner.monitor.set_node_info_source(own);
     }
 
-    /// Transfers leadership to the voter named, or to the one whose log is furthest. Returns the old and the new leader.
+    /// Transfers leadership to the voter named, or to the one whose log is furthest. Returns the
+    /// old and the new leader.
     ///
     /// # Errors
     /// When no other voter can take over.
@@ -338,6 +375,12 @@ impl Meta {
         }
     }
 
+    /// What to tell clients, once a member has said that this node was removed from the cluster.
+    pub(crate) fn removal(&self) -> Option<MetaError> {
+        let member = self.inner.peers.addr(self.inner.peers.removal_witness()?).unwrap_or_default();
+        Some(MetaError::Removed { node: self.node(), member })
+    }
+
     /// Why Raft stopped, if it did.
     pub(crate) fn fatal_error(&self) -> Option<String> {
         self.inner.leadership.metrics().running_state.err().map(|fatal| fatal.to_string())
@@ -355,7 +398,7 @@ impl Meta {
         }
         match self.transfer_leadership(None).await {
             Ok((_, to)) => {
-                // never dropped: a node that is stopping must not lead again
+                // The guard is never dropped: a node that is stopping must not lead again.
                 std::mem::forget(self.inner.leadership.resign());
                 tracing::info!(%to, "transferred leadership");
             }
@@ -385,6 +428,7 @@ impl Meta {
         let leadership = &self.inner.leadership;
         let metrics = leadership.metrics();
         let applied = *self.inner.state.watch_applied().borrow();
+
         let figures = [
             (
                 "raft_leader",
@@ -418,5 +462,13 @@ impl Meta {
         for (name, help, value) in figures {
             to.total(name, help, value);
         }
+
+        let timeout = Value::Fraction(leadership.election_timeout().as_secs_f64());
+        to.push(
+            "raft_election_timeout_seconds",
+            "The shortest one now; it grows on a busy machine.",
+            Vec::new(),
+            timeout,
+        );
     }
 }

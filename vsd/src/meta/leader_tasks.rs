@@ -1,7 +1,9 @@
-//! What the leader does periodically: it decides who votes, keeps the layout to the storage nodes that are up, advances
-//! cluster time and proposes housekeeping. Every node takes a snapshot when its log has grown long.
+//! What the leader does periodically: it decides who votes, keeps the layout to the storage nodes
+//! that are up, advances cluster time and proposes housekeeping. Every node takes a snapshot when
+//! its log has grown long.
 //!
-//! Voters and layout are computed from the current state, one change at a time, so a new leader continues by itself.
+//! Voters and layout are computed from the current state, one change at a time, so a new leader
+//! continues by itself.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -28,7 +30,7 @@ use vsd_core::{
 use super::cluster_view::{ClusterMonitor, disk_usage};
 use crate::{
     raft::{
-        leadership::{CONTACT_TIMEOUT, CurrentLeader, Leadership},
+        leadership::{CurrentLeader, Leadership},
         log::RaftLog,
         peers::Peers,
         propose::{CommandOrigin, Proposals},
@@ -45,6 +47,7 @@ const WARN_INTERVAL: Duration = Duration::from_secs(60);
 /// A learner that lags by no more entries than this may vote.
 const LAG_MAX: u64 = 200;
 
+/// Keeps the command version, the voters and the layout up to date while this node leads.
 #[derive(Clone)]
 pub(crate) struct LeaderTasks {
     pub(crate) raft: Raft,
@@ -59,6 +62,7 @@ pub(crate) struct LeaderTasks {
 }
 
 impl LeaderTasks {
+    /// Runs for ever. Every node updates its peers' addresses here; only the leader does the rest.
     pub(crate) async fn run(self) {
         let began = Instant::now();
         let mut planner = next_layout::LayoutPlanner::new(self.timing);
@@ -68,10 +72,12 @@ impl LeaderTasks {
             if let Err(error) = self.peers.update_addrs(&self.state.read().view()) {
                 tracing::error!(%error, "cannot read the addresses of the nodes");
             }
+
             if self.leadership.current_leader() != CurrentLeader::ThisNode {
                 planner = next_layout::LayoutPlanner::new(self.timing);
                 continue;
             }
+
             if let Err(error) = self.upgrade().await {
                 warnings.warn(&error, "cannot raise the command version; will retry");
             }
@@ -90,6 +96,7 @@ impl LeaderTasks {
         self.proposals.propose(CommandOrigin::Node, step).await.map(drop)
     }
 
+    /// Makes the next change of the Raft membership, if one is needed.
     async fn reconcile_voters(&self) -> Result<(), MetaError> {
         let grace_ms = self.state.read().view().setting(SettingName::RepairGrace)?;
         let members = self.members()?;
@@ -98,6 +105,7 @@ impl LeaderTasks {
             .map(MembershipChange::AddLearner)
             .or_else(|| voters::next_membership_change(&members, grace_ms));
         let Some(change) = change else { return Ok(()) };
+
         tracing::info!(?change, "changing the Raft membership");
         let changed = match change {
             MembershipChange::AddLearner(node) => {
@@ -132,8 +140,8 @@ impl LeaderTasks {
         Ok(new.map(|node| node.id))
     }
 
-    /// Voters, nodes that may become voters, and members to remove. Nodes without the metadata role stay learners: they
-    /// serve reads from their own state.
+    /// Voters, nodes that may become voters, and members to remove. Nodes without the metadata role
+    /// stay learners: they serve reads from their own state.
     fn members(&self) -> Result<Vec<ClusterMember>, TableError> {
         let metrics = self.leadership.metrics();
         let membership = metrics.membership_config.membership();
@@ -142,24 +150,30 @@ impl LeaderTasks {
         let matched = metrics.replication.clone().unwrap_or_default();
         let last = metrics.last_log_index.unwrap_or(0);
         let records = self.state.read().view().all_nodes()?;
+
         let known: BTreeSet<_> = records
             .iter()
             .map(|node| node.id)
             .chain(voters.clone())
             .chain(learners.clone())
             .collect();
+
         let member = |node: NodeId| {
             let record = records.iter().find(|record| record.id == node);
-            let (voter, learner) = (voters.contains(&node), learners.contains(&node));
-            let here = voter || learner || record.is_some_and(|record| self.can_be_learner(record));
-            let wanted = here && record.is_some_and(|record| record.has_role(Role::Metadata));
+            let voter = voters.contains(&node);
+            let learner = learners.contains(&node);
+            let is_admitted =
+                voter || learner || record.is_some_and(|record| self.can_be_learner(record));
+            let wanted =
+                is_admitted && record.is_some_and(|record| record.has_role(Role::Metadata));
             if learner && !wanted && record.is_some_and(|record| !record.removed) {
                 return None;
             }
+
             let (liveness, down_ms) = self.monitor.liveness(node);
             let matched = matched.get(&node.0).copied().flatten();
-            let answers =
-                liveness == NodeState::Up && self.leadership.since_answer(node) <= CONTACT_TIMEOUT;
+            let answers = liveness == NodeState::Up
+                && self.leadership.since_answer(node) <= self.leadership.contact_timeout();
             Some(ClusterMember {
                 node,
                 is_voter: voter,
@@ -175,6 +189,7 @@ impl LeaderTasks {
         Ok(known.into_iter().filter_map(member).collect())
     }
 
+    /// Proposes the next layout, if the planner wants one.
     async fn reconcile_layout(
         &self,
         planner: &mut next_layout::LayoutPlanner,
@@ -190,6 +205,7 @@ impl LeaderTasks {
                 usage: usage.get(&node).copied(),
             }
         };
+
         let read = self.state.read();
         let next = planner.plan_next(
             &read.view(),
@@ -200,6 +216,7 @@ impl LeaderTasks {
         )?;
         let current = self.layouts.current(&read.view())?;
         drop(read);
+
         let layout = match (next, current) {
             (Some(NextLayout::Reuse(earlier)), _) => earlier,
             (Some(NextLayout::Compute(nodes, relief)), Some(current)) => {
@@ -207,7 +224,9 @@ impl LeaderTasks {
             }
             _ => return Ok(()),
         };
-        let (epoch, nodes) = (layout.epoch, layout.nodes.len());
+
+        let epoch = layout.epoch;
+        let nodes = layout.nodes.len();
         let set =
             self.proposals.propose(CommandOrigin::Node, Command::LayoutSet { layout }).await?;
         set.into_result().map_err(MetaError::stopped)?;
@@ -242,7 +261,8 @@ pub(crate) async fn next_layout(
     proposed.await.map_err(MetaError::stopped)
 }
 
-/// How often cluster time advances while something waits for it, and otherwise. A tick counts for two seconds at most.
+/// How often cluster time advances while something waits for it, and otherwise. A tick counts for
+/// two seconds at most.
 const TICK: Duration = Duration::from_secs(1);
 const TICK_IDLE: Duration = Duration::from_millis(1_900);
 /// Records in one step of housekeeping, and steps between two ticks.
@@ -251,6 +271,8 @@ const STEPS_MAX: u32 = 20;
 /// Bytes of log after which a snapshot is made, however few entries they are: parts are large.
 const SNAPSHOT_LOG_BYTES: u64 = 64 << 20;
 
+/// Advances cluster time and proposes housekeeping while this node leads. On every node it takes a
+/// snapshot when the log has grown long.
 pub(crate) struct Housekeeping {
     pub(crate) raft: Raft,
     pub(crate) leadership: Leadership,
@@ -264,7 +286,8 @@ pub(crate) struct Housekeeping {
 struct TermClock {
     term: LeaderTerm,
     since: std::time::Instant,
-    /// What the log had counted of the term before this process led it: a restarted leader may continue its old term.
+    /// What the log had counted of the term before this process led it: a restarted leader may
+    /// continue its old term.
     counted_ms: u64,
 }
 
@@ -305,10 +328,12 @@ impl Housekeeping {
             *lead = None;
             return Ok(());
         };
+
         if lead.as_ref().is_none_or(|lead| lead.term != term) {
             *lead = Some(self.start_term(term).await?);
         }
         let Some(lead) = lead else { return Ok(()) };
+
         let elapsed_ms = as_millis(lead.since.elapsed());
         let tick = Command::Tick { term, elapsed_ms: lead.counted_ms.saturating_add(elapsed_ms) };
         self.proposals.propose(CommandOrigin::Node, tick).await?;

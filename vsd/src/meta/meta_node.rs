@@ -28,32 +28,36 @@ use super::{
     cluster_view::ClusterMonitor,
     leader_tasks::{Housekeeping, LeaderTasks},
 };
-use crate::raft::{
-    database::{OpenError, check_log_matches_state},
-    elections::Elections,
-    leadership::{self, CurrentLeader, Leadership},
-    log::RaftLog,
-    peers::{PeerError, PeerIdentity, Peers},
-    propose::{self, CommandOrigin, Proposals},
-    quorum,
-    read_index::{ReadBarrier, ReadIndexWorker},
-    rebuild::rebuild_state_if_damaged,
-    state::StateStore,
-    types::{MetaError, Raft},
+use crate::{
+    raft::{
+        database::{OpenError, check_log_matches_state},
+        elections::Elections,
+        leadership::{self, CurrentLeader, Leadership},
+        log::RaftLog,
+        peers::{PeerError, PeerIdentity, Peers},
+        propose::{self, CommandOrigin, Proposals},
+        quorum,
+        read_index::{ReadBarrier, ReadIndexWorker},
+        rebuild::rebuild_state_if_damaged,
+        state::StateStore,
+        types::{MetaError, Raft},
+    },
+    system::as_millis,
+    tls::node::NodeTls,
 };
-use crate::tls::node::NodeTls;
 
 /// How long a cluster of one may take to elect itself.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long another node may take to store entries: openraft's heartbeat interval. The heartbeats themselves are sent by
-/// [`Elections`].
+/// How long another node may take to store entries: openraft's heartbeat interval. The heartbeats
+/// themselves are sent by [`Elections`].
 const APPEND_TIMEOUT_MS: u64 = 10_000;
-/// How long a vote may take to become durable, and for how long after hearing of a leader a node votes for no other:
-/// openraft's election timeouts. [`Elections`] decides when an election starts.
-const VOTE_TIMEOUT_MS: u64 = 250;
-/// Piece of a snapshot sent at once, and how long one may take: 9 kB/s is enough.
-const SNAPSHOT_PIECE_BYTES: u64 = 256 << 10;
-const SNAPSHOT_PIECE_MS: u64 = 30_000;
+/// How long a vote may take to become durable, and for how long after hearing of a leader a node
+/// votes for no other: openraft's election timeouts, in percent of ours. [`Elections`] decides when
+/// an election starts.
+const VOTE_TIMEOUT_PERCENT: u64 = 63;
+/// How much of a snapshot is sent at once, and how long that may take: 9 kB/s is enough.
+const SNAPSHOT_PART_BYTES: u64 = 256 << 10;
+const SNAPSHOT_PART_MS: u64 = 30_000;
 
 /// How to open the metadata of a node.
 #[derive(Clone, Debug)]
@@ -75,12 +79,15 @@ pub(crate) struct MetaOptions {
     pub(crate) snapshot_entries: u64,
     pub(crate) tls: Arc<NodeTls>,
     pub(crate) timing: Timing,
+    /// The shortest one, on a quiet machine.
+    pub(crate) election_timeout: Duration,
 }
 
 /// What is expected in the folder.
 #[derive(Clone, Debug)]
 pub(crate) enum OpenMode {
-    /// A new cluster is to begin with this [`Command::Bootstrap`]. One that has existing is left as it is.
+    /// A new cluster is to begin with this [`Command::Bootstrap`]. An existing cluster is left as
+    /// it is.
     Bootstrap(Box<Command>),
     /// Nothing yet, or the part of the log that the leader has sent so far.
     Join,
@@ -124,19 +131,23 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     let incarnation = existing.map_or(options.incarnation, |cluster| cluster.incarnation.into());
     let me = PeerIdentity { cluster: options.cluster, incarnation, node };
     let peers = Peers::new(me, options.source_ip, options.dir.parent(), Handle::current());
-    options.seeds.iter().for_each(|(node, addr)| peers.set_addr(*node, addr));
+    for (seed, addr) in &options.seeds {
+        peers.set_addr(*seed, addr);
+    }
     peers.set_addr(node, &options.addr);
-    let config = Arc::new(raft_config(options.snapshot_entries));
+
+    let config = Arc::new(raft_config(options.snapshot_entries, options.election_timeout));
     let raft = Raft::new(node.0, config, peers.clone(), log.clone(), state.clone());
     let raft = raft.await.map_err(|error| OpenError::damaged(&options.dir, error))?;
 
     let stop = CancellationToken::new();
-    let leadership = Leadership::new(node, peers.clone(), raft.metrics());
+    let leadership = Leadership::new(node, peers.clone(), raft.metrics(), options.election_timeout);
     let elections = Elections {
         raft: raft.clone(),
         leadership: leadership.clone(),
         peers: peers.clone(),
         log: log.clone(),
+        campaign_timeout: options.election_timeout,
     };
     let reader = ReadIndexWorker {
         raft: raft.clone(),
@@ -160,6 +171,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         layouts.clone(),
         options.timing,
     );
+
     let inner = Arc::new(MetaNode {
         node,
         raft,
@@ -179,10 +191,13 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         audit: Arc::default(),
     });
     inner.load_peer_addrs();
+
+    // Elections run first, because a cluster of one has to elect itself in `ensure_cluster`.
     let run = |task| drop(tokio::spawn(inner.stop.clone().run_until_cancelled_owned(task)));
     run(Box::pin(inner.elections.clone().run()) as Task);
     inner.ensure_cluster(&options).await?;
     inner.load_peer_addrs();
+
     run(Box::pin(inner.housekeeping().run()));
     run(Box::pin(inner.leader_tasks().run()));
     run(Box::pin(inner.audit.clone().run(node, inner.proposals.clone(), inner.state.clone())));
@@ -233,24 +248,23 @@ impl MetaNode {
             }
             _ => {}
         }
+
         // its membership comes with the log, which the leader sends once the port is open
         if matches!(options.mode, OpenMode::Join) {
             return Ok(());
         }
+
         let has_voters = |metrics: &leadership::Metrics| {
             metrics.membership_config.membership().voter_ids().next().is_some()
         };
         let known =
             self.raft.wait(Some(LEADER_TIMEOUT)).metrics(has_voters, "the voters are known").await;
-        let voters: Vec<_> = known
-            .map_err(|error| failed(&error))?
-            .membership_config
-            .membership()
-            .voter_ids()
-            .collect();
+        let known = known.map_err(|error| failed(&error))?;
+        let voters: Vec<_> = known.membership_config.membership().voter_ids().collect();
         if voters != [options.node.0] {
             return Ok(());
         }
+
         let leads = self
             .raft
             .wait(Some(LEADER_TIMEOUT))
@@ -258,6 +272,7 @@ impl MetaNode {
             .await;
         leads.map_err(|error| failed(&error))?;
         self.read_barrier.wait().await.map_err(|error| failed(&error))?;
+
         if let OpenMode::Bootstrap(first) = &options.mode
             && self.state.read().view().cluster().map_err(|error| failed(&error))?.is_none()
         {
@@ -276,16 +291,17 @@ impl MetaNode {
         let _ = self.peers.update_addrs(&self.state.read().view());
     }
 
+    /// The index of the last entry applied.
     pub(crate) fn applied(&self) -> u64 {
         *self.state.watch_applied().borrow()
     }
 
-    /// Transfers leadership, or asks the leader to.
+    /// Transfers leadership, or asks the leader to. Returns the old leader and the new one.
     pub(crate) async fn transfer_leadership(
         &self,
         to: Option<NodeId>,
     ) -> Result<(NodeId, NodeId), MetaError> {
-        match self.leadership.wait_for_leader(propose::LEADERLESS_MAX).await {
+        match self.leadership.wait_for_leader(self.leadership.leaderless_max()).await {
             CurrentLeader::ThisNode => self
                 .elections
                 .transfer_leadership(to, &self.proposals)
@@ -328,16 +344,18 @@ pub(crate) fn check_consistency(
     check_log_matches_state(dir, (purged, last), (applied, state.installed()))
 }
 
-pub(crate) fn raft_config(snapshot_entries: u64) -> Config {
+/// openraft's configuration. Its heartbeats and elections are off, because [`Elections`] runs them.
+pub(crate) fn raft_config(snapshot_entries: u64, election_timeout: Duration) -> Config {
+    let vote_timeout_ms = as_millis(election_timeout) * VOTE_TIMEOUT_PERCENT / 100;
     Config {
         cluster_name: "v-stack".to_owned(),
         heartbeat_interval: APPEND_TIMEOUT_MS,
         enable_heartbeat: false,
-        election_timeout_min: VOTE_TIMEOUT_MS,
-        election_timeout_max: VOTE_TIMEOUT_MS + 1,
+        election_timeout_min: vote_timeout_ms,
+        election_timeout_max: vote_timeout_ms + 1,
         enable_elect: false,
-        install_snapshot_timeout: SNAPSHOT_PIECE_MS,
-        snapshot_max_chunk_size: SNAPSHOT_PIECE_BYTES,
+        install_snapshot_timeout: SNAPSHOT_PART_MS,
+        snapshot_max_chunk_size: SNAPSHOT_PART_BYTES,
         snapshot_policy: SnapshotPolicy::LogsSinceLast(snapshot_entries),
         max_in_snapshot_log_to_keep: snapshot_entries / 4,
         replication_lag_threshold: snapshot_entries.saturating_mul(2),

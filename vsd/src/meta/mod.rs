@@ -1,12 +1,14 @@
 //! The metadata of the cluster as this node has it, agreed on by Raft.
 //!
-//! What commands do is decided in [`vsd_core::meta`]; here they are proposed and their result is read.
+//! What commands do is decided in [`vsd_core::meta`]; here they are proposed and their result is
+//! read.
 //!
 //! Invariants:
 //! - DUR-1: a proposal is answered once its entry is synced on a quorum and applied.
-//! - CON-1: [`handle::Meta::read`] shows every write acknowledged before the call; [`handle::Meta::stale`] says how old
-//!   it may be.
-//! - Raft has threads of its own, so that bulk data never delays a heartbeat. Every method may be called from any runtime.
+//! - CON-1: [`handle::Meta::read`] shows every write acknowledged before the call;
+//!   [`handle::Meta::stale`] says how old it may be.
+//! - Raft has threads of its own, so that bulk data never delays a heartbeat. Every method may be
+//!   called from any runtime.
 //! - The only time that reaches the state is what the proposer wrote into the entry.
 
 pub(crate) mod admission;
@@ -17,6 +19,7 @@ pub(crate) mod handle;
 pub(crate) mod leader_tasks;
 pub(crate) mod meta_node;
 pub(crate) mod peer_service;
+mod reads;
 #[cfg(test)]
 pub(crate) mod tests;
 

@@ -23,15 +23,17 @@ use vs_wire::{
 use vsd_core::meta::table::LeaderTerm;
 
 use super::{admission::token_needed, meta_node::MetaNode};
-use crate::raft::{
-    leadership::CurrentLeader,
-    network::SnapshotPiece,
-    peers::TLS_PREFACE,
-    propose::{ForwardedCommand, ProposeReply},
-    quorum::raft_state_name,
-    types::{MetaError, RaftId, TypeConfig},
+use crate::{
+    raft::{
+        leadership::CurrentLeader,
+        network::SnapshotPiece,
+        peers::TLS_PREFACE,
+        propose::{ForwardedCommand, ProposeReply},
+        quorum::raft_state_name,
+        types::{MetaError, RaftId, TypeConfig},
+    },
+    tls::node::Transport,
 };
-use crate::tls::node::Transport;
 
 /// Calls under way on one connection: every proposal of a node is one.
 const STREAMS_MAX: u32 = 2_048;
@@ -72,15 +74,16 @@ impl PeerAcceptor {
             else {
                 return;
             };
+
+            // A caller that is not known to be a node can only ask to join, so it gets low limits.
             let service = PeerService(node, transport, from.ip());
-            // it can only ask to join
             let is_stranger = service.certified().is_err();
+            let message_bytes_max = if is_stranger { JOIN_BYTES_MAX } else { MESSAGE_BYTES_MAX };
+            let streams_max = if is_stranger { 1 } else { STREAMS_MAX };
+            let lifetime = if is_stranger { STRANGER_TIMEOUT } else { Duration::MAX };
+
             let service = peer_server::PeerServer::new(service)
-                .max_decoding_message_size(if is_stranger {
-                    JOIN_BYTES_MAX
-                } else {
-                    MESSAGE_BYTES_MAX
-                })
+                .max_decoding_message_size(message_bytes_max)
                 .max_encoding_message_size(MESSAGE_BYTES_MAX);
             let mut builder = hyper::server::conn::http2::Builder::new(TokioExecutor::new());
             builder
@@ -89,29 +92,31 @@ impl PeerAcceptor {
                 .keep_alive_timeout(KEEPALIVE)
                 .initial_stream_window_size(WINDOW_BYTES)
                 .initial_connection_window_size(WINDOW_BYTES)
-                .max_concurrent_streams(if is_stranger { 1 } else { STREAMS_MAX })
-                // among nodes, cancelled calls are no attack
+                .max_concurrent_streams(streams_max)
+                // Among nodes, cancelled calls are not an attack.
                 .max_pending_accept_reset_streams(Some(STREAMS_MAX as usize));
+
             let served =
                 builder.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
-            if let Ok(Err(error)) =
-                timeout(if is_stranger { STRANGER_TIMEOUT } else { Duration::MAX }, served).await
-            {
+            if let Ok(Err(error)) = timeout(lifetime, served).await {
                 tracing::debug!(%error, "a connection of another node ended");
             }
         }));
     }
 }
 
+/// Reads the preface, and accepts TLS if the preface announces it.
 async fn accept(
     node: &MetaNode,
     stream: std::net::TcpStream,
 ) -> io::Result<(NodeStream, Transport)> {
-    let (mut stream, mut preface) = (TcpStream::from_std(stream)?, [0; TLS_PREFACE.len()]);
+    let mut stream = TcpStream::from_std(stream)?;
+    let mut preface = [0; TLS_PREFACE.len()];
     stream.read_exact(&mut preface).await?;
     if preface != *TLS_PREFACE {
         return Ok((Box::new(stream), Transport::Plain));
     }
+
     // without an authority the answer is plain, which tells the caller why
     if node.tls.authority().is_some() {
         node.tls.accept(stream).await
@@ -120,6 +125,7 @@ async fn accept(
     }
 }
 
+/// Serves one connection: this node, how the connection is secured, and the caller's address.
 struct PeerService(Arc<MetaNode>, Transport, IpAddr);
 
 fn encode_reply<T: Serialize, E: Serialize>(answer: &Result<T, E>) -> Response<v1::Kept> {
@@ -138,7 +144,8 @@ impl PeerService {
     /// The message and its sender, if it is meant for this node.
     fn verify_caller<T>(&self, request: Request<T>) -> Result<(T, NodeId), Status> {
         let certified = self.certified()?;
-        // a voter takes part in the change of the voters that ends its vote
+        // A removed node is still heard while it votes, because it takes part in the change of
+        // voters that ends its vote.
         let is_voter = |node: NodeId| {
             self.0.leadership.metrics().membership_config.voter_ids().any(|voter| voter == node.0)
         };
@@ -148,6 +155,7 @@ impl PeerService {
                 member: self.0.peers.addr(self.0.node).unwrap_or_default(),
             }));
         }
+
         let from = self.0.peers.verify_caller(request.metadata(), certified)?;
         Ok((request.into_inner(), from))
     }
@@ -181,7 +189,7 @@ impl peer_server::Peer for PeerService {
     async fn append(&self, request: Request<v1::Kept>) -> Result<Response<v1::Kept>, Status> {
         let (message, _) = self.verify_caller(request)?;
         let append: AppendEntriesRequest<TypeConfig> = decode_message(&message.kept)?;
-        // before the entries are durable, which may take long: the leader is alive
+        // The contact is recorded before the entries are durable, which may take long.
         if append.vote.committed && append.vote >= self.0.leadership.metrics().vote {
             let committed = append.leader_commit.filter(|_| message.settled);
             self.0.leadership.record_leader_contact(message.quorum_ms, committed, self.0.applied());
@@ -195,16 +203,19 @@ impl peer_server::Peer for PeerService {
     ) -> Result<Response<v1::Kept>, Status> {
         let (message, _) = self.verify_caller(request)?;
         let SnapshotPiece { vote, meta, offset, data, done } = decode_message(&message.kept)?;
-        // an install that finds the disk full stops Raft; it copies the file and unpacks it
-        let piece_bytes = data.len() as u64;
-        if !self.0.state.has_room(
-            piece_bytes.saturating_add(offset.saturating_add(piece_bytes).saturating_mul(2)),
-        ) {
+
+        // An install that finds the disk full stops Raft. Besides this part, it needs room to copy
+        // the file and to unpack it.
+        let part_bytes = data.len() as u64;
+        let received_bytes = offset.saturating_add(part_bytes);
+        let needed_bytes = part_bytes.saturating_add(received_bytes.saturating_mul(2));
+        if !self.0.state.has_room(needed_bytes) {
             return Err(status_from_failure(&Failure::new(
                 ErrorCode::NoSpace,
                 "no room for a snapshot of the metadata",
             )));
         }
+
         let request = InstallSnapshotRequest { vote, meta, offset, data, done };
         let answer = self.0.raft.install_snapshot(request).await;
         if answer.is_ok() {
@@ -217,9 +228,11 @@ impl peer_server::Peer for PeerService {
         &self,
         request: Request<v1::PollRequest>,
     ) -> Result<Response<v1::PollResponse>, Status> {
-        // also for a removed node, which learns here that it is
+        // A removed node is answered too: this is how it learns of its removal.
         let from = self.0.peers.verify_caller(request.metadata(), self.certified()?)?;
-        let (poll, caller_removed) = (request.into_inner(), self.0.is_removed(from));
+        let poll = request.into_inner();
+        let caller_removed = self.0.is_removed(from);
+
         let last = LeaderTerm::new(poll.last_term, NodeId(poll.last_leader));
         let granted = self.0.elections.grants_pre_vote((last, poll.last_index));
         let metrics = self.0.leadership.metrics();

@@ -14,11 +14,13 @@ use vs_core::{
     hash::Hash,
     id::{Ballot, ClusterId, NodeId, UploadId, VideoId},
 };
-use vsd_core::meta::{
-    Command, UploadBegin,
-    table::{DirSpec, NodeSpec, OnDuplicate, Redundancy, Response, Role, TrackOptions},
+use vsd_core::{
+    meta::{
+        Command, UploadBegin,
+        table::{DirSpec, NodeSpec, OnDuplicate, Redundancy, Response, Role, TrackOptions},
+    },
+    timing::Timing,
 };
-use vsd_core::timing::Timing;
 
 use super::{
     handle::Meta,
@@ -53,6 +55,7 @@ fn options(dir: &Path) -> MetaOptions {
         snapshot_entries: 40,
         tls: Default::default(),
         timing: Timing::STANDARD,
+        election_timeout: Duration::from_millis(400),
     }
 }
 
@@ -135,6 +138,7 @@ pub(crate) fn upload_begin(n: u64) -> Command {
         on_duplicate: OnDuplicate::Skip,
         offered_sha256: None,
         file_modified_ms: None,
+        tus_metadata: String::new(),
     }))
 }
 

@@ -2,62 +2,86 @@
 
 use vs_wire::v1;
 
-const OK: &str = "ok";
-const FAILED: &str = "failed";
+use crate::admin::problems::{Problem, Severity, Subject};
 
+/// One check, and what it has found.
 #[derive(Debug)]
-pub(super) struct Check(pub(super) v1::Check);
+pub(super) struct Check {
+    name: &'static str,
+    /// None if all is well.
+    severity: Option<Severity>,
+    detail: String,
+    remedy: String,
+}
 
 impl Check {
-    /// `detail` says what was found, good or bad.
-    pub(super) fn new(name: &str, detail: impl Into<String>) -> Self {
-        Self(v1::Check {
-            name: name.to_owned(),
-            status: OK.to_owned(),
-            detail: detail.into(),
-            remedy: String::new(),
-        })
+    /// A check that has found nothing wrong so far. `detail` says what was found, good or bad.
+    pub(super) fn new(name: &'static str, detail: impl Into<String>) -> Self {
+        Self { name, severity: None, detail: detail.into(), remedy: String::new() }
+    }
+
+    /// The problems of one subject, of which the worst comes first. `detail` is for when there are
+    /// none.
+    pub(super) fn of(subject: Subject, problems: &[Problem], detail: impl Into<String>) -> Self {
+        let found: Vec<_> = problems.iter().filter(|problem| problem.subject == subject).collect();
+        let Some(worst) = found.first() else { return Self::new(subject.check_name(), detail) };
+        let details: Vec<_> = found.iter().map(|problem| problem.what.as_str()).collect();
+
+        // Here a remedy that is only a command stands without quotes.
+        let command = worst.remedy.strip_prefix('`').and_then(|rest| rest.strip_suffix('`'));
+        let remedy = command.filter(|command| !command.contains('`')).unwrap_or(&worst.remedy);
+        Self::new(subject.check_name(), details.join("; ")).with(worst.severity, remedy)
     }
 
     /// For what should be looked at. A failure before it stays.
     pub(super) fn warn_if(self, is_wrong: bool, remedy: impl Into<String>) -> Self {
-        let applies = is_wrong && !self.has_failed();
-        self.set(applies, "warning", remedy)
+        if is_wrong && !self.has_failed() { self.with(Severity::Warning, remedy) } else { self }
     }
 
     /// For what endangers videos, or keeps the library from working.
     pub(super) fn fail_if(self, is_wrong: bool, remedy: impl Into<String>) -> Self {
-        self.set(is_wrong, FAILED, remedy)
+        if is_wrong { self.with(Severity::Failure, remedy) } else { self }
     }
 
-    /// Runs `mend` if something is wrong and it is wanted.
+    /// Runs `correction` if something is wrong and that is wanted.
     pub(super) async fn fix<E: ToString>(
         self,
         is_wanted: bool,
-        mend: impl Future<Output = Result<(), E>>,
+        correction: impl Future<Output = Result<(), E>>,
     ) -> Self {
-        if !is_wanted || self.0.status == OK {
+        if !is_wanted || self.severity.is_none() {
             return self;
         }
-        match mend.await {
-            Ok(()) => Self::new(&self.0.name, format!("fixed: {}", self.0.detail)),
-            Err(error) => Self(v1::Check {
-                detail: format!("{}; not fixed: {}", self.0.detail, error.to_string()),
-                ..self.0
-            }),
+
+        match correction.await {
+            Ok(()) => Self::new(self.name, format!("fixed: {}", self.detail)),
+            Err(error) => {
+                let detail = format!("{}; not fixed: {}", self.detail, error.to_string());
+                Self { detail, ..self }
+            }
         }
     }
 
     pub(super) fn has_failed(&self) -> bool {
-        self.0.status == FAILED
+        self.severity == Some(Severity::Failure)
     }
 
-    fn set(self, applies: bool, status: &str, remedy: impl Into<String>) -> Self {
-        if applies {
-            Self(v1::Check { status: status.to_owned(), remedy: remedy.into(), ..self.0 })
-        } else {
-            self
+    pub(super) fn into_wire(self) -> v1::Check {
+        let status = match self.severity {
+            None => "ok",
+            Some(Severity::Warning) => "warning",
+            Some(Severity::Failure) => "failed",
+        };
+        v1::Check {
+            name: self.name.to_owned(),
+            status: status.to_owned(),
+            detail: self.detail,
+            remedy: self.remedy,
         }
+    }
+
+    fn with(self, severity: Severity, remedy: impl Into<String>) -> Self {
+        Self { severity: Some(severity), remedy: remedy.into(), ..self }
     }
 }
 

@@ -16,20 +16,23 @@ use nix::sys::{
 use vs_core::unit::{human_bytes, human_duration};
 
 use super::check::{Check, list_or};
-use crate::{config::Config, raft::leadership::TIMING};
+use crate::config::Config;
 
 const MEMORY_FILE_SYSTEMS: [&str; 2] = ["tmpfs", "ramfs"];
 const NETWORK_FILE_SYSTEMS: [&str; 8] =
     ["nfs", "nfs4", "cifs", "smb3", "9p", "ceph", "fuse.sshfs", "fuse.glusterfs"];
 const INODES_MIN: u64 = 1_000;
 const SYNC_SAMPLES: usize = 5;
-/// A vote takes a sync on both sides, and has to fit into the shortest election timeout several times.
-const SYNC_MAX: Duration = Duration::from_millis(TIMING.min_ms / 8);
+/// A vote takes a sync on both sides, and has to fit into the shortest election timeout several
+/// times.
+const SYNCS_PER_ELECTION_TIMEOUT: u32 = 8;
 
+/// Checks the data directory and the chunk directories that exist.
 pub(super) fn run(config: &Config) -> Vec<Check> {
     let root = &config.node.data_dir;
     let dirs: Vec<_> =
         std::iter::once(root).chain(&config.storage.dirs).filter(|dir| dir.is_dir()).collect();
+
     let kinds: Vec<_> =
         dirs.iter().map(|dir| (dir, file_system(dir).unwrap_or_default())).collect();
     let on = |wanted: &[&str]| -> Vec<_> {
@@ -39,35 +42,26 @@ pub(super) fn run(config: &Config) -> Vec<Check> {
             .map(|(dir, kind)| format!("{} is on {kind}", dir.display()))
             .collect()
     };
-    let (in_memory, remote) = (on(&MEMORY_FILE_SYSTEMS), on(&NETWORK_FILE_SYSTEMS));
+    let in_memory = on(&MEMORY_FILE_SYSTEMS);
+    let remote = on(&NETWORK_FILE_SYSTEMS);
+
     let few_inodes = dirs.iter().filter(|dir| {
         statvfs(dir.as_path())
             .is_ok_and(|disk| disk.files() > 0 && disk.files_available() < INODES_MIN)
     });
     let few_inodes: Vec<_> =
         few_inodes.map(|dir| format!("{} can take few more files", dir.display())).collect();
+
     let spins = block_device(root).and_then(|device| {
         Some(fs::read_to_string(device.join("queue/rotational")).ok()?.trim() == "1")
     });
-    let (sync, is_slow) = match time_sync(root) {
-        Ok(took) => (
-            Check::new(
-                "disk-sync",
-                format!("a sync of the metadata's disk takes {}", human_duration(took)),
-            ),
-            took > SYNC_MAX,
-        ),
-        Err(error) => (
-            Check::new("disk-sync", format!("cannot write to {}: {error}", root.display()))
-                .fail_if(true, "free some space, or see `dmesg`"),
-            false,
-        ),
-    };
+    let (sync, is_slow) = sync_check(config);
     let kind = match spins {
         Some(true) => "a hard disk, or a virtual one",
         Some(false) => "an SSD",
         None => "a disk of unknown type",
     };
+
     vec![
         space(config, &dirs),
         Check::new("disk-inodes", list_or(&few_inodes, "there are enough"))
@@ -76,17 +70,41 @@ pub(super) fn run(config: &Config) -> Vec<Check> {
             spins == Some(true) && is_slow,
             "put node.data_dir on an SSD, and the hard disks into storage.dirs",
         ),
-        sync.warn_if(is_slow, "elections may time out: give node.data_dir a faster disk, or one of its own"),
+        sync.warn_if(
+            is_slow,
+            "elections may time out: give node.data_dir a faster disk, or one of its own",
+        ),
         smart(&dirs),
-        Check::new("memory-file-system", list_or(&in_memory, "no directory is in memory"))
-            .fail_if(!in_memory.is_empty(), "a reboot empties it: stop vsd, and move the directory to a disk"),
+        Check::new("memory-file-system", list_or(&in_memory, "no directory is in memory")).fail_if(
+            !in_memory.is_empty(),
+            "a reboot empties it: stop vsd, and move the directory to a disk",
+        ),
         Check::new("network-file-system", list_or(&remote, "all directories are local")).warn_if(
             !remote.is_empty(),
-            "its server may lose synced data and be shared by nodes: run vsd on the machine with the disks",
+            "its server may lose synced data and be shared by nodes: run vsd on the machine with \
+             the disks",
         ),
     ]
 }
 
+/// The check of how long a sync in the data directory takes, and whether that is too slow.
+fn sync_check(config: &Config) -> (Check, bool) {
+    let root = &config.node.data_dir;
+    match time_sync(root) {
+        Ok(took) => {
+            let detail = format!("a sync of the metadata's disk takes {}", human_duration(took));
+            let is_slow = took > config.metadata.election_timeout.0 / SYNCS_PER_ELECTION_TIMEOUT;
+            (Check::new("disk-sync", detail), is_slow)
+        }
+        Err(error) => {
+            let detail = format!("cannot write to {}: {error}", root.display());
+            let check = Check::new("disk-sync", detail);
+            (check.fail_if(true, "free some space, or see `dmesg`"), false)
+        }
+    }
+}
+
+/// Judges the fullest of the disks.
 fn space(config: &Config, dirs: &[&PathBuf]) -> Check {
     let usage = |dir: &&PathBuf| {
         let disk = statvfs(dir.as_path()).ok()?;
@@ -101,6 +119,7 @@ fn space(config: &Config, dirs: &[&PathBuf]) -> Check {
             ),
         ))
     };
+
     let (percent, fullest) = dirs.iter().filter_map(usage).max().unwrap_or_default();
     let remedy = "add a disk or a node, or empty the trash: `vsctl df`";
     Check::new("disk-space", fullest)
@@ -110,7 +129,9 @@ fn space(config: &Config, dirs: &[&PathBuf]) -> Check {
 
 /// The type of the innermost mount that holds a path.
 fn file_system(path: &Path) -> Option<String> {
-    let (path, mounts) = (path.canonicalize().ok()?, fs::read_to_string("/proc/self/mounts").ok()?);
+    let path = path.canonicalize().ok()?;
+    let mounts = fs::read_to_string("/proc/self/mounts").ok()?;
+
     let holding = mounts.lines().filter_map(|line| {
         let mut fields = line.split(' ').skip(1);
         let point = fields.next()?.replace("\\040", " ");
@@ -130,11 +151,12 @@ fn block_device(path: &Path) -> Option<PathBuf> {
     }
 }
 
-/// The median.
+/// The median time of a few small writes with a sync each.
 fn time_sync(dir: &Path) -> std::io::Result<Duration> {
     let path = dir.join("doctor.tmp");
     let mut file = fs::File::create(&path)?;
     fs::remove_file(path)?;
+
     let mut times = [Duration::ZERO; SYNC_SAMPLES];
     for took in &mut times {
         let began = Instant::now();
@@ -145,6 +167,7 @@ fn time_sync(dir: &Path) -> std::io::Result<Duration> {
     Ok(times[SYNC_SAMPLES / 2])
 }
 
+/// Asks `smartctl` about each disk. A disk for which it gives no verdict is left out.
 fn smart(dirs: &[&PathBuf]) -> Check {
     let mut devices: Vec<_> = dirs
         .iter()
@@ -152,6 +175,7 @@ fn smart(dirs: &[&PathBuf]) -> Check {
         .collect();
     devices.sort();
     devices.dedup();
+
     let has_passed = |device: &PathBuf| {
         let output = Command::new("timeout")
             .args(["5", "smartctl", "--health", "--json"])
@@ -161,6 +185,7 @@ fn smart(dirs: &[&PathBuf]) -> Check {
         serde_json::from_slice::<serde_json::Value>(&output.stdout).ok()?["smart_status"]["passed"]
             .as_bool()
     };
+
     let known: Vec<_> =
         devices.iter().filter_map(|device| Some((device, has_passed(device)?))).collect();
     let lines: Vec<_> = known

@@ -1,81 +1,109 @@
-//! The state of the whole cluster as this node sees it, for `/healthz`, `/metrics` and `vsctl doctor`.
+//! The state of the whole cluster as this node sees it, for `/healthz`, `/metrics` and `vsctl
+//! doctor`.
 
 use std::time::Duration;
 
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX, state::NodeState};
-use vs_wire::v1;
-use vsd_core::meta::table::{JobRecord, JobState};
+use vs_wire::{WorkStatus, v1};
+use vsd_core::{
+    access::caller::Caller,
+    meta::table::{JobRecord, JobState},
+};
 
+use super::check::Check;
 use crate::{
-    api::{services::Services, status::REPLICAS},
+    admin::{
+        problems::{Problem, REPLICAS, Subject},
+        services::Services,
+        status::Survey,
+    },
     metrics::{Metrics, Value},
-    rpc::internal_error,
 };
 
 /// Uploads of this time tell how fast the disks fill.
 const GROWTH_WINDOW: Duration = Duration::from_secs(30 * 86_400);
-/// A younger library counts its own age, but no less than this: its first import is not a daily rate.
+/// A younger library counts its own age, but no less than this: its first import is not a daily
+/// rate.
 const GROWTH_WINDOW_MIN: Duration = Duration::from_secs(7 * 86_400);
 
+/// What the checks and the metrics of the cluster are computed from.
 #[derive(Debug)]
 pub(crate) struct Health {
     pub(super) status: v1::StatusResponse,
     pub(super) cluster: v1::ClusterState,
     /// None without a leader that answers.
     pub(super) moves: Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)>,
+    problems: Vec<Problem>,
     /// None if nothing was uploaded lately.
     pub(super) disk_left: Option<Duration>,
     pub(super) backup_ms: Option<u64>,
+    /// When an original was last given up, if no snapshot was saved since.
+    pub(super) shrunk_ms: Option<u64>,
     pub(super) version: u32,
     /// The newest ones.
     pub(super) jobs: Vec<JobRecord>,
 }
 
 impl Health {
-    pub(crate) async fn of(services: &Services) -> Result<Self, Failure> {
-        let mut status = services.local_status().await?;
-        status.nodes.retain(|node| node.state != "out");
+    /// Surveys the cluster. Problems name only videos that the caller may see.
+    pub(crate) async fn of(services: &Services, caller: &Caller) -> Result<Self, Failure> {
+        let Survey { mut status, work: moves, problems } = services.survey(caller).await?;
+        status.nodes.retain(|node| !node.is_removed());
         let cluster = status.cluster.take().unwrap_or_default();
-        let moves =
-            if cluster.leader.is_some() { services.repair_and_rebalance().await } else { None };
+
         let (state, catalog) = services.meta.catalog().await?;
         let view = state.view();
-        let now = view.cluster_time().map_err(internal_error)?;
-        let (mut window, mut grown_bytes) = (GROWTH_WINDOW_MIN, 0_u64);
+        let notes = view.notes()?;
+        let now = view.cluster_time()?;
+
+        // The rate of growth is the size of the recent assets, divided by the window.
+        let mut window = GROWTH_WINDOW_MIN;
+        let mut grown_bytes = 0_u64;
         for (_, asset, _) in catalog.assets() {
             let age = Duration::from_millis(now.0.saturating_sub(asset.facts.created_at.0));
             window = window.max(age.min(GROWTH_WINDOW));
             grown_bytes += if age < GROWTH_WINDOW { asset.physical_bytes } else { 0 };
         }
-        let is_away = |state: &str| {
-            matches!(NodeState::from_name(state), NodeState::Down | NodeState::Draining)
-        };
-        let storing =
-            status.nodes.iter().filter(|node| node.weight_milli > 0 && !is_away(&node.state));
+
+        // The time left is the room on the nodes that take chunks, divided by that rate.
+        let is_away =
+            |node: &v1::NodeInfo| matches!(node.status(), NodeState::Down | NodeState::Draining);
+        let storing = status.nodes.iter().filter(|node| node.weight_milli > 0 && !is_away(node));
         let room_bytes =
             usable_room_bytes(storing.filter_map(|node| node.disk_room_bytes).collect());
         let left_s = room_bytes.and_then(|room| {
             (u128::from(room) * u128::from(window.as_secs())).checked_div(grown_bytes.into())
         });
+
         Ok(Self {
             disk_left: left_s
                 .map(|seconds| Duration::from_secs(seconds.try_into().unwrap_or(u64::MAX))),
-            backup_ms: view.notes().map_err(internal_error)?.backup_ms,
-            version: view.upgrade().map_err(internal_error)?.version,
-            jobs: view.jobs(None, PAGE_ITEMS_MAX).map_err(internal_error)?,
+            backup_ms: notes.backup_ms,
+            shrunk_ms: notes.shrunk_ms,
+            version: view.upgrade()?.version,
+            jobs: view.jobs(None, PAGE_ITEMS_MAX)?,
             status,
             cluster,
             moves,
+            problems,
         })
     }
 
-    pub(super) fn nodes(&self, state: NodeState) -> impl Iterator<Item = &v1::NodeInfo> {
-        self.status.nodes.iter().filter(move |node| NodeState::from_name(&node.state) == state)
+    /// `detail` is for when the subject has no problem.
+    pub(super) fn check(&self, subject: Subject, detail: impl Into<String>) -> Check {
+        Check::of(subject, &self.problems, detail)
     }
 
+    /// The members that are in this state.
+    pub(super) fn nodes(&self, state: NodeState) -> impl Iterator<Item = &v1::NodeInfo> {
+        self.status.nodes.iter().filter(move |node| node.status() == state)
+    }
+
+    /// Adds the metrics whose names begin with `cluster_`.
     pub(crate) fn metrics(&self, to: &mut Metrics) {
         let states = [
             ("up", NodeState::Up),
+            ("draining", NodeState::Draining),
             ("suspect", NodeState::Suspect),
             ("down", NodeState::Down),
             ("unknown", NodeState::Unknown),
@@ -86,6 +114,7 @@ impl Health {
             "Members of the cluster.",
             states.map(|(name, state)| (name, self.nodes(state).count() as u64)),
         );
+
         to.total(
             "cluster_version",
             "The command version that all nodes apply.",
@@ -102,13 +131,10 @@ impl Health {
             "Uploads that have not ended.",
             self.status.open_sessions.into(),
         );
+
         let videos = |name| (name, self.status.videos_by_status.get(name).copied().unwrap_or(0));
-        to.by(
-            "status",
-            "cluster_videos",
-            "Videos.",
-            vs_client::json::video::status_names().map(videos),
-        );
+        to.by("status", "cluster_videos", "Videos.", vs_json::video::status_names().map(videos));
+
         let states = [
             ("waiting", JobState::Waiting),
             ("running", JobState::Running),
@@ -119,6 +145,7 @@ impl Health {
             (name, self.jobs.iter().filter(|job| job.state == state).count() as u64)
         });
         to.by("state", "cluster_jobs", "Of the newest jobs: renditions, repairs and moves.", jobs);
+
         let left = Value::Fraction(self.disk_left.map_or(f64::INFINITY, |left| left.as_secs_f64()));
         to.push(
             "cluster_disk_left_seconds",
@@ -131,6 +158,7 @@ impl Health {
             "When the last backup was completed; 0 if none was.",
             self.backup_ms.unwrap_or(0) / 1_000,
         );
+
         if let Some((repair, rebalance)) = &self.moves {
             let chunks = [
                 ("healthy", repair.chunks_healthy),
@@ -138,8 +166,8 @@ impl Health {
                 ("missing", repair.chunks_missing),
             ];
             to.by("state", "cluster_chunks", "Chunks, as repair found them last.", chunks);
-            let paused = [("repair", &repair.state), ("rebalance", &rebalance.state)]
-                .map(|(name, state)| (name, u64::from(state == "paused")));
+            let paused = [("repair", repair.status()), ("rebalance", rebalance.status())]
+                .map(|(name, status)| (name, u64::from(status == WorkStatus::Paused)));
             to.by("work", "cluster_paused", "1 while an operator has paused it.", paused);
         }
     }
@@ -149,7 +177,8 @@ impl Health {
 fn usable_room_bytes(mut rooms: Vec<u64>) -> Option<u64> {
     rooms.sort_unstable();
     let copies = rooms.len().min(REPLICAS);
-    // whatever the largest nodes take, the others have to hold the remaining replicas
+
+    // Whatever the largest nodes take, the others have to hold the remaining replicas.
     let without = |largest: usize| {
         let others = rooms[..rooms.len() - largest].iter().copied().fold(0, u64::saturating_add);
         (others / (copies - largest) as u64).saturating_mul(copies as u64)

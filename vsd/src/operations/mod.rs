@@ -1,10 +1,13 @@
-//! What an operator watches and checks: logs, events, health, the checks of `vsctl doctor`, and upgrades.
+//! What an operator watches and checks: logs, events, health, the checks of `vsctl doctor`,
+//! upgrades, and backups.
 
+pub(crate) mod backup;
 mod check;
 pub(crate) mod cluster_checks;
 mod disk_checks;
 mod events;
 pub(crate) mod health;
 mod node_checks;
+pub(crate) mod probes;
 pub(crate) mod service;
 pub(crate) mod upgrade;

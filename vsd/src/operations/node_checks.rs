@@ -1,4 +1,5 @@
-//! The checks of one node: its storage, its machine, ffmpeg, its secrets, and its lines to the others.
+//! The checks of one node: its storage, its machine, ffmpeg, its secrets, and its lines to the
+//! others.
 
 use std::{
     fs,
@@ -15,19 +16,19 @@ use vs_core::{
     unit::{human_bytes, human_duration},
 };
 use vs_wire::v1;
-use vsd_core::{maintenance::RunState, storage::Stats};
+use vsd_core::{maintenance::RunState, meta::table::Role, storage::Stats};
 
 use super::check::{Check, list_or};
 use crate::{
     access::switch::ADMIN_TOKEN_FILE,
-    api::services::Services,
-    caller::audit,
+    admin::{problems::STORAGE_FAULT_REMEDY, services::Services},
+    call::Call,
     config::Config,
-    raft::{leadership::TIMING, quorum::probe_node},
+    ffmpeg::child::{output_of, program_exists},
+    raft::quorum::probe_node,
     storage::key_file::key_file,
     system::wall_ms,
-    tls::node::TLS_FILE,
-    upload::ffmpeg::{output_of, program_exists},
+    tls::{browser::BROWSER_FILE, node::TLS_FILE},
 };
 
 /// For connections and the metadata, besides one for each superblock.
@@ -36,16 +37,23 @@ const MEMORY_BYTES_MIN: u64 = 1 << 30;
 const CERTIFICATE_DAYS_MIN: u64 = 14;
 const ENCODERS: [&str; 4] = ["libx264", "aac", "mjpeg", "webvtt"];
 /// An election takes two round trips, and should fit into the shortest timeout twice.
-const ROUND_TRIP_MAX: Duration = Duration::from_millis(TIMING.min_ms / 4);
+const ROUND_TRIPS_PER_ELECTION_TIMEOUT: u32 = 4;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
-pub(super) async fn run(config: &Config, services: &Services, fix: bool) -> Vec<Check> {
+/// The checks of this node, except those of its disks. With `fix`, it starts an overdue or paused
+/// scrub and restricts access to secret files.
+pub(super) async fn run(
+    config: &Config,
+    services: &Services,
+    call: &Call,
+    fix: bool,
+) -> Vec<Check> {
     let mut checks = Vec::from(storage(config, services));
-    checks.push(scrub(config, services, fix).await);
+    checks.push(scrub(config, services, call, fix).await);
     checks.extend(machine(services));
     checks.extend(media(config).await);
-    checks.extend(security(config, services, fix).await);
-    checks.push(election_timing(services).await);
+    checks.extend(security(config, services, call, fix).await);
+    checks.push(election_timing(config, services).await);
     checks
 }
 
@@ -54,53 +62,39 @@ fn sum(services: &Services, of: fn(&Stats) -> u64) -> u64 {
 }
 
 fn storage(config: &Config, services: &Services) -> [Check; 3] {
-    let store = &services.store;
-    let mut unusable: Vec<_> = store
-        .unusable_dirs()
-        .iter()
-        .map(|dir| format!("{}: {}", dir.path.display(), dir.why))
-        .collect();
-    unusable.extend(
-        store.stats().iter().filter_map(|(dir, stats)| {
-            Some(format!("{dir}: {}", stats.read_only_reason.as_ref()?))
-        }),
-    );
-    unusable.extend(
-        store
-            .dirs()
-            .iter()
-            .filter(|dir| dir.is_slow() || dir.is_lost())
-            .map(|dir| format!("{} does not answer", dir.path().display())),
-    );
-    let (damaged, spool) = (sum(services, |stats| stats.damaged), services.uploader.spool());
-    let old_uploads = spool
-        .uploads()
-        .unwrap_or_default()
-        .into_iter()
-        .filter(|upload| spool.needs_old_key(*upload))
-        .count() as u64;
+    let unusable = services.store.faults();
+    let damaged = sum(services, |stats| stats.damaged);
+
+    let spool = services.uploader.spool();
+    let spooled = spool.uploads();
+    let old_uploads =
+        spooled.iter().flatten().filter(|upload| spool.needs_old_key(**upload)).count() as u64;
     let old_files = sum(services, |stats| stats.superblocks_to_reencrypt) + old_uploads;
     let is_on = key_file(&config.storage).is_some();
-    let is_unknown = is_on && !unusable.is_empty();
+    let is_unknown = is_on && (!unusable.is_empty() || spooled.is_err());
     let encryption = match old_files {
         0 if !is_on => "off".to_owned(),
         0 if is_unknown => "on; a directory that cannot be used may need an earlier key".to_owned(),
         0 => "on; no file needs an earlier key".to_owned(),
         files => format!("{} not written with the current key", counted(files, "file")),
     };
+
     [
-        Check::new("storage-dirs", list_or(&unusable, "all take writes")).fail_if(
-            !unusable.is_empty(),
-            "mount or replace the disk; after a failed sync, stop vsd and run `vsd fsck --deep --fix`",
+        Check::new("storage-dirs", list_or(&unusable, "all take writes"))
+            .fail_if(!unusable.is_empty(), STORAGE_FAULT_REMEDY),
+        Check::new(
+            "damaged-copies",
+            format!("{} found damaged and not yet repaired", counted(damaged, "chunk")),
+        )
+        .warn_if(damaged > 0, "`vsctl repair start`; if it happens again, replace the disk"),
+        Check::new("encryption", encryption).warn_if(
+            old_files > 0 || is_unknown,
+            "keep the earlier keys until this is done: `vsctl compact status`",
         ),
-        Check::new("damaged-copies", format!("{} found damaged and not yet repaired", counted(damaged, "chunk")))
-            .warn_if(damaged > 0, "`vsctl repair start`; if it happens again, replace the disk"),
-        Check::new("encryption", encryption)
-            .warn_if(old_files > 0 || is_unknown, "keep the earlier keys until this is done: `vsctl compact status`"),
     ]
 }
 
-async fn scrub(config: &Config, services: &Services, fix: bool) -> Check {
+async fn scrub(config: &Config, services: &Services, call: &Call, fix: bool) -> Check {
     let all: Vec<_> =
         services.maintenance.workers().iter().map(|worker| worker.scrub_status()).collect();
     let is_paused = all.iter().any(|status| status.state == RunState::Paused);
@@ -114,8 +108,9 @@ async fn scrub(config: &Config, services: &Services, fix: bool) -> Check {
         Some(age) => format!("the last pass ended {} ago", human_duration(age)),
         None => "no pass has ended yet".to_owned(),
     };
+
     let start = async {
-        audit("start scrub");
+        call.audit("start scrub");
         let request = v1::OrderCareRequest {
             job: v1::CareJob::Scrub.into(),
             action: v1::CareAction::Start.into(),
@@ -123,6 +118,7 @@ async fn scrub(config: &Config, services: &Services, fix: bool) -> Check {
         };
         services.maintenance.control(request).await.map(drop)
     };
+
     let is_overdue =
         oldest.is_some_and(|age| age > config.storage.scrub_interval.0.saturating_mul(3));
     Check::new("scrub", detail)
@@ -132,10 +128,9 @@ async fn scrub(config: &Config, services: &Services, fix: bool) -> Check {
 }
 
 fn machine(services: &Services) -> [Check; 3] {
-    let (files, needed) = (
-        getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft),
-        sum(services, |stats| stats.superblocks),
-    );
+    let files = getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft);
+    let needed = sum(services, |stats| stats.superblocks);
+
     let number = |path: &str, nth: usize| {
         fs::read_to_string(path).ok()?.split_whitespace().nth(nth)?.parse::<u64>().ok()
     };
@@ -143,6 +138,7 @@ fn machine(services: &Services) -> [Check; 3] {
         [number("/proc/meminfo", 1).map(|kib| kib << 10), number("/sys/fs/cgroup/memory.max", 0)];
     let memory = limits.into_iter().flatten().min();
     let user = nix::unistd::geteuid();
+
     [
         Check::new("open-files", format!("the limit is {files}, and superblocks take {needed}"))
             .warn_if(
@@ -161,10 +157,9 @@ fn machine(services: &Services) -> [Check; 3] {
 }
 
 async fn media(config: &Config) -> [Check; 3] {
-    let (media, is_needed) = (
-        &config.media,
-        config.node.roles.iter().any(|role| !matches!(role.as_str(), "metadata" | "storage")),
-    );
+    let media = &config.media;
+    let is_needed =
+        config.node.roles.iter().any(|role| !matches!(role, Role::Metadata | Role::Storage));
     let missing = |programs: &[&Path]| -> Vec<_> {
         programs
             .iter()
@@ -172,6 +167,8 @@ async fn media(config: &Config) -> [Check; 3] {
             .map(|program| format!("{} is missing", program.display()))
             .collect()
     };
+
+    // If ffmpeg fails, its output counts as empty, which the checks below report.
     let ask = async |flag| {
         String::from_utf8_lossy(
             &output_of(media, &media.ffmpeg, &[flag], flag).await.unwrap_or_default(),
@@ -180,23 +177,26 @@ async fn media(config: &Config) -> [Check; 3] {
     };
     let (version, encoders, filters) =
         tokio::join!(ask("-version"), ask("-encoders"), ask("-filters"));
-    let (programs, wrappers) = (
-        missing(&[&media.ffmpeg, &media.ffprobe]),
-        missing(&["setpriv", "prlimit", "nice"].map(Path::new)),
-    );
-    let lacks = |list: &str, name: &str| {
+
+    let programs = missing(&[&media.ffmpeg, &media.ffprobe]);
+    let wrappers = missing(&["setpriv", "prlimit", "nice"].map(Path::new));
+
+    let if_missing = |list: &str, name: &str| {
         (!list.split_whitespace().any(|word| word == name)).then(|| format!("no {name}"))
     };
-    let mut codecs: Vec<_> = ENCODERS.iter().filter_map(|name| lacks(&encoders, name)).collect();
-    let (lacks_encoder, full_build) =
-        (!codecs.is_empty(), "install a full build: `apt-get install ffmpeg`");
-    codecs.extend(lacks(&filters, "zscale").map(|text| text + ", which HDR videos need"));
+    let mut codecs: Vec<_> =
+        ENCODERS.iter().filter_map(|name| if_missing(&encoders, name)).collect();
+    let is_encoder_missing = !codecs.is_empty();
+    codecs.extend(if_missing(&filters, "zscale").map(|text| text + ", which HDR videos need"));
+
+    let full_build = "install a full build: `apt-get install ffmpeg`";
     let version = version.split(" Copyright").next().filter(|line| !line.is_empty());
+
     [
         Check::new("ffmpeg", list_or(&programs, version.unwrap_or("it does not run")))
             .fail_if(is_needed && (version.is_none() || !programs.is_empty()), full_build),
         Check::new("ffmpeg-codecs", list_or(&codecs, "it has all that are used"))
-            .fail_if(is_needed && lacks_encoder, full_build)
+            .fail_if(is_needed && is_encoder_missing, full_build)
             .warn_if(is_needed && !codecs.is_empty(), full_build),
         Check::new(
             "ffmpeg-limits",
@@ -206,8 +206,9 @@ async fn media(config: &Config) -> [Check; 3] {
     ]
 }
 
-async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4] {
-    let (tls, root) = (services.meta.tls(), &config.node.data_dir);
+async fn security(config: &Config, services: &Services, call: &Call, fix: bool) -> [Check; 4] {
+    let tls = services.meta.tls();
+    let root = &config.node.data_dir;
     let ports = [
         Some(config.node.listen),
         config.gateway.http_listen.parse().ok().filter(|_| config.node.insecure),
@@ -218,6 +219,7 @@ async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4]
         true => "only this machine can connect",
         false => "TLS and accounts are required",
     };
+
     let days = tls
         .public
         .as_ref()
@@ -225,12 +227,18 @@ async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4]
         .map(|at_s| at_s.saturating_sub(wall_ms() / 1_000) / 86_400);
     let certificate = match days {
         Some(days) => format!("gateway.certificate is valid for {}", counted(days, "day")),
-        None if tls.authority().is_some() => "the node renews its own every day".to_owned(),
-        None => "there is none".to_owned(),
+        None => match tls.browser_fingerprint() {
+            Some(fingerprint) => {
+                format!("browsers get the one with the SHA-256 fingerprint {fingerprint}")
+            }
+            None => "there is none".to_owned(),
+        },
     };
     let renew = "renew it; the files are read again when they change";
+
     let secrets = [
         root.join(TLS_FILE),
+        root.join(BROWSER_FILE),
         root.join(ADMIN_TOKEN_FILE),
         config.node.token_file.clone(),
         config.storage.key_file.clone(),
@@ -243,15 +251,14 @@ async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4]
         .collect();
     let names: Vec<_> = open.iter().map(|(file, _)| shell_quote_path(file)).collect();
     let close = async {
-        audit("close secret files");
+        call.audit("close secret files");
         open.iter().try_for_each(|(file, mode)| {
             fs::set_permissions(file, fs::Permissions::from_mode(mode & !0o007))
         })
     };
-    let (token, readable) = (
-        root.join(ADMIN_TOKEN_FILE),
-        if open.is_empty() { "no secret".to_owned() } else { names.join(", ") },
-    );
+    let readable = if open.is_empty() { "no secret".to_owned() } else { names.join(", ") };
+    let token = root.join(ADMIN_TOKEN_FILE);
+
     [
         Check::new("exposure", who).fail_if(is_exposed, "vsctl cluster secure"),
         Check::new("certificate", certificate)
@@ -272,10 +279,12 @@ async fn security(config: &Config, services: &Services, fix: bool) -> [Check; 4]
     ]
 }
 
-async fn election_timing(services: &Services) -> Check {
+/// Whether the round trip to the slowest voter suits the election timeout.
+async fn election_timing(config: &Config, services: &Services) -> Check {
     let time = async |node: NodeId| {
-        let (peers, mut best) = (&services.meta.inner.peers, None);
-        // the first call may have to connect
+        let peers = &services.meta.inner.peers;
+        let mut best = None;
+        // The best of three counts, since the first call may have to connect.
         for _ in 0..3 {
             let began = Instant::now();
             if !probe_node(peers, node, PROBE_TIMEOUT).await.answered {
@@ -285,21 +294,25 @@ async fn election_timing(services: &Services) -> Check {
         }
         Some((best?, node))
     };
+
     let members = services.meta.cluster_state().members;
     let voters = members
         .iter()
         .filter(|member| member.voter && member.id != services.node.0)
         .map(|member| time(NodeId(member.id)));
     let slowest = join_all(voters).await.into_iter().flatten().max();
+
+    let timeout = human_duration(services.meta.inner.leadership.election_timeout());
+    let round_trip_max = config.metadata.election_timeout.0 / ROUND_TRIPS_PER_ELECTION_TIMEOUT;
     let detail = slowest.map_or("no other voter answers".to_owned(), |(took, node)| {
         format!(
-            "a round trip to {node} takes {}; elections begin after {} ms",
-            human_duration(took),
-            TIMING.min_ms
+            "a round trip to {node} takes {}; elections begin after {timeout}",
+            human_duration(took)
         )
     });
     Check::new("election-timing", detail).warn_if(
-        slowest.is_some_and(|(took, _)| took > ROUND_TRIP_MAX),
-        "take `metadata` out of node.roles on distant machines",
+        slowest.is_some_and(|(took, _)| took > round_trip_max),
+        "raise metadata.election_timeout on all nodes, or take `metadata` out of node.roles on \
+         distant machines",
     )
 }

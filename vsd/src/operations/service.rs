@@ -1,34 +1,33 @@
-//! The `Operations` service.
+//! What `vsctl doctor`, `events`, `snapshot save` and `backup` ask of a node.
 
-use std::{sync::Arc, time::Duration};
+use std::{io, sync::Arc, time::Duration};
 
-use futures::{StreamExt, stream::BoxStream};
+use bytes::Bytes;
+use futures::{
+    FutureExt, StreamExt,
+    stream::{self, BoxStream},
+};
+use tokio::{fs::File, task::spawn_blocking, time::timeout};
 use tokio_util::io::ReaderStream;
-use tonic::{Request, Status};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
 };
-use vs_wire::v1::{self, operations_server::Operations};
+use vs_wire::v1;
 use vsd_core::meta::Command;
 
 use super::{
     check::Check, cluster_checks, disk_checks, events, health::Health, node_checks,
     upgrade::UpgradeTimer,
 };
-use crate::{
-    api::services::Services,
-    caller::audit,
-    config::Config,
-    logging::recent_lines,
-    meta::CommandOrigin,
-    rpc::{Reply, answer, check_limit, reply},
-    system::wall_ms,
-};
+use crate::{admin::services::Services, call::Call, config::Config, rpc::check_limit};
 
-const SNAPSHOT_PIECE_BYTES: usize = 256 << 10;
+/// How long the checks of the disks may take.
 const DISK_TIMEOUT: Duration = Duration::from_secs(15);
 
+const SNAPSHOT_BLOCK_BYTES: usize = 256 << 10;
+
+/// Checks, events, snapshots and upgrades.
 #[derive(Debug)]
 pub(crate) struct OperationsService {
     pub(crate) config: Arc<Config>,
@@ -37,106 +36,82 @@ pub(crate) struct OperationsService {
 }
 
 impl OperationsService {
-    /// For commands that may be applied twice.
-    async fn change(&self, command: Command, dry_run: bool) -> Reply<v1::Done> {
-        reply(
-            self.services
-                .meta
-                .change(CommandOrigin::Node, command, dry_run)
-                .await
-                .map(|_| v1::Done {}),
-        )
-    }
-}
-
-fn to_wire(checks: impl IntoIterator<Item = Check>) -> v1::Checks {
-    v1::Checks { items: checks.into_iter().map(|check| check.0).collect(), now_ms: wall_ms() }
-}
-
-#[tonic::async_trait]
-impl Operations for OperationsService {
-    async fn list_logs(&self, request: Request<v1::TailRequest>) -> Reply<v1::Lines> {
-        let v1::TailRequest { after, limit } = request.into_inner();
-        reply(check_limit(limit).map(|limit| v1::Lines { items: recent_lines(after, limit) }))
+    /// The events behind the one with the number `after`, or without it the last ones.
+    pub(crate) fn events(&self, after: Option<u64>, limit: u32) -> Result<Vec<v1::Line>, Failure> {
+        let limit = u32::try_from(check_limit(limit)?).unwrap_or(u32::MAX);
+        events::list(&self.services.meta.local().view(), after, limit)
     }
 
-    async fn list_events(&self, request: Request<v1::TailRequest>) -> Reply<v1::Lines> {
-        let v1::TailRequest { after, limit } = request.into_inner();
-        let list = |limit: usize| {
-            events::list(
-                &self.services.meta.local().view(),
-                after,
-                limit.try_into().unwrap_or(u32::MAX),
-            )
-        };
-        reply(check_limit(limit).and_then(list).map(|items| v1::Lines { items }))
-    }
-
-    async fn check_node(&self, request: Request<v1::CheckRequest>) -> Reply<v1::Checks> {
+    /// The checks of this node. With `fix` it corrects what it safely can.
+    pub(crate) async fn check_this_node(&self, call: &Call, fix: bool) -> Vec<v1::Check> {
         let config = self.config.clone();
-        let disks = tokio::time::timeout(
-            DISK_TIMEOUT,
-            tokio::task::spawn_blocking(move || disk_checks::run(&config)),
-        )
-        .await;
-        let stalled = || {
-            vec![
-                Check::new("disk-sync", "a disk does not answer")
-                    .fail_if(true, "see `dmesg`, and replace the disk"),
-            ]
+        let checking = spawn_blocking(move || disk_checks::run(&config));
+        let mut checks = match timeout(DISK_TIMEOUT, checking).await {
+            Ok(Ok(checks)) => checks,
+            failed => {
+                if let Ok(Err(error)) = failed {
+                    tracing::error!(%error, "the task of the disk checks failed");
+                }
+                let stalled = Check::new("disk-sync", "a disk does not answer");
+                vec![stalled.fail_if(true, "see `dmesg`, and replace the disk")]
+            }
         };
-        let others = node_checks::run(&self.config, &self.services, request.get_ref().fix).await;
-        reply(Ok(to_wire(
-            disks.ok().and_then(Result::ok).unwrap_or_else(stalled).into_iter().chain(others),
-        )))
+
+        checks.extend(node_checks::run(&self.config, &self.services, call, fix).await);
+        checks.into_iter().map(Check::into_wire).collect()
     }
 
-    async fn check_cluster(&self, request: Request<v1::CheckRequest>) -> Reply<v1::Checks> {
-        let check = async {
-            let health = Health::of(&self.services).await?;
-            Ok(to_wire(cluster_checks::run(&health, &self.services, request.get_ref().fix).await))
-        };
-        answer(Box::pin(check)).await
-    }
-
-    async fn get_upgrade(&self, _: Request<v1::GetUpgradeRequest>) -> Reply<v1::UpgradeStatus> {
-        answer(self.upgrade.status()).await
-    }
-
-    async fn finish_upgrade(&self, _: Request<v1::GetUpgradeRequest>) -> Reply<v1::UpgradeStatus> {
-        answer(self.upgrade.finish()).await
-    }
-
-    type SaveSnapshotStream = BoxStream<'static, Result<v1::SnapshotBytes, Status>>;
-
-    async fn save_snapshot(
+    /// The checks of the cluster. With `fix` it resumes work that is paused.
+    pub(crate) async fn check_whole_cluster(
         &self,
-        _: Request<v1::SaveSnapshotRequest>,
-    ) -> Reply<Self::SaveSnapshotStream> {
-        audit("snapshot");
-        answer(async {
-            let meta = &self.services.meta;
-            meta.read().await?;
-            meta.inner.snapshot().await?;
-            let file = meta.inner.state.snapshot_file().ok_or_else(|| {
-                Failure::new(ErrorCode::Busy, "the snapshot was replaced meanwhile")
-            })?;
-            let pieces =
-                ReaderStream::with_capacity(tokio::fs::File::from_std(file), SNAPSHOT_PIECE_BYTES);
-            Ok(pieces.map(|piece| Ok(v1::SnapshotBytes { data: piece? })).boxed())
-        })
-        .await
+        call: &Call,
+        fix: bool,
+    ) -> Result<Vec<v1::Check>, Failure> {
+        let health = Health::of(&self.services, &call.caller).await?;
+        let checks = cluster_checks::run(&health, &self.services, call, fix).await;
+        Ok(checks.into_iter().map(Check::into_wire).collect())
     }
 
-    async fn record_backup(&self, _: Request<v1::RecordBackupRequest>) -> Reply<v1::Done> {
-        self.change(Command::BackupDone, false).await
+    /// Takes a snapshot of the metadata that has every committed change, and returns its bytes.
+    /// Once the last of them was taken, `vsctl doctor` stops asking for a new snapshot.
+    pub(crate) async fn take_snapshot(
+        &self,
+        call: &Call,
+    ) -> Result<BoxStream<'static, io::Result<Bytes>>, Failure> {
+        call.audit("snapshot");
+        let meta = self.services.meta.clone();
+        let shrunk_ms = meta.read().await?.view().notes()?.shrunk_ms;
+        meta.inner.snapshot().await?;
+
+        let file = meta.inner.state.snapshot_file();
+        let file = file
+            .ok_or_else(|| Failure::new(ErrorCode::Busy, "the snapshot was replaced meanwhile"))?;
+        let bytes = ReaderStream::with_capacity(File::from_std(file), SNAPSHOT_BLOCK_BYTES);
+
+        let note_saved = async move {
+            if let Some(shrunk_ms) = shrunk_ms
+                && let Err(error) = meta.change_as_node(Command::SnapshotSaved { shrunk_ms }).await
+            {
+                tracing::warn!(%error, "cannot note that a snapshot was saved");
+            }
+            stream::empty()
+        };
+        Ok(bytes.chain(note_saved.flatten_stream()).boxed())
     }
 
-    async fn hide_node(&self, request: Request<v1::HideNodeRequest>) -> Reply<v1::Done> {
-        self.change(
-            Command::NodeHide { node: NodeId(request.get_ref().node) },
-            request.get_ref().dry_run,
-        )
-        .await
+    /// Notes that a backup was completed, for `vsctl doctor`.
+    pub(crate) async fn note_backup(&self, call: &Call) -> Result<(), Failure> {
+        self.services.meta.change(&call.repeatable(), Command::BackupDone, false).await.map(drop)
+    }
+
+    /// Takes a removed node out of the lists.
+    pub(crate) async fn hide_removed_node(
+        &self,
+        call: &Call,
+        node: NodeId,
+        dry_run: bool,
+    ) -> Result<(), Failure> {
+        let hide = Command::NodeHide { node };
+        self.services.meta.change(&call.repeatable(), hide, dry_run).await.map(drop)
     }
 }

@@ -6,11 +6,15 @@ use std::{
     time::{Duration, Instant},
 };
 
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    sync::lock,
+};
 use vsd_core::access::limits::RateLimit;
 
-use crate::{config::ByteRate, raft::peers::lock};
+use crate::config::ByteRate;
 
+/// Limits on requests, bandwidth and uploads, counted for each key.
 #[derive(Debug)]
 pub(super) struct Limits<K> {
     kind: &'static str,
@@ -58,31 +62,43 @@ impl<K: Ord + Copy> Limits<K> {
     }
 }
 
-/// A limit on what a caller has at the same time. 0: none.
+/// A limit on what a caller has at the same time.
 #[derive(Debug)]
-pub(super) struct AtOnce<K>(usize, Arc<Mutex<BTreeMap<K, usize>>>);
+pub(super) struct AtOnce<K> {
+    /// 0 means no limit.
+    limit: usize,
+    counts: Arc<Mutex<BTreeMap<K, usize>>>,
+}
 
-/// Counts until it is dropped.
+/// Counts against an [`AtOnce`] until it is dropped.
 #[derive(Debug)]
-pub(super) struct Counted<K: Ord>(K, Arc<Mutex<BTreeMap<K, usize>>>);
+pub(super) struct Counted<K: Ord> {
+    key: K,
+    counts: Arc<Mutex<BTreeMap<K, usize>>>,
+}
 
 impl<K: Ord + Copy> AtOnce<K> {
     pub(super) fn new(limit: usize) -> Self {
-        Self(limit, Arc::default())
+        Self { limit, counts: Arc::default() }
     }
 
+    /// Counts one more for `key`. None if that would exceed the limit.
     pub(super) fn count(&self, key: K) -> Option<Counted<K>> {
-        let count = *lock(&self.1).entry(key).and_modify(|count| *count += 1).or_insert(1);
-        Some(Counted(key, self.1.clone())).filter(|_| self.0 == 0 || count <= self.0)
+        let count = *lock(&self.counts).entry(key).and_modify(|count| *count += 1).or_insert(1);
+
+        // Over the limit, dropping this takes the count back.
+        let counted = Counted { key, counts: self.counts.clone() };
+        let is_allowed = self.limit == 0 || count <= self.limit;
+        is_allowed.then_some(counted)
     }
 }
 
 impl<K: Ord> Drop for Counted<K> {
     fn drop(&mut self) {
-        let mut counts = lock(&self.1);
-        match counts.get_mut(&self.0) {
+        let mut counts = lock(&self.counts);
+        match counts.get_mut(&self.key) {
             Some(count) if *count > 1 => *count -= 1,
-            _ => drop(counts.remove(&self.0)),
+            _ => drop(counts.remove(&self.key)),
         }
     }
 }

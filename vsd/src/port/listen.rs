@@ -1,8 +1,10 @@
-//! The one port, with three protocols: gRPC, HTTP for chunks, probes and the gateway, and calls between nodes. Each is plain or
-//! in TLS. `gateway.http_listen` is a second port, for the gateway alone.
+//! The one port, with three protocols: gRPC, HTTP for chunks, probes and the gateway, and calls
+//! between nodes. Each is plain or in TLS. `gateway.http_listen` is a second port, for the gateway
+//! alone.
 //!
-//! A connection of another node begins with [`PREFACE`] and is served on the threads of Raft, from the start of this node:
-//! no node can become ready without a quorum. All others are refused until this node can serve chunks.
+//! A connection of another node begins with [`PREFACE`] and is served on the threads of Raft, from
+//! the start of this node: no node can become ready without a quorum. All others are refused until
+//! this node can serve chunks.
 
 use std::{convert::Infallible, io, net::IpAddr, pin::pin, sync::Arc, time::Duration};
 
@@ -12,6 +14,7 @@ use hyper_util::{
     rt::{TokioExecutor, TokioIo, TokioTimer},
     server::conn::auto,
 };
+use nix::sys::socket::{setsockopt, sockopt};
 use tokio::{
     net::{TcpListener, TcpStream},
     sync::Semaphore,
@@ -34,10 +37,17 @@ const STREAMS_MAX: u32 = 256;
 const STREAM_WINDOW_BYTES: u32 = 8 << 20;
 const CONNECTION_WINDOW_BYTES: u32 = 64 << 20;
 const FRAME_BYTES: u32 = 256 << 10;
-const KEEPALIVE: Duration = Duration::from_secs(10);
+/// How often another node is pinged over HTTP/2, and how long it may take to answer.
+const PEER_PING: Duration = Duration::from_secs(10);
+/// TCP's own probes find a client whose machine has gone: the first after a minute of silence, then
+/// six more in a minute.
+const TCP_PROBE_AFTER_S: u32 = 60;
+const TCP_PROBE_INTERVAL_S: u32 = 10;
+const TCP_PROBES: u32 = 6;
 /// How long a client may take to send the head of a request.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(10);
-// it also closes idle connections: clients have to drop theirs first, or a request may meet the close
+// That timeout also closes idle connections. Clients have to drop theirs first, or a request may be
+// sent just as the connection closes.
 const _: () =
     assert!(2 * vs_client::connect::chunk::IDLE_TIMEOUT.as_secs() <= HEADER_TIMEOUT.as_secs());
 /// How long calls in flight may take to end once the daemon stops.
@@ -59,8 +69,10 @@ pub(crate) async fn serve(
     gate: Arc<Gate>,
     shutdown: impl Future<Output = ()>,
 ) {
-    let (connections, stop, slots) =
-        (TaskTracker::new(), CancellationToken::new(), Arc::new(Semaphore::new(CONNECTIONS_MAX)));
+    let connections = TaskTracker::new();
+    let stop = CancellationToken::new();
+    let slots = Arc::new(Semaphore::new(CONNECTIONS_MAX));
+
     let mut shutdown = pin!(shutdown);
     loop {
         let accepted = async { (slots.clone().acquire_owned().await, listener.accept().await) };
@@ -80,12 +92,13 @@ pub(crate) async fn serve(
                 ));
             }
             Err(error) => {
-                // mostly for want of file descriptors: let some close
+                // Usually the process is out of file descriptors, so give some time to close.
                 tracing::warn!(%error, "cannot accept a connection");
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
         }
     }
+
     drop(listener);
     stop.cancel();
     connections.close();
@@ -101,8 +114,12 @@ async fn serve_connection(
     slot: impl Send + 'static,
 ) {
     let Ok(counted) = gate.count_connection(peer) else { return };
-    let (tls, _) = (gate.meta.tls(), stream.set_nodelay(true));
-    // a client that sends nothing must not keep the slot
+    let tls = gate.meta.tls();
+    if let Err(error) = set_socket_options(&stream) {
+        tracing::debug!(%peer, %error, "cannot set the options of a connection");
+    }
+
+    // A client that sends nothing must not keep the slot.
     let Some(Ok(Ok(protocol))) =
         stop.run_until_cancelled(timeout(HEADER_TIMEOUT, protocol_of(&stream))).await
     else {
@@ -124,12 +141,13 @@ async fn serve_connection(
         }
         _ => (Box::new(stream), Transport::Plain),
     };
-    // the limit is for clients
-    let _counted = counted.filter(|_| !matches!(transport, Transport::Tls(Some(_))));
-    let (connection, asked) = (
-        Connection { peer, transport, is_web_port, was_open: tls.is_open() },
-        CancellationToken::new(),
-    );
+
+    // The limit on connections is for clients, so a node that has proven itself is not counted.
+    let is_node = matches!(transport, Transport::Tls(Some(_)));
+    let _counted = counted.filter(|_| !is_node);
+
+    let connection = Connection { peer, transport, is_web_port, was_open: tls.is_open() };
+    let asked = CancellationToken::new();
     let service = service_fn(|request: Request<Incoming>| {
         asked.cancel();
         let gate = gate.clone();
@@ -137,9 +155,13 @@ async fn serve_connection(
             Ok::<_, Infallible>(Box::pin(gate.answer(connection, request.map(Body::new))).await)
         }
     });
-    let builder = http_builder();
+
+    let builder = http_builder(transport);
     let mut served = pin!(builder.serve_connection(TokioIo::new(stream), service));
-    let is_stranger = !connection.was_open && !matches!(transport, Transport::Tls(Some(_)));
+
+    // The connection is closed if a stranger sends no request in time, if it is plain and tokens
+    // become required, or if the daemon stops.
+    let is_stranger = !connection.was_open && !is_node;
     tokio::select! {
         _ = &mut served => return,
         Err(_) = timeout(HEADER_TIMEOUT, asked.cancelled()), if is_stranger => {}
@@ -152,7 +174,16 @@ async fn serve_connection(
     }
 }
 
-fn http_builder() -> auto::Builder<TokioExecutor> {
+fn set_socket_options(stream: &TcpStream) -> io::Result<()> {
+    stream.set_nodelay(true)?;
+    setsockopt(stream, sockopt::KeepAlive, &true)?;
+    setsockopt(stream, sockopt::TcpKeepIdle, &TCP_PROBE_AFTER_S)?;
+    setsockopt(stream, sockopt::TcpKeepInterval, &TCP_PROBE_INTERVAL_S)?;
+    setsockopt(stream, sockopt::TcpKeepCount, &TCP_PROBES)?;
+    Ok(())
+}
+
+fn http_builder(transport: Transport) -> auto::Builder<TokioExecutor> {
     let mut builder = auto::Builder::new(TokioExecutor::new());
     builder.http1().timer(TokioTimer::new()).header_read_timeout(HEADER_TIMEOUT);
     builder
@@ -161,14 +192,17 @@ fn http_builder() -> auto::Builder<TokioExecutor> {
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
         .max_frame_size(FRAME_BYTES)
-        .max_concurrent_streams(STREAMS_MAX)
-        .keep_alive_interval(KEEPALIVE)
-        .keep_alive_timeout(KEEPALIVE);
+        .max_concurrent_streams(STREAMS_MAX);
 
+    // A ping waits behind the bytes of a video, so a player that reads slowly or pauses could not
+    // answer it in time.
+    if matches!(transport, Transport::Tls(Some(_))) {
+        builder.http2().keep_alive_interval(PEER_PING).keep_alive_timeout(PEER_PING);
+    }
     builder
 }
 
-/// Leaves all bytes in the connection.
+/// Tells the protocol from the first bytes, and leaves them in the connection.
 async fn protocol_of(stream: &TcpStream) -> io::Result<Protocol> {
     let mut first = [0; PREFACE.len()];
     loop {
@@ -181,7 +215,7 @@ async fn protocol_of(stream: &TcpStream) -> io::Result<Protocol> {
         if seen == PREFACE.len() {
             return Ok(Protocol::Peer);
         }
-        // the rest of the preface is on its way
+        // The rest of the preface is on its way.
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
 }

@@ -15,22 +15,26 @@ use vs_core::error::Failure;
 
 const RECHECK_INTERVAL: Duration = Duration::from_secs(1);
 
+/// Decides how fast a body may flow, and whether it may go on.
 pub(super) trait Meter: Send + Sync + 'static {
     /// Longer frames are cut, so that a slow body does not look stalled.
-    fn piece_bytes(&self) -> usize;
+    fn frame_bytes_max(&self) -> usize;
     /// How long these bytes have to wait.
     fn count(&self, bytes: usize) -> Duration;
+    /// Fails if the caller may no longer have the body.
     fn recheck(&self) -> Result<(), Failure>;
 }
 
 struct Metered<M> {
     body: Body,
     meter: Arc<M>,
+    /// What is left of the last frame.
     rest: Bytes,
     wait: Option<Pin<Box<Sleep>>>,
     checked_at: Instant,
 }
 
+/// Wraps a body so that it obeys `meter`.
 pub(super) fn metered(body: Body, meter: &Arc<impl Meter>) -> Body {
     Body::new(Metered {
         body,
@@ -53,19 +57,24 @@ impl<M: Meter> HttpBody for Metered<M> {
         if this.rest.is_empty() {
             match ready!(Pin::new(&mut this.body).poll_frame(cx)?).map(Frame::into_data) {
                 Some(Ok(data)) => this.rest = data,
-                other => return Poll::Ready(other.and_then(Result::err).map(Ok)),
+                // Trailers are passed on as they are.
+                Some(Err(trailers)) => return Poll::Ready(Some(Ok(trailers))),
+                None => return Poll::Ready(None),
             }
         }
-        let bytes = this.rest.len().min(this.meter.piece_bytes());
+
+        let bytes = this.rest.len().min(this.meter.frame_bytes_max());
         if this.wait.is_none() {
-            this.wait = Some(this.meter.count(bytes))
-                .filter(|wait| !wait.is_zero())
-                .map(|wait| Box::pin(tokio::time::sleep(wait)));
+            let wait = this.meter.count(bytes);
+            if !wait.is_zero() {
+                this.wait = Some(Box::pin(tokio::time::sleep(wait)));
+            }
         }
         if let Some(wait) = &mut this.wait {
             ready!(wait.as_mut().poll(cx));
             this.wait = None;
         }
+
         if this.checked_at.elapsed() >= RECHECK_INTERVAL {
             this.meter.recheck().map_err(axum::Error::new)?;
             this.checked_at = Instant::now();

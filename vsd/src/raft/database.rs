@@ -41,6 +41,7 @@ impl OpenError {
         Self::Damaged { path: path.to_owned(), why: why.to_string() }
     }
 
+    /// Returns a function for `map_err` that adds `path` to an I/O error.
     pub(crate) fn io(path: &Path) -> impl FnOnce(io::Error) -> Self {
         |source| Self::Io { path: path.to_owned(), source }
     }
@@ -48,12 +49,20 @@ impl OpenError {
 
 impl From<OpenError> for Failure {
     fn from(error: OpenError) -> Self {
-        let is_full = matches!(&error, OpenError::Io { source, .. } if source.kind() == ErrorKind::StorageFull);
+        let is_full = matches!(
+            &error,
+            OpenError::Io { source, .. } if source.kind() == ErrorKind::StorageFull
+        );
         let code = if is_full { ErrorCode::NoSpace } else { ErrorCode::DataDir };
         let failure = Self::new(code, error.to_string());
+
         match error {
-            OpenError::NotBootstrapped { .. } | OpenError::Lost { .. } | OpenError::Damaged { .. } => failure
-                .hint("if the cluster has other nodes, `vsd rejoin` takes their metadata and keeps this node's chunks"),
+            OpenError::NotBootstrapped { .. }
+            | OpenError::Lost { .. }
+            | OpenError::Damaged { .. } => failure.hint(
+                "if the cluster has other nodes, `vsd rejoin` takes their metadata and keeps this \
+                 node's chunks",
+            ),
             _ => failure,
         }
     }
@@ -67,11 +76,14 @@ pub(crate) fn options() -> Options {
     options.set_max_write_buffer_number(2);
     options.set_max_open_files(OPEN_FILES_MAX);
     options.set_block_based_table_factory(&table_options());
-    // RocksDB's default is the best codec that it was compiled with. Our own build has none, so it could not open what
-    // a `vsd` that was linked with another build had written.
+
+    // RocksDB's default is the best codec that it was compiled with. Our own build has none, so it
+    // could not open what a `vsd` that was linked with another build had written.
     options.set_compression_type(DBCompressionType::None);
+
     options.set_keep_log_file_num(2);
     options.set_log_level(LogLevel::Warn);
+
     // a crash may tear the last record; damage before it, or a missing file, is an error
     options.set_wal_recovery_mode(DBRecoveryMode::TolerateCorruptedTailRecords);
     options.set_track_and_verify_wals_in_manifest(true);
@@ -85,11 +97,12 @@ fn table_options() -> BlockBasedOptions {
     tables
 }
 
-/// Options of the state, whose writes are not synced: a power cut may leave a hole anywhere in its write-ahead log. It
-/// opens as it was before the hole, and the Raft log has the rest.
+/// Options of the state, whose writes are not synced: a power cut may leave a hole anywhere in its
+/// write-ahead log. It opens as it was before the hole, and the Raft log has the rest.
 pub(crate) fn state_options() -> Options {
     let mut options = options();
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
+
     // most lookups of settings and sessions find nothing
     let mut tables = table_options();
     tables.set_bloom_filter(BLOOM_BITS_PER_KEY, false);
@@ -122,8 +135,8 @@ pub(crate) fn sync_dir(path: &Path) -> io::Result<()> {
     File::open(path)?.sync_all()
 }
 
-/// Refuses a log (last purged, last entry) and a state (last applied, last of the installed snapshot) if one of them has
-/// lost acknowledged entries.
+/// Refuses a log (last purged, last entry) and a state (last applied, last of the installed
+/// snapshot) if one of them has lost acknowledged entries.
 pub(crate) fn check_log_matches_state(
     dir: &Path,
     (purged, last): (Option<LogId>, Option<LogId>),
@@ -131,6 +144,7 @@ pub(crate) fn check_log_matches_state(
 ) -> Result<(), OpenError> {
     let shown = |id: Option<LogId>| id.map_or("nothing".to_owned(), |id| id.to_string());
     let lost = |why| Err(OpenError::Lost { path: dir.to_owned(), why });
+
     if applied < purged {
         return lost(format!(
             "the state ends at {}, the log begins after {}",
@@ -138,6 +152,7 @@ pub(crate) fn check_log_matches_state(
             shown(purged)
         ));
     }
+
     // after an interrupted install Raft purges a log that ends below the state
     let just_installed = applied == installed && applied.is_some();
     if last < applied && !just_installed {

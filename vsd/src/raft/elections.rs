@@ -1,9 +1,10 @@
 //! Starts elections and sends heartbeats, instead of openraft.
 //!
-//! openraft draws one election timeout for the life of a process, so two nodes with the same timeout split the votes
-//! again and again; it has no pre-vote and no transfer of leadership. Here every timeout is drawn anew
-//! ([`vsd_core::raft::election`]), a node starts an election only after a majority would vote for it (Raft dissertation,
-//! 9.6), so that a node that was cut off deposes nobody, and a leader that stops transfers leadership.
+//! openraft draws one election timeout for the life of a process, so two nodes with the same
+//! timeout split the votes again and again; it has no pre-vote and no transfer of leadership. Here
+//! every timeout is drawn anew ([`vsd_core::raft::election`]), a node starts an election only after
+//! a majority would vote for it (Raft dissertation, 9.6), so that a node that was cut off deposes
+//! nobody, and a leader that stops transfers leadership.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -22,26 +23,26 @@ use super::{
 };
 
 const RAFT_HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
-/// How long a voter may take to answer a pre-vote.
-const PRE_VOTE_TIMEOUT: Duration = Duration::from_millis(200);
 /// How often a cluster of one tries to elect itself.
 const SINGLE_VOTER_RETRY: Duration = Duration::from_millis(50);
-/// How often a node that is to take over starts an election, and how long each may take: longer than other nodes refuse
-/// to vote after hearing the old leader.
+/// How many elections a node starts when it is asked to take over.
 const CAMPAIGN_ATTEMPTS: u32 = 5;
-const CAMPAIGN_TIMEOUT: Duration = Duration::from_millis(400);
-/// How long a transfer of leadership may take.
+/// How long a transfer of leadership may take: longer than the first campaign with the longest
+/// `metadata.election_timeout`.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
-/// How often its end is checked for.
+/// How often a wait for a campaign or a transfer checks whether it has ended.
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-/// Clones share it.
+/// Runs this node's elections and transfers of leadership. Clones share their state.
 #[derive(Clone)]
 pub(crate) struct Elections {
     pub(crate) raft: Raft,
     pub(crate) leadership: Leadership,
     pub(crate) peers: Peers,
     pub(crate) log: RaftLog,
+    /// How long each election of a node that is to take over may take: longer than other nodes
+    /// refuse to vote after hearing the old leader.
+    pub(crate) campaign_timeout: Duration,
 }
 
 impl Elections {
@@ -67,17 +68,28 @@ impl Elections {
     }
 
     async fn campaign_loop(&self) {
+        let mut campaigned_term = None;
         loop {
             if self.is_sole_voter() {
                 tokio::time::sleep(SINGLE_VOTER_RETRY).await;
             } else {
                 self.leadership.wait_for_election_timeout().await;
             }
-            if self.can_campaign()
-                && self.wins_pre_vote().await
-                && self.raft.trigger().elect().await.is_err()
+
+            let metrics = self.leadership.metrics();
+            // The election that this node started last time has produced no leader.
+            if campaigned_term.take() == Some(metrics.current_term)
+                && metrics.current_leader.is_none()
+                && !self.is_sole_voter()
             {
-                return;
+                self.leadership.record_failed_election();
+            }
+
+            if self.can_campaign() && self.wins_pre_vote().await {
+                campaigned_term = Some(metrics.current_term + 1);
+                if self.raft.trigger().elect().await.is_err() {
+                    return;
+                }
             }
             self.leadership.reset_election_timer();
         }
@@ -92,7 +104,12 @@ impl Elections {
             let term = LeaderTerm::new(now.current_term, self.leadership.node());
             if now.state == ServerState::Leader && led != term {
                 led = term;
-                tracing::trace!(target: "vsd::raft_trace", term = term.term, leader = term.node.0, "lead");
+                tracing::trace!(
+                    target: "vsd::raft_trace",
+                    term = term.term,
+                    leader = term.node.0,
+                    "lead"
+                );
                 tracing::info!(term = now.current_term, "this node leads");
             }
             self.leadership.count_election(now.current_leader.map(NodeId), now.current_term);
@@ -102,6 +119,7 @@ impl Elections {
         }
     }
 
+    /// The sets of voters. There are two while the voters change, and one otherwise.
     fn voters(&self) -> Vec<BTreeSet<RaftId>> {
         self.leadership.metrics().membership_config.membership().get_joint_config().clone()
     }
@@ -124,23 +142,23 @@ impl Elections {
     /// Whether a majority would vote for this node now.
     async fn wins_pre_vote(&self) -> bool {
         let Ok((last, last_index)) = self.last() else { return false };
+        let timeout = self.leadership.election_timeout() / 2;
         let configs = self.voters();
         let everybody: BTreeSet<_> = configs.iter().flatten().copied().collect();
-        let polls = everybody.into_iter().filter(|voter| *voter != self.leadership.node().0).map(
-            async |voter| {
-                let poll =
-                    v1::PollRequest { last_term: last.term, last_leader: last.node.0, last_index };
-                let asked = self.peers.call(
-                    NodeId(voter),
-                    PRE_VOTE_TIMEOUT,
-                    poll,
-                    |mut to, request| async move { to.poll(request).await },
-                );
-                asked.await.is_ok_and(|answer| answer.granted).then_some(voter)
-            },
-        );
+
+        let others = everybody.into_iter().filter(|voter| *voter != self.leadership.node().0);
+        let polls = others.map(async |voter| {
+            let poll =
+                v1::PollRequest { last_term: last.term, last_leader: last.node.0, last_index };
+            let asked =
+                self.peers.call(NodeId(voter), timeout, poll, |mut to, request| async move {
+                    to.poll(request).await
+                });
+            asked.await.is_ok_and(|answer| answer.granted).then_some(voter)
+        });
         let mut granted: BTreeSet<_> = join_all(polls).await.into_iter().flatten().collect();
         granted.insert(self.leadership.node().0);
+
         configs.iter().all(|voters| voters.intersection(&granted).count() > voters.len() / 2)
     }
 
@@ -150,7 +168,7 @@ impl Elections {
         Ok(last.map_or((LeaderTerm::default(), 0), |id| (leader_term(&id), id.index)))
     }
 
-    /// Whether this node would vote for a candidate whose log ends so.
+    /// Whether this node would vote for a candidate whose last log entry is `theirs`.
     pub(crate) fn grants_pre_vote(&self, theirs: (LeaderTerm, u64)) -> bool {
         match self.last() {
             Ok(mine) => self.leadership.grants_pre_vote(mine, theirs),
@@ -165,9 +183,11 @@ impl Elections {
             if self.leadership.is_resigning() {
                 return Ok(false);
             }
+
             self.leadership.reset_election_timer();
             self.raft.trigger().elect().await.map_err(MetaError::stopped)?;
-            let until = tokio::time::Instant::now() + CAMPAIGN_TIMEOUT;
+
+            let until = tokio::time::Instant::now() + self.campaign_timeout;
             while tokio::time::Instant::now() < until {
                 match self.leadership.metrics().current_leader {
                     Some(leader) if leader == self.leadership.node().0 => return Ok(true),
@@ -179,8 +199,8 @@ impl Elections {
         Ok(false)
     }
 
-    /// Transfers leadership to `to`, or to the voter whose log is furthest. Proposals wait meanwhile. Continues when the
-    /// caller stops waiting.
+    /// Transfers leadership to `to`, or to the voter whose log is furthest. Proposals wait
+    /// meanwhile. Continues when the caller stops waiting.
     pub(crate) async fn transfer_leadership(
         &self,
         to: Option<NodeId>,
@@ -195,7 +215,10 @@ impl Elections {
         }
         let target = self.transfer_target(to).ok_or(MetaError::NoTransferTarget { wanted: to })?;
         let resigning = self.leadership.resign().ok_or(MetaError::Busy)?;
-        let (elections, proposals) = (self.clone(), proposals.clone());
+
+        // A task of its own finishes the transfer even if the caller's future is dropped.
+        let elections = self.clone();
+        let proposals = proposals.clone();
         let transferred = tokio::spawn(async move {
             let transfer = async {
                 proposals.wait_until_drained().await;
@@ -209,22 +232,25 @@ impl Elections {
     }
 
     async fn transfer_to(&self, target: NodeId) -> Result<(), MetaError> {
+        // A change of voters has a second entry, without which the target would lose the election.
+        let began = tokio::time::Instant::now();
+        while self.voters().len() > 1 && began.elapsed() < TRANSFER_TIMEOUT / 3 {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+
+        // The target needs the whole log to win.
         let matched = || {
             self.leadership
                 .metrics()
                 .replication
                 .and_then(|all| all.get(&target.0).copied().flatten())
         };
-        // a change of voters has a second entry, without which the target would lose
-        let began = tokio::time::Instant::now();
-        while self.voters().len() > 1 && began.elapsed() < TRANSFER_TIMEOUT / 3 {
-            tokio::time::sleep(POLL_INTERVAL).await;
-        }
         let is_behind = || self.last().map(|(_, last)| matched().is_none_or(|id| id.index < last));
         while is_behind()? {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
-        // the target answers late or never; what counts is whom this node follows
+
+        // The target may answer late or never. The transfer is done when this node follows it.
         let peers = self.peers.clone();
         let asked = tokio::spawn(async move {
             let elect = v1::ElectRequest {};
@@ -250,7 +276,7 @@ impl Elections {
         voters
             .filter(|voter| *voter != self.leadership.node() && to.is_none_or(|to| to == *voter))
             .filter(|voter| {
-                self.leadership.since_answer(*voter) < super::leadership::CONTACT_TIMEOUT
+                self.leadership.since_answer(*voter) < self.leadership.contact_timeout()
             })
             .max_by_key(|voter| matched.get(&voter.0).copied().flatten().map(|id| id.index))
     }

@@ -1,4 +1,5 @@
-//! Lets callers gather between two rounds of Raft under load: a round costs as much as ten calls.
+//! Waits briefly between two rounds of Raft under load, so that more callers share the next round.
+//! A round costs as much as ten calls.
 
 use std::time::Duration;
 
@@ -7,16 +8,19 @@ const BUSY_ROUND_CALLERS: usize = 8;
 const STEP: Duration = Duration::from_millis(1);
 const STEPS_MAX: u32 = 4;
 
-/// Waits until as many have come as the last round has `answered`, or until no more come.
+/// Waits until as many new callers are `waiting` as the last round has `answered`, or until no more
+/// arrive.
 pub(super) async fn gather(answered: usize, waiting: impl Fn() -> usize) {
     if answered < BUSY_ROUND_CALLERS {
         return;
     }
+
     let mut seen = waiting();
     let expected = seen + answered;
     for step in 0..STEPS_MAX {
         tokio::time::sleep(STEP).await;
-        let before = std::mem::replace(&mut seen, waiting());
+        let before = seen;
+        seen = waiting();
         // the first step may end before any answer has reached its caller
         if seen >= expected || (seen == before && step > 0) {
             return;

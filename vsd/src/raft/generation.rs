@@ -1,17 +1,18 @@
 //! One generation of the state: the database that the state machine's records are in.
 //!
 //! Invariants:
-//! - What an entry changes, the id of that entry and the membership are one batch: the state is always that after some
-//!   entry.
-//! - Batches are not synced one by one. What a crash of the machine takes is applied again from the log, and the log is
-//!   purged only behind a flush.
-//! - A reader holds a snapshot of one generation: later entries and later generations do not show in it.
+//! - What an entry changes, the id of that entry and the membership are one batch: the state is
+//!   always that after some entry.
+//! - Batches are not synced one by one. What a crash of the machine takes is applied again from the
+//!   log, and the log is purged only behind a flush.
+//! - A reader holds a snapshot of one generation: later entries and later generations do not show
+//!   in it.
 //!
 //! | key | value |
 //! |---|---|
 //! | `00 01` | id of the last entry applied |
 //! | `00 02` | last membership |
-//! | `00 03` | the chain: SHA-256 over the chain before an entry, the entry's index and what it changed |
+//! | `00 03` | the chain: SHA-256 over the previous chain, an entry's index and what it changed |
 //! | `00 04` | wall time that the last entry names, u64 big-endian |
 
 use std::{
@@ -20,7 +21,7 @@ use std::{
     io::{self, Write},
     path::{Path, PathBuf},
     sync::{
-        Arc, Mutex, PoisonError,
+        Arc, Mutex,
         atomic::{AtomicBool, Ordering},
     },
 };
@@ -28,7 +29,7 @@ use std::{
 use openraft::EntryPayload;
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch, WriteOptions};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use vs_core::{codec, hash::Hasher};
+use vs_core::{codec, hash::Hasher, sync::lock};
 use vsd_core::{
     catalog::Catalog,
     meta::{Command, KvPair, KvStore, TableError, Txn, View, apply::apply, table::Response},
@@ -89,6 +90,7 @@ impl Drop for GenerationDir {
     }
 }
 
+/// Why the state could not be read or changed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum StateError {
     #[error(transparent)]
@@ -115,7 +117,8 @@ fn wall_ms(entry: &LogEntry) -> Option<u64> {
     }
 }
 
-/// The chain after an entry: equal on two replicas only if everything that any entry changed was equal.
+/// The chain after an entry: equal on two replicas only if everything that any entry changed was
+/// equal.
 fn extend_chain(
     chain: [u8; 32],
     index: u64,
@@ -137,7 +140,8 @@ fn extend_chain(
 pub(super) fn trace(what: &'static str, id: LogId, chain: &[u8; 32]) {
     if tracing::enabled!(target: "vsd::raft_trace", tracing::Level::TRACE) {
         let chain: String = chain.iter().map(|byte| format!("{byte:02x}")).collect();
-        let (term, leader) = (id.leader_id.term, id.leader_id.node_id);
+        let term = id.leader_id.term;
+        let leader = id.leader_id.node_id;
         tracing::trace!(target: "vsd::raft_trace", term, leader, index = id.index, chain, "{what}");
     }
 }
@@ -148,7 +152,9 @@ pub(crate) fn read_snapshot_meta(checkpoint: &Path) -> Result<SnapshotMeta, Stat
     let last_log_id: Option<LogId> = read_key(&db, APPLIED)?;
     let last_membership = read_key(&db, MEMBERSHIP)?.unwrap_or_default();
     let index = last_log_id.map_or(0, |id| id.index);
-    // two snapshots after the same entry can differ in bytes: a transfer must not continue with the other one
+
+    // two snapshots after the same entry can differ in bytes: a transfer must not continue with the
+    // other one
     let snapshot_id = format!("{index:020}-{:08x}", rand::random::<u32>());
     Ok(SnapshotMeta { last_log_id, last_membership, snapshot_id })
 }
@@ -177,22 +183,23 @@ impl Generation {
 
     /// Applies entries in order as one batch; returns the response to each.
     pub(crate) fn apply(&self, entries: &[LogEntry]) -> Result<Vec<Response>, StateError> {
-        let tables = ReadOnce(DbTables(&self.db), Mutex::default());
+        let tables = ReadOnce { tables: DbTables(&self.db), known: Mutex::default() };
         let mut txn = Txn::new(&tables);
         let mut answers = Vec::with_capacity(entries.len());
         let mut membership = None;
         let mut chain = self.chain()?;
+
         for entry in entries {
             answers.push(match &entry.payload {
                 EntryPayload::Normal(command) => {
                     let mut over = Txn::new(&txn);
                     let answer = apply(&mut over, entry.log_id.index, command)?;
                     let writes = over.into_writes();
-                    // builds of different command versions may have worded the same change differently
-                    if matches!(
-                        (&command.command, &answer),
-                        (Command::Upgrade { .. }, Response::Done)
-                    ) {
+
+                    // Builds of different command versions may have encoded the same change
+                    // differently, so an upgrade restarts the chain.
+                    let is_upgrade = matches!(command.command, Command::Upgrade { .. });
+                    if is_upgrade && matches!(answer, Response::Done) {
                         chain = [0; 32];
                     }
                     chain = extend_chain(chain, entry.log_id.index, &writes);
@@ -207,6 +214,7 @@ impl Generation {
             });
             trace("apply", entry.log_id, &chain);
         }
+
         if let Some(last) = entries.last() {
             let mut writes = txn.into_writes();
             if let Some(wall_ms) = entries.iter().rev().find_map(wall_ms) {
@@ -217,7 +225,8 @@ impl Generation {
         Ok(answers)
     }
 
-    /// Makes a change outside the log durable. `change` names the entry id and the membership that the new state has.
+    /// Makes a change outside the log durable. `change` names the entry id and the membership that
+    /// the new state has.
     pub(crate) fn change<T>(
         &self,
         change: impl FnOnce(&mut Txn<'_>) -> Result<(LogId, Membership, T), TableError>,
@@ -225,13 +234,17 @@ impl Generation {
         let tables = DbTables(&self.db);
         let mut txn = Txn::new(&tables);
         let (at, members, changed) = change(&mut txn)?;
+
         let writes = txn.into_writes();
         let chain = extend_chain(self.chain()?, at.index, &writes);
+
         self.write(writes, Some(&members), at, chain)?;
         self.flush()?;
         Ok(changed)
     }
 
+    /// Writes the changes, the id of their last entry and the chain as one atomic batch, without a
+    /// sync.
     fn write(
         &self,
         writes: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
@@ -251,8 +264,9 @@ impl Generation {
         }
         batch.put(APPLIED, codec::encode(&applied));
         batch.put(CHAIN, chain);
+
         // under the lock, so that a state and its changed keys are of the same moment
-        let mut changed = self.changed.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut changed = lock(&self.changed);
         self.db.write_opt(batch, &WriteOptions::default())?;
         if let Some(keys) = &mut *changed {
             keys.extend(writes.into_keys().filter(|key| Catalog::depends_on(key)));
@@ -261,9 +275,10 @@ impl Generation {
         Ok(())
     }
 
-    /// The state, and the keys of the catalog that have changed since the last call, if they are known.
+    /// The state, and the keys of the catalog that have changed since the last call, if they are
+    /// known.
     pub(crate) fn read_changes(self: &Arc<Self>) -> (StateRead, Option<BTreeSet<Vec<u8>>>) {
-        let mut changed = self.changed.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut changed = lock(&self.changed);
         (StateRead::new(self.clone()), changed.replace(BTreeSet::new()))
     }
 
@@ -278,10 +293,12 @@ impl Generation {
         self.db.flush()
     }
 
+    /// The current records. Unlike a [`StateRead`], they change as entries are applied.
     pub(crate) fn tables(&self) -> impl KvStore + '_ {
         DbTables(&self.db)
     }
 
+    /// The id of the last entry applied.
     pub(crate) fn applied(&self) -> Result<Option<LogId>, StateError> {
         read_key(&self.db, APPLIED)
     }
@@ -297,10 +314,12 @@ impl Generation {
     }
 }
 
+/// The folder of a generation's database.
 pub(crate) fn generation_folder(root: &Path, generation: u64) -> PathBuf {
     root.join(format!("g{generation}"))
 }
 
+/// Opens the database of a generation, or creates it.
 pub(crate) fn open_generation(root: &Path, generation: u64) -> Result<Generation, OpenError> {
     Generation::open(generation_folder(root, generation))
 }
@@ -315,12 +334,14 @@ pub(crate) struct OfflineState {
 }
 
 impl OfflineState {
-    /// None if there never was a state.
+    /// Opens the current generation. Returns `None` if there never was a state.
     pub(crate) fn open(root: &Path) -> Result<Option<Self>, OpenError> {
         let Some(pointer) = read_pointer(root)? else { return Ok(None) };
         let path = generation_folder(root, pointer.generation);
+
         let damaged = |why: StateError| OpenError::damaged(&path, why);
         let db = database::open_read_only(&path, database::state_options())?;
+
         let applied = read_key(&db, APPLIED).map_err(damaged)?;
         let members = read_key(&db, MEMBERSHIP).map_err(damaged)?.unwrap_or_default();
         Ok(Some(Self { db, applied, members, installed: pointer.snapshot }))
@@ -331,6 +352,7 @@ impl OfflineState {
     }
 }
 
+/// Reads which generation is current. Returns `None` if there is no pointer file.
 pub(crate) fn read_pointer(root: &Path) -> Result<Option<Pointer>, OpenError> {
     let path = root.join(POINTER);
     match fs::read(&path) {
@@ -362,6 +384,7 @@ pub(crate) fn remove_dir_if_exists(folder: &Path) -> io::Result<()> {
     }
 }
 
+/// Replaces the pointer file atomically and durably.
 pub(crate) fn write_pointer(root: &Path, pointer: &Pointer) -> io::Result<()> {
     let new = root.join("CURRENT.new");
     let mut file = File::create(&new)?;
@@ -388,16 +411,21 @@ impl KvStore for DbTables<'_> {
     }
 }
 
-/// Remembers what it has read: every command of a batch asks for the cluster, the clock and the version.
-struct ReadOnce<'a>(DbTables<'a>, Mutex<BTreeMap<Vec<u8>, Option<Vec<u8>>>>);
+/// Remembers what it has read: every command of a batch asks for the cluster, the clock and the
+/// version.
+struct ReadOnce<'a> {
+    tables: DbTables<'a>,
+    known: Mutex<BTreeMap<Vec<u8>, Option<Vec<u8>>>>,
+}
 
 impl KvStore for ReadOnce<'_> {
     fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, TableError> {
-        let mut known = self.1.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = lock(&self.known);
         if let Some(value) = known.get(key) {
             return Ok(value.clone());
         }
-        let value = self.0.get(key)?;
+
+        let value = self.tables.get(key)?;
         if value.as_ref().is_none_or(|value| value.len() <= REMEMBERED_BYTES_MAX) {
             known.insert(key.to_vec(), value.clone());
         }
@@ -405,7 +433,7 @@ impl KvStore for ReadOnce<'_> {
     }
 
     fn scan(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, TableError> {
-        self.0.scan(from, to, limit)
+        self.tables.scan(from, to, limit)
     }
 }
 

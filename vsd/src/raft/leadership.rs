@@ -1,12 +1,12 @@
 //! Tracks the current leader, and how recently that was confirmed.
 //!
-//! openraft keeps naming a leader that has gone silent, and a leader without a quorum keeps leading. A client must learn
-//! within two seconds that there is no quorum (AVL-1). So here a leader counts only while it is heard, and this node as a
-//! leader only while a quorum answers it.
+//! openraft keeps naming a leader that has gone silent, and a leader without a quorum keeps
+//! leading. A client must learn within two seconds that there is no quorum (AVL-1). So here a
+//! leader counts only while it is heard, and this node as a leader only while a quorum answers it.
 
 use std::{
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc, Mutex, MutexGuard,
         atomic::{AtomicBool, Ordering},
     },
     time::{Duration, Instant},
@@ -14,7 +14,7 @@ use std::{
 
 use openraft::{RaftMetrics, ServerState};
 use tokio::sync::{Notify, watch};
-use vs_core::id::NodeId;
+use vs_core::{id::NodeId, sync::lock};
 use vsd_core::{
     meta::table::LeaderTerm,
     raft::election::{ElectionTimeout, ElectionTimer},
@@ -26,15 +26,18 @@ use super::{
 };
 use crate::system::as_millis;
 
-/// A leader that has not been heard, or that no quorum has answered, for this long does not count.
-pub(crate) const CONTACT_TIMEOUT: Duration = Duration::from_millis(1_300);
+/// For how much longer than the shortest election timeout a silent leader still counts: until the
+/// election has ended.
+const CONTACT_ALLOWANCE: Duration = Duration::from_millis(900);
+/// For how much longer than that a call waits for a leader. On a quiet machine with the default
+/// timeout, all three together are less than the two seconds that AVL-1 promises.
+const LEADERLESS_ALLOWANCE: Duration = Duration::from_millis(200);
 /// Longer silences are not told apart.
 const DAY_MS: u64 = 86_400_000;
 /// How often a caller who waits for a leader checks.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
-/// Election timeouts: some heartbeats and a slow sync.
-pub(crate) const TIMING: ElectionTimeout = ElectionTimeout { min_ms: 400, max_ms: 800 };
 
+/// Who leads, as far as this node can confirm it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CurrentLeader {
     ThisNode,
@@ -49,10 +52,11 @@ pub(crate) type Metrics = RaftMetrics<RaftId, openraft::BasicNode>;
 pub(crate) struct ElectionStats {
     pub(crate) count: u64,
     pub(crate) last: Option<Instant>,
+    /// The leader and the term of the last election that was counted.
     of: Option<(NodeId, u64)>,
 }
 
-/// Clones share it.
+/// What this node knows about the leader, and its election timer. Clones share their state.
 #[derive(Clone)]
 pub(crate) struct Leadership(Arc<Inner>);
 
@@ -71,17 +75,27 @@ struct Inner {
 
 struct LeaderContact {
     election: ElectionTimer,
+    /// When a quorum last confirmed the leader that this node follows.
     leader: Option<Instant>,
-    /// When the leader reported this commit index, and when an earlier report was applied here.
+    /// The leader's last report of its commit index: when a quorum confirmed it, and the index.
     reported_commit: Option<(Instant, u64)>,
+    /// The time of the latest earlier report whose commit index is applied here.
     fresh_as_of: Option<Instant>,
     /// Since when there has been no leader.
     leaderless_since: Option<Instant>,
 }
 
 impl Leadership {
-    pub(crate) fn new(node: NodeId, peers: Peers, metrics: watch::Receiver<Metrics>) -> Self {
-        let election = ElectionTimer::new(TIMING, 0, rand::random());
+    /// Timeouts are drawn from `election_timeout` up to twice as much.
+    pub(crate) fn new(
+        node: NodeId,
+        peers: Peers,
+        metrics: watch::Receiver<Metrics>,
+        election_timeout: Duration,
+    ) -> Self {
+        let min_ms = as_millis(election_timeout);
+        let election =
+            ElectionTimer::new(ElectionTimeout { min_ms, max_ms: 2 * min_ms }, 0, rand::random());
         let heard = Mutex::new(LeaderContact {
             election,
             leader: None,
@@ -89,6 +103,7 @@ impl Leadership {
             fresh_as_of: None,
             leaderless_since: None,
         });
+
         Self(Arc::new(Inner {
             node,
             peers,
@@ -109,19 +124,42 @@ impl Leadership {
         self.0.metrics.borrow().clone()
     }
 
-    /// Whenever something of the consensus changes.
+    /// A receiver that is notified whenever Raft's state changes.
     pub(crate) fn watch(&self) -> watch::Receiver<Metrics> {
         self.0.metrics.clone()
     }
 
+    /// Locks the record of contact with the leader. The first caller after a stall of the process
+    /// reports the stall to the election timer, so that no decision is based on the time that was
+    /// lost.
     fn heard(&self) -> MutexGuard<'_, LeaderContact> {
-        self.0.heard.lock().unwrap_or_else(PoisonError::into_inner)
+        let mut heard = lock(&self.0.heard);
+        heard.election.record_running(self.now_ms());
+        heard
     }
 
+    /// The shortest election timeout now. It grows on a busy machine.
+    pub(crate) fn election_timeout(&self) -> Duration {
+        Duration::from_millis(self.heard().election.timeout().min_ms)
+    }
+
+    /// A leader that has not been heard, or that no quorum has answered, for this long does not
+    /// count.
+    pub(crate) fn contact_timeout(&self) -> Duration {
+        self.election_timeout() + CONTACT_ALLOWANCE
+    }
+
+    /// How long the cluster may be without a leader before a call fails.
+    pub(crate) fn leaderless_max(&self) -> Duration {
+        self.contact_timeout() + LEADERLESS_ALLOWANCE
+    }
+
+    /// Milliseconds since this tracker was created: the clock of the election timer.
     pub(crate) fn now_ms(&self) -> u64 {
         as_millis(self.0.began.elapsed())
     }
 
+    /// The leader, provided that it was confirmed within [`Self::contact_timeout`].
     pub(crate) fn current_leader(&self) -> CurrentLeader {
         let metrics = self.0.metrics.borrow();
         match metrics.current_leader.map(NodeId) {
@@ -129,15 +167,17 @@ impl Leadership {
                 let voters: Vec<_> =
                     metrics.membership_config.membership().get_joint_config().clone();
                 drop(metrics);
-                let leads =
-                    !self.is_resigning() && self.0.peers.since_quorum(&voters) <= CONTACT_TIMEOUT;
+                let leads = !self.is_resigning()
+                    && self.0.peers.since_quorum(&voters) <= self.contact_timeout();
                 if leads { CurrentLeader::ThisNode } else { CurrentLeader::Unknown }
             }
             Some(leader) if leader != self.0.node => {
                 drop(metrics);
                 let heard = self.heard().leader;
                 match heard {
-                    Some(at) if at.elapsed() <= CONTACT_TIMEOUT => CurrentLeader::Other(leader),
+                    Some(at) if at.elapsed() <= self.contact_timeout() => {
+                        CurrentLeader::Other(leader)
+                    }
                     _ => CurrentLeader::Unknown,
                 }
             }
@@ -145,8 +185,9 @@ impl Leadership {
         }
     }
 
-    /// The term in which this node leads, if it does. Both are of one moment: with its successor's term and its own name,
-    /// a leader that is deposed meanwhile would fence its successor off.
+    /// The term in which this node leads, if it does. Role and term are read together: a leader
+    /// that is deposed between two reads would pair its successor's term with its own id, and fence
+    /// the successor off.
     pub(crate) fn leader_term(&self) -> Option<LeaderTerm> {
         let term = {
             let metrics = self.0.metrics.borrow();
@@ -183,8 +224,8 @@ impl Leadership {
         }
     }
 
-    /// The leader was heard. A quorum had answered it `quorum_ms` ago, and it had committed up to `committed`, if it knew;
-    /// this node had applied up to `applied`.
+    /// Records a message from the leader. A quorum had answered the leader `quorum_ms` ago, and it
+    /// had committed up to `committed`, if it knew; this node had applied up to `applied`.
     pub(crate) fn record_leader_contact(
         &self,
         quorum_ms: u64,
@@ -192,11 +233,13 @@ impl Leadership {
         applied: u64,
     ) {
         let now = Instant::now();
+        let contact_timeout = self.contact_timeout();
         let mut heard = self.heard();
         heard.election.record_leader_contact(self.now_ms(), rand::random());
+
         let confirmed = now.checked_sub(Duration::from_millis(quorum_ms.min(DAY_MS)));
         // a leader without a quorum does not count
-        if let Some(confirmed) = confirmed.filter(|at| at.elapsed() <= CONTACT_TIMEOUT) {
+        if let Some(confirmed) = confirmed.filter(|at| at.elapsed() <= contact_timeout) {
             heard.leader = heard.leader.max(Some(confirmed));
             if let Some(committed) = committed {
                 if let Some((at, index)) = heard.reported_commit
@@ -207,6 +250,7 @@ impl Leadership {
                 heard.reported_commit = Some((confirmed, committed.index));
             }
         }
+
         drop(heard);
         self.0.timer_reset.notify_one();
     }
@@ -219,21 +263,27 @@ impl Leadership {
             metrics.last_applied.is_some_and(|id| id.leader_id == *metrics.vote.leader_id());
         let voters = metrics.membership_config.membership().get_joint_config().clone();
         self.0.peers.set_leading(if leads { voters } else { Vec::new() }, settled);
+
         let nobody = self.current_leader() == CurrentLeader::Unknown;
         let mut heard = self.heard();
         heard.leaderless_since =
             if nobody { heard.leaderless_since.or(Some(Instant::now())) } else { None };
     }
 
-    /// A vote was given to a candidate.
+    /// Records that this node voted for a candidate, which restarts the election timer.
     pub(crate) fn record_vote(&self) {
         self.heard().election.record_leader_contact(self.now_ms(), rand::random());
         self.0.timer_reset.notify_one();
     }
 
-    /// A pre-vote or an election failed, or is under way.
+    /// Restarts the election timer after a pre-vote or an election that failed or is under way.
     pub(crate) fn reset_election_timer(&self) {
         self.heard().election.record_attempt(self.now_ms(), rand::random());
+    }
+
+    /// Records that an election which this node started has produced no leader.
+    pub(crate) fn record_failed_election(&self) {
+        self.heard().election.record_failed_election(self.now_ms());
     }
 
     /// Returns when the election timer has run out.
@@ -257,11 +307,17 @@ impl Leadership {
         mine: (LeaderTerm, u64),
         theirs: (LeaderTerm, u64),
     ) -> bool {
+        let is_leader = self.0.metrics.borrow().state == ServerState::Leader;
+        if is_leader && self.heard().election.has_just_stalled(self.now_ms()) {
+            return false;
+        }
+
         self.current_leader() != CurrentLeader::ThisNode
             && self.heard().election.would_grant_vote(self.now_ms(), mine, theirs)
     }
 
-    /// While the guard is held, this node neither leads nor starts an election. None if it is resigning already.
+    /// While the guard is held, this node neither leads nor starts an election. None if it is
+    /// resigning already.
     pub(crate) fn resign(&self) -> Option<ResignGuard> {
         let first = !self.0.resigning.swap(true, Ordering::SeqCst);
         first.then(|| ResignGuard(self.clone()))
@@ -274,7 +330,7 @@ impl Leadership {
     /// Counts a leader that was not known yet.
     pub(crate) fn count_election(&self, leader: Option<NodeId>, term: u64) {
         let Some(leader) = leader else { return };
-        let mut elected = self.0.elected.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut elected = lock(&self.0.elected);
         if elected.of != Some((leader, term)) {
             *elected = ElectionStats {
                 count: elected.count + 1,
@@ -285,7 +341,7 @@ impl Leadership {
     }
 
     pub(crate) fn election_stats(&self) -> ElectionStats {
-        *self.0.elected.lock().unwrap_or_else(PoisonError::into_inner)
+        *lock(&self.0.elected)
     }
 
     /// Up to where this node knows the log to be committed.
@@ -300,9 +356,10 @@ impl Leadership {
         if metrics.state == ServerState::Leader {
             drop(metrics);
             let (quorum_ms, settled) = self.0.peers.leader_status();
-            return Some(Duration::from_millis(quorum_ms))
-                .filter(|age| settled && *age < self.0.began.elapsed());
+            let age = Duration::from_millis(quorum_ms);
+            return (settled && age < self.0.began.elapsed()).then_some(age);
         }
+
         drop(metrics);
         let heard = self.heard();
         let fresh = match heard.reported_commit {

@@ -1,8 +1,8 @@
 //! The Raft log, the vote and the purge mark, in `raft/`.
 //!
 //! Invariants:
-//! - Votes and entries are written, and durable, in the order in which they came: there is one write-ahead log, and
-//!   nothing is reported before a sync that began after it was written.
+//! - Votes and entries are written, and durable, in the order in which they came: there is one
+//!   write-ahead log, and nothing is reported before a sync that began after it was written.
 //! - All writes that wait when a sync begins share it. Syncs have a thread of their own.
 //! - A failed sync is not repeated: from then on this log takes no writes (DSK-1).
 //! - What is purged was applied, or replaced by a snapshot, and flushed in the state first.
@@ -49,8 +49,8 @@ const OWNER: &[u8] = &[0x03];
 const ENTRY: u8 = 0x10;
 const AFTER_ENTRIES: &[u8] = &[ENTRY + 1];
 
-/// Most bytes of entries sent to a follower at once, unless one entry alone is longer: on a slow link heartbeats wait
-/// behind them.
+/// Most bytes of entries sent to a follower at once, unless one entry alone is longer: on a slow
+/// link heartbeats wait behind them.
 const REPLICATION_BYTES_MAX: usize = 256 << 10;
 
 /// The log store. Clones share one database.
@@ -66,6 +66,7 @@ struct Shared {
     written: AtomicU64,
 }
 
+/// Why the log could not be read or written.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum LogError {
     #[error(transparent)]
@@ -100,7 +101,8 @@ impl RaftLog {
         self.0.syncer.poison();
     }
 
-    /// Notes whose log this is, and refuses that of another id: it lacks this node's votes.
+    /// Records whose log this is. Refuses the log of another node, because this node's votes are
+    /// missing from it.
     pub(crate) fn claim(&self, node: NodeId) -> Result<(), OpenError> {
         let Shared { db, path, .. } = &*self.0;
         match get::<NodeId>(db, OWNER).map_err(|error| OpenError::damaged(path, error))? {
@@ -125,6 +127,7 @@ impl RaftLog {
         self.0.written.load(Ordering::Relaxed)
     }
 
+    /// The id of the last entry that was purged.
     pub(crate) fn purged(&self) -> Result<Option<LogId>, LogError> {
         get(&self.0.db, PURGED)
     }
@@ -145,12 +148,12 @@ impl RaftLog {
             Bound::Excluded(&before) => before.saturating_add(1),
             Bound::Unbounded => 0,
         };
-        let (mut entries, mut total) = (Vec::new(), 0);
-        for item in self
-            .0
-            .db
-            .iterator_opt(IteratorMode::From(&key(from), Direction::Forward), entries_only())
-        {
+        let start = key(from);
+        let mode = IteratorMode::From(&start, Direction::Forward);
+
+        let mut entries = Vec::new();
+        let mut total = 0;
+        for item in self.0.db.iterator_opt(mode, entries_only()) {
             let (key, bytes) = item?;
             let entry = decode_entry(&key, &bytes)?;
             total += bytes.len();
@@ -195,7 +198,8 @@ impl OfflineLog {
         let damaged = |error: LogError| OpenError::damaged(path, error);
         let db = database::open_read_only(path, database::options())?;
         let entries = verify_entries(&db).map_err(|why| OpenError::damaged(path, why))?;
-        let (purged, last) = (get(&db, PURGED).map_err(damaged)?, last(&db).map_err(damaged)?);
+        let purged = get(&db, PURGED).map_err(damaged)?;
+        let last = last(&db).map_err(damaged)?;
         let vote = get(&db, VOTE).map_err(damaged)?.unwrap_or_default();
         Ok(Self { db, entries, purged, last, vote })
     }
@@ -238,10 +242,10 @@ fn verify_entries(db: &DB) -> Result<u64, String> {
     get::<Vote>(db, VOTE).map_err(|error| error.to_string())?;
     let purged: Option<LogId> = get(db, PURGED).map_err(|error| error.to_string())?;
     let first = purged.map_or(0, |id| id.index + 1);
+
+    let items = db.iterator_opt(IteratorMode::From(&key(0), Direction::Forward), entries_only());
     let mut count = 0;
-    for (expected, item) in (first..)
-        .zip(db.iterator_opt(IteratorMode::From(&key(0), Direction::Forward), entries_only()))
-    {
+    for (expected, item) in (first..).zip(items) {
         let (_, bytes) = item.map_err(|error| error.to_string())?;
         let entry: LogEntry =
             codec::decode(&bytes).map_err(|why| format!("entry {expected}: {why}"))?;
@@ -303,7 +307,7 @@ impl Syncer {
         Ok(Self { waiting: Some(waiting), poisoned, thread: Some(thread) })
     }
 
-    /// Has `waiter` told once everything written so far is durable.
+    /// Completes `waiter` once everything written so far is durable.
     fn enqueue(&self, waiter: Waiter) {
         let unsent = match &self.waiting {
             Some(waiting) => waiting.send(waiter).err().map(|mpsc::SendError(waiter)| waiter),
@@ -325,6 +329,7 @@ impl Syncer {
 
 impl Drop for Syncer {
     fn drop(&mut self) {
+        // Closing the channel ends the thread.
         self.waiting.take();
         if let Some(thread) = self.thread.take() {
             // its panic, if any, was logged where it happened
@@ -333,17 +338,20 @@ impl Drop for Syncer {
     }
 }
 
+/// The sync thread: syncs once for all waiters that have arrived, and then answers them.
 fn serve(db: &DB, waiters: &mpsc::Receiver<Waiter>, poisoned: &AtomicBool) {
     while let Ok(first) = waiters.recv() {
         let sharing: Vec<_> = std::iter::once(first).chain(waiters.try_iter()).collect();
-        let failure = match poisoned.load(Ordering::SeqCst) {
-            true => Some("an earlier sync failed".to_owned()),
-            false => db.flush_wal(true).err().map(|error| error.to_string()),
+        let failure = if poisoned.load(Ordering::SeqCst) {
+            Some("an earlier sync failed".to_owned())
+        } else {
+            db.flush_wal(true).err().map(|error| error.to_string())
         };
         if let Some(why) = &failure {
             poisoned.store(true, Ordering::SeqCst);
             tracing::error!(%why, "cannot sync the metadata log: this node takes no more commands");
         }
+
         for waiter in sharing {
             waiter.complete(
                 failure.as_ref().map_or(Ok(()), |why| Err(io::Error::other(why.clone()))),
@@ -432,17 +440,24 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
         let mut batch = WriteBatch::default();
         for entry in entries {
             let bytes = codec::encode(&entry);
-            let (CommittedLeaderId { term, node_id: leader }, index) =
-                (entry.log_id.leader_id, entry.log_id.index);
-            tracing::trace!(target: "vsd::raft_trace", term, leader, index, crc = crc32c::crc32c(&bytes), "append");
+            let CommittedLeaderId { term, node_id: leader } = entry.log_id.leader_id;
+            let index = entry.log_id.index;
+            tracing::trace!(
+                target: "vsd::raft_trace",
+                term,
+                leader,
+                index,
+                crc = crc32c::crc32c(&bytes),
+                "append"
+            );
             if let openraft::EntryPayload::Normal(normal) = &entry.payload {
                 steps::record_entry("append", index, &normal.command);
             }
             batch.put(key(index), bytes);
         }
-        self.0
-            .written
-            .fetch_add(u64::try_from(batch.size_in_bytes()).unwrap_or(u64::MAX), Ordering::Relaxed);
+
+        let batch_bytes = u64::try_from(batch.size_in_bytes()).unwrap_or(u64::MAX);
+        self.0.written.fetch_add(batch_bytes, Ordering::Relaxed);
         self.write(batch).map_err(unwritable)?;
         self.0.syncer.enqueue(Waiter::Raft(callback));
         Ok(())
@@ -455,8 +470,8 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
         self.write_synced(batch).await.map_err(unwritable)
     }
 
-    /// openraft asks for this as soon as an install has begun. Were the log purged before the install is durable, a
-    /// crash between the two would leave a node with neither.
+    /// openraft asks for this as soon as an install has begun. Were the log purged before the
+    /// install is durable, a crash between the two would leave a node with neither.
     async fn purge(&mut self, log_id: LogId) -> Result<(), StorageError> {
         let state = self.0.state.clone();
         state
@@ -467,6 +482,7 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
         flushed
             .map_err(|error| storage_error(ErrorSubject::StateMachine, ErrorVerb::Write, error))?
             .map_err(|error| unwritable(LogError::State(error)))?;
+
         let CommittedLeaderId { term, node_id: leader } = log_id.leader_id;
         tracing::trace!(target: "vsd::raft_trace", term, leader, index = log_id.index, "purge");
         let mut batch = WriteBatch::default();

@@ -1,4 +1,5 @@
-//! openraft and RocksDB: log, state, snapshots, transport, elections, leadership, proposals and linearizable reads.
+//! openraft and RocksDB: log, state, snapshots, transport, elections, leadership, proposals and
+//! linearizable reads.
 
 mod batch;
 pub(crate) mod database;

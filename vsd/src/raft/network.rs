@@ -26,7 +26,7 @@ use crate::steps;
 /// How long to wait before an unreachable node is tried again.
 const BACKOFF: Duration = Duration::from_millis(200);
 
-/// A piece of a snapshot as it travels.
+/// One part of a snapshot, as it is sent to a follower.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct SnapshotPiece {
     pub(crate) vote: Vote,
@@ -45,6 +45,7 @@ pub(crate) struct Network {
 }
 
 type RpcFailure<E = RaftError<RaftId>> = RPCError<RaftId, BasicNode, E>;
+type InstallFailure = RpcFailure<RaftError<RaftId, InstallSnapshotError>>;
 
 impl RaftNetworkFactory<TypeConfig> for Peers {
     type Network = Network;
@@ -104,6 +105,7 @@ impl RaftNetwork<TypeConfig> for Network {
             ..v1::Step::default()
         };
         steps::record("send", step);
+
         let message = v1::Kept { quorum_ms, settled, ..encode_message(&request) };
         let asked = self.peers.call(
             self.target,
@@ -113,6 +115,7 @@ impl RaftNetwork<TypeConfig> for Network {
         );
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
         let answer = self.decode_reply(&answer)?;
+
         if matches!(answer, AppendEntriesResponse::Success) {
             steps::record("ack", step);
         }
@@ -126,8 +129,7 @@ impl RaftNetwork<TypeConfig> for Network {
         &mut self,
         request: InstallSnapshotRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<InstallSnapshotResponse<RaftId>, RpcFailure<RaftError<RaftId, InstallSnapshotError>>>
-    {
+    ) -> Result<InstallSnapshotResponse<RaftId>, InstallFailure> {
         let InstallSnapshotRequest { vote, meta, offset, data, done } = request;
         let (quorum_ms, settled) = self.peers.leader_status();
         let piece = v1::Kept {
@@ -135,6 +137,7 @@ impl RaftNetwork<TypeConfig> for Network {
             settled,
             ..encode_message(&SnapshotPiece { vote, meta, offset, data, done })
         };
+
         let asked = self.peers.call_bulk(
             self.target,
             option.hard_ttl(),
@@ -159,14 +162,13 @@ impl RaftNetwork<TypeConfig> for Network {
         );
         let answer = asked.await.map_err(|error| self.failed(error, &option))?;
         let answer: VoteResponse<RaftId> = self.decode_reply(&answer)?;
+
         steps::record("vote", || {
-            let detail = format!(
-                "{} for term {}",
-                if answer.vote_granted { "granted" } else { "refused" },
-                request.vote.leader_id.term
-            );
+            let verdict = if answer.vote_granted { "granted" } else { "refused" };
+            let detail = format!("{verdict} for term {}", request.vote.leader_id.term);
             v1::Step { peer: Some(self.target.0), detail, ..v1::Step::default() }
         });
+
         if answer.vote_granted {
             self.peers.record_answer(self.target);
         }

@@ -1,32 +1,36 @@
-//! The metadata of a stopped node: read by `vsd fsck`, saved by `vsd snapshot save`, and made into a new incarnation of
-//! the cluster by `vsd recover` and `vsd snapshot load`.
+//! The metadata of a stopped node: read by `vsd fsck`, saved by `vsd snapshot save`, and made into
+//! a new incarnation of the cluster by `vsd recover` and `vsd snapshot load`.
 //!
 //! # What a new incarnation has
 //!
-//! The state, and every entry of the log behind it. One machine cannot tell which of the last entries were committed. To
-//! leave them out could lose acknowledged changes, so they are applied, and [`OfflineSummary::unconfirmed`] counts them.
+//! The state, and every entry of the log behind it. One machine cannot tell which of the last
+//! entries were committed. To leave them out could lose acknowledged changes, so they are applied,
+//! and [`OfflineSummary::unconfirmed`] counts them.
 //!
 //! # How it begins
 //!
-//! Like an installed snapshot: the state after the last entry, in a higher term, with one node as its only member. The
-//! log ends below that state and is purged, and older snapshots are removed. So a node that joins gets a snapshot of the
-//! new incarnation, and nothing of the old log.
+//! Like an installed snapshot: the state after the last entry, in a higher term, with one node as
+//! its only member. The log ends below that state and is purged, and older snapshots are removed.
+//! So a node that joins gets a snapshot of the new incarnation, and nothing of the old log.
 //!
 //! `vsd recover` takes three steps. Only the last one counts:
 //!
 //! | step | after a crash behind it |
 //! |---|---|
-//! | [`raise_term`]: a vote in a higher term | the old state; to other nodes it started one election |
-//! | [`prepare_incarnation`]: a new generation of the state is durable | the old state; the next start removes the new one |
+//! | [`raise_term`]: a vote in a higher term | the old state; to others it started one election |
+//! | [`prepare_incarnation`]: a new generation is durable | the old state; the new one is unused |
 //! | [`activate_incarnation`]: the pointer names the new generation | the new state |
+//!
+//! The next start removes a generation that was prepared but not activated.
 //!
 //! # Why nodes of the old incarnation may come back with their ids
 //!
-//! A Raft node that has lost its vote or its log must not return under its id, because others may have counted its votes.
-//! In the new incarnation nobody has: it starts with one member, and every call between nodes names the incarnation and
-//! is refused by any other. So a node that sets its old log aside is new to Raft, and still the owner of its chunks.
-//! This works once: `admit` refuses a directory of an older incarnation if its node is a member already, and an id that
-//! the state does not know, because the entry that gave it out is lost.
+//! A Raft node that has lost its vote or its log must not return under its id, because others may
+//! have counted its votes. In the new incarnation nobody has: it starts with one member, and every
+//! call between nodes names the incarnation and is refused by any other. So a node that sets its
+//! old log aside is new to Raft, and still the owner of its chunks. This works once: `admit`
+//! refuses a directory of an older incarnation if its node is a member already, and an id that the
+//! state does not know, because the entry that gave it out is lost.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -69,10 +73,11 @@ pub(crate) struct OfflineSummary {
     pub(crate) last_ms: Option<u64>,
     /// How many of the last entries are not known to have been committed.
     pub(crate) unconfirmed: u64,
-    /// The voters by the last membership: a majority of each set decides. There are two sets while voters change.
+    /// The voters by the last membership: a majority of each set decides. There are two sets while
+    /// voters change.
     pub(crate) voters: Vec<BTreeSet<NodeId>>,
-    /// The voters by the membership before it, if the last one may not have been committed: it still holds for nodes that
-    /// do not have the last one.
+    /// The voters by the membership before it, if the last one may not have been committed: it
+    /// still holds for nodes that do not have the last one.
     pub(crate) previous_voters: Vec<BTreeSet<NodeId>>,
     /// Last known addresses of the nodes.
     pub(crate) addrs: BTreeMap<NodeId, String>,
@@ -84,10 +89,13 @@ pub(crate) struct OfflineSummary {
 /// When it is damaged, or holds no cluster.
 pub(crate) fn summarize_offline(dir: &Path, node: NodeId) -> Result<OfflineSummary, OpenError> {
     let offline = OfflineMeta::open(dir)?;
-    let (log, state) = (&offline.log, &offline.state);
+    let OfflineMeta { log, state } = &offline;
     let damaged = |why: &dyn std::fmt::Display| OpenError::damaged(dir, why);
     let applied = state.applied.map_or(0, |id| id.index);
-    let (mut members, mut before) = (state.members.membership().clone(), None);
+
+    // Follow the changes of membership in the entries that the state has not applied.
+    let mut members = state.members.membership().clone();
+    let mut before = None;
     let mut behind = 0;
     for entry in log.after(state.applied) {
         behind += 1;
@@ -95,6 +103,8 @@ pub(crate) fn summarize_offline(dir: &Path, node: NodeId) -> Result<OfflineSumma
             before = Some(std::mem::replace(&mut members, changed));
         }
     }
+
+    // The addresses in the state replace those in the membership.
     let mut addrs = addresses(&members);
     let tables = state.tables();
     let view = View::new(&tables);
@@ -111,19 +121,18 @@ pub(crate) fn summarize_offline(dir: &Path, node: NodeId) -> Result<OfflineSumma
         EntryPayload::Normal(entry) => Some(entry.wall_ms),
         _ => None,
     };
-    let (last, voters) = (offline.last(), voter_sets(&members));
+
+    let last = offline.last();
+    let voters = voter_sets(&members);
+    // Where no other node votes, a durable entry is committed.
+    let is_sole_voter = voters.iter().all(|voters| *voters == BTreeSet::from([node]));
     Ok(OfflineSummary {
         cluster,
         applied,
         last: last.map_or(0, |id| id.index),
         last_term: last.map_or(0, |id| id.leader_id.term),
         last_ms: log.backwards().map_while(Result::ok).find_map(written),
-        // where no other node votes, a durable entry is committed
-        unconfirmed: if voters.iter().all(|voters| *voters == BTreeSet::from([node])) {
-            0
-        } else {
-            behind
-        },
+        unconfirmed: if is_sole_voter { 0 } else { behind },
         voters,
         previous_voters: before.map(|before| voter_sets(&before)).unwrap_or_default(),
         addrs,
@@ -141,8 +150,13 @@ fn addresses(members: &openraft::Membership<RaftId, BasicNode>) -> BTreeMap<Node
 
 /// The incarnation of the state in a metadata folder; none when there is no state that can be read.
 pub(crate) fn read_incarnation(dir: &Path) -> Option<u64> {
-    let state = OfflineState::open(&dir.join("state")).ok()??;
-    let cluster = View::new(&state.tables()).cluster().ok()??;
+    let state = OfflineState::open(&dir.join("state"))
+        .inspect_err(|error| tracing::warn!(%error, "cannot open the state for its incarnation"))
+        .ok()??;
+    let cluster = View::new(&state.tables())
+        .cluster()
+        .inspect_err(|error| tracing::warn!(%error, "cannot read the incarnation of the state"))
+        .ok()??;
     Some(cluster.incarnation.into())
 }
 
@@ -154,6 +168,7 @@ fn copy_with_log(dir: &Path, copy: &Path) -> Result<Generation, OpenError> {
         .ok_or_else(|| OpenError::NotBootstrapped { path: dir.to_owned() })?;
     generation::open_generation(&root, pointer.generation)?.copy_to(copy).map_err(wrong)?;
     let copied = Generation::open(copy.to_owned())?;
+
     let log = OfflineLog::read(&dir.join("raft"))?;
     let mut batch = Vec::new();
     for entry in log.after(copied.applied().map_err(wrong)?) {
@@ -188,6 +203,7 @@ pub(crate) fn save_snapshot(
     let copy = dir.join("state").join(CHECKPOINT);
     let wrong = |error: StateError| failed(&copy, error);
     let generation = copy_with_log(dir, &copy)?;
+
     let tables = generation.tables();
     let counts = counts(&View::new(&tables)).map_err(|error| wrong(error.into()))?;
     let cluster = View::new(&tables)
@@ -205,15 +221,19 @@ pub(crate) fn save_snapshot(
         assets: counts.assets,
         nodes: counts.nodes,
     };
+
     generation.flush().map_err(|error| wrong(error.into()))?;
     drop(tables);
     drop(generation);
+
     let meta = generation::read_snapshot_meta(&copy).map_err(wrong)?;
     let header = Header { meta, saved: Some(saved.clone()) };
     let packed = File::create(into).and_then(|file| {
         snapshot_file::pack(&header, &copy, &file)?;
         file.sync_all()
     });
+
+    // The copy is removed whether or not the file could be written.
     fs::remove_dir_all(&copy).map_err(OpenError::io(&copy))?;
     packed.map_err(OpenError::io(into))?;
     Ok(saved)
@@ -228,6 +248,7 @@ struct Counts {
 /// Counts videos, including those in the trash, live assets, and nodes that were not removed.
 fn counts(view: &View<'_>) -> Result<Counts, TableError> {
     let mut counts = Counts { videos: 0, assets: 0, nodes: 0 };
+
     let mut after = None;
     loop {
         let page = view.videos(after, PAGE_ITEMS_MAX)?;
@@ -235,6 +256,7 @@ fn counts(view: &View<'_>) -> Result<Counts, TableError> {
         after = Some(last.id);
         counts.videos += page.len() as u64;
     }
+
     let mut after = None;
     loop {
         let page = view.assets(after, PAGE_ITEMS_MAX)?;
@@ -242,12 +264,14 @@ fn counts(view: &View<'_>) -> Result<Counts, TableError> {
         after = Some(last.id);
         counts.assets += page.iter().filter(|asset| asset.state != AssetState::Dead).count() as u64;
     }
+
     let nodes = view.all_nodes()?;
     counts.nodes = nodes.iter().filter(|node| !node.removed).count() as u64;
     Ok(counts)
 }
 
-/// Reads a whole snapshot. Returns its last entry, and what `vsd snapshot save` wrote into its header.
+/// Reads a whole snapshot. Returns its last entry, and what `vsd snapshot save` wrote into its
+/// header.
 ///
 /// # Errors
 /// When it is damaged.
@@ -283,6 +307,7 @@ fn create_incarnation(
             }
             FirstMember::New(spec) => (register(txn, index, spec, wall_ms)?, spec.addr.clone()),
         };
+
         let at = LogId::new(CommittedLeaderId::new(term, node.0), index);
         let nodes = BTreeMap::from([(node.0, BasicNode::new(addr))]);
         let alone = openraft::Membership::new(vec![BTreeSet::from([node.0])], nodes);
@@ -313,9 +338,10 @@ pub(crate) struct PreparedIncarnation {
 /// The first step: stores a vote in a new term, and returns the term.
 pub(crate) fn raise_term(dir: &Path, node: NodeId) -> Result<u64, OpenError> {
     let offline = OfflineMeta::open(dir)?;
-    let term =
-        offline.last().map_or(0, |id| id.leader_id.term).max(offline.log.vote.leader_id().term) + 1;
+    let last_term = offline.last().map_or(0, |id| id.leader_id.term);
+    let term = last_term.max(offline.log.vote.leader_id().term) + 1;
     drop(offline);
+
     write_vote(&dir.join("raft"), Vote::new(term, node.0))?;
     Ok(term)
 }
@@ -332,6 +358,7 @@ pub(crate) fn prepare_incarnation(
         .ok_or_else(|| OpenError::NotBootstrapped { path: dir.to_owned() })?;
     let next = pointer.generation + 1;
     let generation = copy_with_log(dir, &generation::generation_folder(&root, next))?;
+
     let begun = create_incarnation(&generation, term, &FirstMember::Known(node), wall_ms);
     let (at, incarnation, _) = begun.map_err(|error| failed(&root, error))?;
     sync_dir(&root).map_err(OpenError::io(&root))?;
@@ -350,7 +377,8 @@ pub(crate) fn activate_incarnation(
     generation::write_pointer(&root, &prepared.pointer).map_err(OpenError::io(&root))
 }
 
-/// Makes a node the only member of a new incarnation with all its metadata, and returns the incarnation.
+/// Makes a node the only member of a new incarnation with all its metadata, and returns the
+/// incarnation.
 ///
 /// # Errors
 /// When the folder is damaged or cannot be written. Then the old incarnation stays.
@@ -369,8 +397,8 @@ pub(crate) struct LoadedSnapshot {
     pub(crate) node: NodeId,
 }
 
-/// Creates a metadata folder from a snapshot, with a new node as the only member of a new incarnation. If this fails, the
-/// folder is incomplete.
+/// Creates a metadata folder from a snapshot, with a new node as the only member of a new
+/// incarnation. If this fails, the folder is incomplete.
 ///
 /// # Errors
 /// When the snapshot is damaged, or the folder cannot be written.
@@ -384,19 +412,23 @@ pub(crate) fn load_snapshot(
     fs::create_dir_all(&root).map_err(OpenError::io(&root))?;
     let folder: PathBuf = generation::generation_folder(&root, 1);
     let header = snapshot_file::unpack(from, &folder).map_err(OpenError::io(&folder))?;
+
     let generation = Generation::open(folder.clone())?;
     let wrong = |error: StateError| failed(&folder, error);
     let last = generation.applied().map_err(wrong)?;
     if last != header.meta.last_log_id {
-        let (held, named) = (last, header.meta.last_log_id);
-        return Err(wrong(StateError::OtherSnapshot { held, named }));
+        let named = header.meta.last_log_id;
+        return Err(wrong(StateError::OtherSnapshot { held: last, named }));
     }
+
     let term = last.map_or(0, |id| id.leader_id.term) + 1;
     let (at, incarnation, node) =
         create_incarnation(&generation, term, &FirstMember::New(spec), wall_ms).map_err(wrong)?;
     let cluster = View::new(&generation.tables()).cluster().map_err(|error| wrong(error.into()))?;
     let cluster = cluster.ok_or_else(|| OpenError::NotBootstrapped { path: dir.to_owned() })?.id;
     drop(generation);
+
+    // The pointer is written last: without it the folder has no state.
     write_vote(&dir.join("raft"), Vote::new(term, node.0))?;
     generation::write_pointer(&root, &Pointer { generation: 1, snapshot: Some(at) })
         .map_err(OpenError::io(&root))?;
@@ -417,7 +449,8 @@ impl std::fmt::Debug for OfflineMeta {
 }
 
 impl OfflineMeta {
-    /// Opens the metadata in `dir`, reads every entry of the log, and checks log and state against each other.
+    /// Opens the metadata in `dir`, reads every entry of the log, and checks log and state against
+    /// each other.
     ///
     /// # Errors
     /// When a daemon could not open it either.

@@ -1,17 +1,18 @@
 //! Connections to the other nodes, for calls between nodes only (`peer.proto`).
 //!
 //! Invariants:
-//! - A connection begins with [`PREFACE`], by which the one port gives it to the threads of Raft: bulk data never delays a
-//!   heartbeat.
+//! - A connection begins with [`PREFACE`], by which the one port gives it to the threads of Raft:
+//!   bulk data never delays a heartbeat.
 //! - Snapshots have a connection of their own, so that they do not delay heartbeats either.
-//! - Every call names the cluster, its incarnation and the node that it is meant for; any other node refuses it.
+//! - Every call names the cluster, its incarnation and the node that it is meant for; any other
+//!   node refuses it.
 
 use std::{
     collections::{BTreeSet, HashMap},
     io,
     net::{IpAddr, SocketAddr},
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex, OnceLock},
     time::{Duration, Instant},
 };
 
@@ -26,14 +27,17 @@ use tonic::{
     metadata::{MetadataMap, MetadataValue},
     transport::{Channel, Endpoint, Uri},
 };
-use vs_client::cli::complete_hint;
-use vs_client::connect::{
-    connection::{self, open_stream},
-    tls::{Credentials, distrust_in},
+use vs_client::{
+    cli::complete_hint,
+    connect::{
+        connection::{self, open_stream},
+        tls::{Credentials, distrust_in},
+    },
 };
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
+    sync::lock,
 };
 use vs_wire::{
     MESSAGE_BYTES_MAX, failure_from_status, status_from_failure, v1::peer_client::PeerClient,
@@ -62,7 +66,7 @@ const WINDOW_BYTES: u32 = 4 << 20;
 /// How often it is logged again that the cluster has a newer incarnation than this node.
 const WARN_INTERVAL: Duration = Duration::from_secs(60);
 
-/// What a caller says of itself.
+/// The cluster, incarnation and node that a call between nodes names as its sender.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PeerIdentity {
     pub(crate) cluster: ClusterId,
@@ -90,7 +94,7 @@ pub(crate) enum PeerError {
 #[derive(Clone)]
 struct Link {
     addr: String,
-    is_encrypted: bool,
+    uses_tls: bool,
     control: Channel,
     bulk: Channel,
 }
@@ -104,7 +108,8 @@ struct Inner {
     from: Option<IpAddr>,
     threads: Handle,
     addrs: Mutex<HashMap<NodeId, String>>,
-    /// The same as the state has it. A node whose address has changed says so before the state does.
+    /// The addresses that the state has. A node whose address has changed reports that before the
+    /// state does.
     recorded_addrs: Mutex<HashMap<NodeId, String>>,
     /// As a leader: the voters, and whether an entry of this term is committed.
     leading: Mutex<(Vec<BTreeSet<u64>>, bool)>,
@@ -114,6 +119,8 @@ struct Inner {
     /// This node's data directory, for the command in a log line.
     data_dir: PathBuf,
     newer: Mutex<Option<NewerIncarnation>>,
+    /// A node that has said that this one was removed. An id is never taken back.
+    removal_witness: OnceLock<NodeId>,
 }
 
 /// A later incarnation of the cluster, which refuses this node.
@@ -131,10 +138,6 @@ impl std::fmt::Debug for Peers {
     }
 }
 
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 impl Peers {
     /// Connections have the local address `from`, if there is one, and live on `threads`.
     pub(crate) fn new(
@@ -143,19 +146,19 @@ impl Peers {
         data_dir: Option<&Path>,
         threads: Handle,
     ) -> Self {
-        let (addrs, recorded_addrs, leading, links, last_answers, newer) = Default::default();
         let data_dir = data_dir.unwrap_or(Path::new(".")).to_owned();
         Self(Arc::new(Inner {
+            removal_witness: OnceLock::new(),
             identity: me,
             from,
             threads,
-            addrs,
-            recorded_addrs,
-            leading,
-            links,
-            last_answers,
+            addrs: Mutex::default(),
+            recorded_addrs: Mutex::default(),
+            leading: Mutex::default(),
+            links: Mutex::default(),
+            last_answers: Mutex::default(),
             data_dir,
-            newer,
+            newer: Mutex::default(),
         }))
     }
 
@@ -191,8 +194,8 @@ impl Peers {
         *lock(&self.0.leading) = (voters, settled);
     }
 
-    /// What a leader sends with its entries: how long ago a quorum answered it, in milliseconds, and whether an entry of
-    /// its term is committed.
+    /// What a leader sends with its entries: how long ago a quorum answered it, in milliseconds,
+    /// and whether an entry of its term is committed.
     pub(crate) fn leader_status(&self) -> (u64, bool) {
         let (voters, settled) = lock(&self.0.leading).clone();
         let silence = if voters.is_empty() { Duration::MAX } else { self.since_quorum(&voters) };
@@ -223,6 +226,7 @@ impl Peers {
         lock(&self.0.last_answers).get(&node).copied()
     }
 
+    /// Records that a node has just answered this one as its follower.
     pub(crate) fn record_answer(&self, node: NodeId) {
         lock(&self.0.last_answers).insert(node, Instant::now());
     }
@@ -232,8 +236,8 @@ impl Peers {
         lock(&self.0.newer).clone()
     }
 
-    /// Logs, now and then, that the node at this address has a later incarnation of the cluster: this node is refused
-    /// until it joins again.
+    /// Logs, now and then, that the node at this address has a later incarnation of the cluster:
+    /// this node is refused until it joins again.
     pub(crate) fn note_incarnation(&self, incarnation: u64, addr: &str) {
         let Inner { identity: me, data_dir, newer, .. } = &*self.0;
         let mut newer = lock(newer);
@@ -242,32 +246,46 @@ impl Peers {
         if incarnation <= me.incarnation || was_logged {
             return;
         }
+
         *newer = Some(NewerIncarnation {
             incarnation,
             addr: addr.to_owned(),
             warned_at: Instant::now(),
         });
         tracing::error!(
-            "the cluster went on as incarnation {incarnation} after a recovery; this node has incarnation {} and is refused. \
-             Stop it and run `{}`: its chunks are kept",
+            "the cluster went on as incarnation {incarnation} after a recovery; this node has \
+             incarnation {} and is refused. Stop it and run `{}`: its chunks are kept",
             me.incarnation,
             complete_hint(&format!("vsd serve --join {addr} --data-dir {}", data_dir.display())),
         );
     }
 
+    /// Records that `witness` has said that this node was removed. The first witness is kept.
+    pub(crate) fn record_removal(&self, witness: NodeId) {
+        let _ = self.0.removal_witness.set(witness);
+    }
+
+    /// The member that has said that this node was removed, if one has.
+    pub(crate) fn removal_witness(&self) -> Option<NodeId> {
+        self.0.removal_witness.get().copied()
+    }
+
+    /// The connections to a node. They are replaced when its address changes or TLS is switched on
+    /// or off.
     fn link(&self, node: NodeId) -> Result<Link, PeerError> {
         let addr = self.addr(node).ok_or(PeerError::NoAddress)?;
-        let is_encrypted = Credentials::current().is_some();
+        let uses_tls = Credentials::current().is_some();
         let mut links = lock(&self.0.links);
         if let Some(link) = links.get(&node)
             && link.addr == addr
-            && link.is_encrypted == is_encrypted
+            && link.uses_tls == uses_tls
         {
             return Ok(link.clone());
         }
+
         let control = channel(&addr, self.0.from, None, &self.0.threads)?;
         let bulk = channel(&addr, self.0.from, None, &self.0.threads)?;
-        let link = Link { addr, is_encrypted, control, bulk };
+        let link = Link { addr, uses_tls, control, bulk };
         links.insert(node, link.clone());
         Ok(link)
     }
@@ -288,7 +306,7 @@ impl Peers {
         self.call_over(channel, node, within, message, ask).await
     }
 
-    /// The same over the connection for snapshots.
+    /// Calls a node over the connection for snapshots.
     pub(crate) async fn call_bulk<Q, A, F>(
         &self,
         node: NodeId,
@@ -304,8 +322,8 @@ impl Peers {
         self.call_over(channel, node, within, message, ask).await
     }
 
-    /// The call continues when the caller stops waiting: a peer that sees many cancelled calls takes them for an attack and
-    /// closes the connection.
+    /// The call continues when the caller stops waiting: a peer that sees many cancelled calls
+    /// takes them for an attack and closes the connection.
     async fn call_over<Q, A, F>(
         &self,
         channel: Channel,
@@ -323,6 +341,7 @@ impl Peers {
         if let Some(Ok(addr)) = self.addr(self.0.identity.node).map(|addr| addr.parse()) {
             request.metadata_mut().insert(ADDR, addr);
         }
+
         let called =
             self.0.threads.spawn(tokio::time::timeout(within, ask(client(channel), request)));
         match called.await {
@@ -350,16 +369,18 @@ impl Peers {
         let me = self.0.identity;
         let from = check(metadata, me).map_err(|failure| {
             let mut status = status_from_failure(&failure);
-            // tells a node of an older incarnation
+            // This is how a node of an older incarnation learns of the new one.
             status.metadata_mut().insert(INCARNATION, MetadataValue::from(me.incarnation));
             status
         })?;
+
         if certified.is_some_and(|node| node != from) {
             return Err(status_from_failure(&Failure::new(
                 ErrorCode::Denied,
                 format!("the certificate is not that of {from}"),
             )));
         }
+
         // its address may have changed since the state was written
         self.set_addr(from, text(metadata, ADDR));
         Ok(from)
@@ -400,12 +421,14 @@ fn to_peer_error(status: &Status) -> PeerError {
     if let Some(failure) = distrust_in(status) {
         return PeerError::Refused(failure);
     }
+
     let mut innermost: &dyn std::error::Error = status;
     let mut sent = true;
     while let Some(source) = innermost.source() {
         innermost = source;
         sent &= !innermost.is::<NoConnection>();
     }
+
     let text = innermost.to_string();
     let why = text.split(" (os error").next().unwrap_or(&text).to_lowercase();
     if sent { PeerError::Broken(why) } else { PeerError::NotSent(why) }
@@ -431,9 +454,11 @@ fn channel(
         .http2_keep_alive_interval(KEEPALIVE)
         .keep_alive_timeout(KEEPALIVE_TIMEOUT)
         .keep_alive_while_idle(true);
+
     let target = addr.to_owned();
     let connector = tower::service_fn(move |_: Uri| {
-        let (target, tls) = (target.clone(), tls.clone().or_else(Credentials::current));
+        let target = target.clone();
+        let tls = tls.clone().or_else(Credentials::current);
         async move {
             let preface = if tls.is_some() { TLS_PREFACE } else { PREFACE };
             let connecting =
@@ -443,6 +468,7 @@ fn channel(
             connected.map(TokioIo::new).map_err(NoConnection)
         }
     });
+
     let _on = threads.enter();
     Ok(endpoint.connect_with_connector_lazy(connector))
 }
@@ -450,6 +476,7 @@ fn channel(
 /// Head start of each address of a name over the next one.
 const ADDRESS_STAGGER: Duration = Duration::from_millis(50);
 
+/// Tries all addresses of `target`, each a little after the last, and returns the first connection.
 async fn connect(target: &str, from: Option<IpAddr>) -> io::Result<TcpStream> {
     let mut last = io::Error::from(io::ErrorKind::AddrNotAvailable);
     let attempt = |(nth, addr)| async move {
@@ -459,6 +486,7 @@ async fn connect(target: &str, from: Option<IpAddr>) -> io::Result<TcpStream> {
         }
         connect_to(addr, from).await
     };
+
     let mut attempts: FuturesUnordered<_> =
         (0..).zip(tokio::net::lookup_host(target).await?).map(attempt).collect();
     while let Some(connected) = attempts.next().await {
@@ -482,6 +510,7 @@ async fn connect_to(addr: SocketAddr, from: Option<IpAddr>) -> io::Result<TcpStr
     Ok(stream)
 }
 
+/// Names the sender and the recipient in the metadata of a call.
 fn stamp(metadata: &mut MetadataMap, me: PeerIdentity, to: NodeId) {
     metadata.insert(INCARNATION, MetadataValue::from(me.incarnation));
     metadata.insert(FROM, MetadataValue::from(me.node.0));
@@ -499,6 +528,7 @@ fn number(metadata: &MetadataMap, name: &str) -> Option<u64> {
     text(metadata, name).parse().ok()
 }
 
+/// Checks that a call is meant for this cluster, incarnation and node. Returns its sender.
 fn check(metadata: &MetadataMap, me: PeerIdentity) -> Result<NodeId, Failure> {
     let refused = |why: String| {
         Failure::new(ErrorCode::Conflict, format!("{} is not the node that was meant", me.node))

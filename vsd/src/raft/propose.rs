@@ -1,8 +1,9 @@
 //! Puts commands into the log, from any node.
 //!
-//! A proposal is sent to the leader, and again to the next one, until it is answered or there has been no leader for
-//! [`LEADERLESS_MAX`]. A leader that went silent may have applied it. So it is repeated only where that does no harm:
-//! commands of nodes are idempotent, and a client's carries session and number (CON-3).
+//! A proposal is sent to the leader, and again to the next one, until it is answered or there has
+//! been no leader for [`Leadership::leaderless_max`]. A leader that went silent may have applied
+//! it. So it is repeated only where that does no harm: commands of nodes are idempotent, and a
+//! client's carries session and number (CON-3).
 
 use std::{sync::Arc, time::Duration};
 
@@ -32,9 +33,6 @@ use crate::system::wall_ms;
 
 /// How long a proposal may take before its outcome counts as unknown.
 pub(crate) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long the cluster may be without a leader before a call fails: longer than an election, and less than the two
-/// seconds that AVL-1 promises.
-pub(crate) const LEADERLESS_MAX: Duration = Duration::from_millis(1_500);
 /// Proposals under way at once.
 const PROPOSALS_MAX: u32 = 1_024;
 /// Longest entry, in bytes: a commit with many init segments.
@@ -60,7 +58,7 @@ pub(crate) struct ForwardedCommand {
     pub(crate) command: Command,
 }
 
-/// The leader's answer to it.
+/// The leader's answer to a [`ForwardedCommand`].
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum ProposeReply {
     Applied(Box<Response>),
@@ -74,7 +72,8 @@ pub(crate) enum ProposeReply {
 impl From<Result<Response, MetaError>> for ProposeReply {
     fn from(answer: Result<Response, MetaError>) -> Self {
         match answer {
-            // worded here, because the other node may be older and not know the code
+            // The reason is sent as text, because the other node may be older and not know the
+            // code.
             Ok(Response::Rejected(why)) => {
                 Self::Applied(Box::new(Response::Rejected(why.into_text())))
             }
@@ -141,10 +140,11 @@ impl Proposals {
 
     /// Returns once no proposal is in flight here.
     pub(crate) async fn wait_until_drained(&self) {
-        // it is never closed
+        // Acquiring cannot fail, because the semaphore is never closed.
         drop(self.in_flight.acquire_many(PROPOSALS_MAX).await);
     }
 
+    /// Proposes a command through the leader, and returns the response once it is applied there.
     pub(crate) async fn propose(
         &self,
         origin: CommandOrigin,
@@ -155,20 +155,19 @@ impl Proposals {
         {
             return Ok(Response::Rejected(rejection));
         }
+
         let client = match origin {
             CommandOrigin::Client(client, seq) => Some((client, seq)),
             CommandOrigin::Node | CommandOrigin::Anonymous => None,
         };
         let forwarded = ForwardedCommand { client, command };
+
         let until = Instant::now() + PROPOSE_TIMEOUT;
-        let leaderless_until = Instant::now() + LEADERLESS_MAX;
+        let leaderless_until = Instant::now() + self.leadership.leaderless_max();
         let mut is_outcome_unknown = false;
         loop {
-            let now = Instant::now();
-            let leads = self
-                .leadership
-                .wait_for_leader(leaderless_until.saturating_duration_since(now))
-                .await;
+            let timeout = leaderless_until.saturating_duration_since(Instant::now());
+            let leads = self.leadership.wait_for_leader(timeout).await;
             let attempt = match leads {
                 CurrentLeader::ThisNode => self.propose_as_leader(&forwarded).await,
                 CurrentLeader::Other(leader) => self.forward(leader, &forwarded, until).await,
@@ -181,6 +180,8 @@ impl Proposals {
                     .await);
                 }
             };
+
+            // A command that may have been applied is repeated only if that does no harm.
             match attempt {
                 Err(MetaError::NotLeader { .. }) if Instant::now() < until => {}
                 Err(MetaError::OutcomeUnknown(_))
@@ -203,6 +204,7 @@ impl Proposals {
             return Err(MetaError::NotLeader { leader: None });
         }
         let permit = self.in_flight.clone().try_acquire_owned().map_err(|_| MetaError::Busy)?;
+
         let entry = CommandEntry {
             wall_ms: wall_ms(),
             client: forwarded.client,
@@ -212,19 +214,27 @@ impl Proposals {
         if bytes > ENTRY_BYTES_MAX {
             return Err(MetaError::TooLong(bytes));
         }
+
         let (reply, written) = oneshot::channel();
         self.queue
             .send(Proposal { entry, bytes, reply, permit })
             .map_err(|_| MetaError::stopped("it is shutting down"))?;
         tokio::select! {
-            written = written => written.map_err(MetaError::stopped)??.ok_or(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT)),
-            () = self.leadership.wait_until_deposed(CurrentLeader::ThisNode) => {
-                Err(MetaError::OutcomeUnknown(super::leadership::CONTACT_TIMEOUT))
+            written = written => {
+                let response = written.map_err(MetaError::stopped)??;
+                response.ok_or(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT))
             }
-            () = tokio::time::sleep(PROPOSE_TIMEOUT) => Err(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT)),
+            () = self.leadership.wait_until_deposed(CurrentLeader::ThisNode) => {
+                Err(MetaError::OutcomeUnknown(self.leadership.contact_timeout()))
+            }
+            () = tokio::time::sleep(PROPOSE_TIMEOUT) => {
+                Err(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT))
+            }
         }
     }
 
+    /// Sends a proposal to the leader. A failure of a call that certainly had no effect becomes
+    /// `NotLeader`, so that it is repeated.
     async fn forward(
         &self,
         leader: NodeId,
@@ -239,9 +249,10 @@ impl Proposals {
         let answer = tokio::select! {
             answer = asked => answer,
             () = self.leadership.wait_until_deposed(CurrentLeader::Other(leader)) => {
-                return Err(MetaError::OutcomeUnknown(LEADERLESS_MAX));
+                return Err(MetaError::OutcomeUnknown(self.leadership.leaderless_max()));
             }
         };
+
         match answer {
             Ok(answer) => codec::decode::<ProposeReply>(&answer.kept)
                 .map_err(MetaError::stopped)?
@@ -249,7 +260,9 @@ impl Proposals {
             Err(PeerError::NoAddress | PeerError::Refused(_) | PeerError::NotSent(_)) => {
                 Err(MetaError::NotLeader { leader: None })
             }
-            Err(PeerError::Broken(_)) => Err(MetaError::OutcomeUnknown(LEADERLESS_MAX)),
+            Err(PeerError::Broken(_)) => {
+                Err(MetaError::OutcomeUnknown(self.leadership.leaderless_max()))
+            }
             Err(PeerError::Timeout(within)) => Err(MetaError::OutcomeUnknown(within)),
         }
     }

@@ -19,7 +19,8 @@ const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
 /// The same for `vsd recover`, where a person waits.
 const OFFLINE_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Probes the voters. `is_outcome_unknown`: a command was sent that may have been applied.
+/// Probes the voters, and returns the error that says which of them answer, or that this node was
+/// removed. `is_outcome_unknown` means that a command was sent that may have been applied.
 pub(crate) async fn no_quorum_error(
     leadership: &Leadership,
     peers: &Peers,
@@ -29,6 +30,7 @@ pub(crate) async fn no_quorum_error(
     if let Err(fatal) = metrics.running_state {
         return MetaError::stopped(fatal);
     }
+
     let voters: Vec<_> = metrics.membership_config.membership().voter_ids().map(NodeId).collect();
     let call = |voter: NodeId| async move {
         if voter == leadership.node() {
@@ -38,18 +40,29 @@ pub(crate) async fn no_quorum_error(
         probe_node(peers, voter, PROBE_TIMEOUT).await
     };
     let probes = join_all(voters.iter().map(|voter| call(*voter))).await;
+
     if let Some(probe) = probes.iter().find(|probe| probe.says_removed) {
+        peers.record_removal(probe.node);
         return MetaError::Removed {
             node: leadership.node(),
             member: peers.addr(probe.node).unwrap_or_default(),
         };
     }
+
     MetaError::NoQuorum(QuorumReport {
         reachable: probes.iter().filter(|probe| probe.answered).count(),
         voters: voters.len(),
         lines: probes.into_iter().map(|probe| probe.line).collect(),
         is_outcome_unknown,
     })
+}
+
+/// Asks the voters whether this node was removed, unless that is known. [`Peers::removal_witness`]
+/// has the answer.
+pub(crate) async fn find_removal(leadership: Leadership, peers: Peers) {
+    if peers.removal_witness().is_none() {
+        no_quorum_error(&leadership, &peers, false).await;
+    }
 }
 
 /// Whether a node answered, as a line for people.
@@ -62,19 +75,23 @@ pub(crate) struct NodeProbe {
     pub(crate) line: String,
 }
 
-/// Probes every other node that a stopped node knows. Returns the results, and the later incarnation of the cluster if
-/// a node has one.
+/// Probes every other node that a stopped node knows. Returns the results, and the later
+/// incarnation of the cluster if a node has one.
 pub(crate) async fn probe_nodes(
     me: PeerIdentity,
     addrs: &BTreeMap<NodeId, String>,
 ) -> (Vec<NodeProbe>, Option<NewerIncarnation>) {
     let peers = Peers::new(me, None, None, Handle::current());
-    addrs.iter().for_each(|(node, addr)| peers.set_addr(*node, addr));
+    for (node, addr) in addrs {
+        peers.set_addr(*node, addr);
+    }
+
     let others = addrs.keys().copied().filter(|node| *node != me.node);
     let probes = join_all(others.map(|node| probe_node(&peers, node, OFFLINE_PROBE_TIMEOUT))).await;
     (probes, peers.newer_incarnation())
 }
 
+/// Asks a node for its Raft state, with a pre-vote that cannot be granted.
 pub(crate) async fn probe_node(peers: &Peers, node: NodeId, within: Duration) -> NodeProbe {
     let addr = peers.addr(node).unwrap_or_default();
     // asks with an empty log, for which nobody votes

@@ -1,7 +1,9 @@
-//! Linearizable reads (CON-1), from any node. Readers that come while a round is under way share the next one.
+//! Linearizable reads (CON-1), from any node. Readers that come while a round is under way share
+//! the next one.
 //!
-//! In a round the leader names its commit index, after a quorum has confirmed that it still leads (Raft dissertation,
-//! 6.4). A state that has applied this index holds every write that was acknowledged before the round.
+//! In a round the leader names its commit index, after a quorum has confirmed that it still leads
+//! (Raft dissertation, 6.4). A state that has applied this index holds every write that was
+//! acknowledged before the round.
 
 use std::time::Duration;
 
@@ -18,7 +20,6 @@ use super::{
     gather::gather,
     leadership::{CurrentLeader, Leadership},
     peers::{PeerError, Peers},
-    propose::LEADERLESS_MAX,
     quorum,
     types::{MetaError, Raft},
 };
@@ -44,7 +45,8 @@ impl ReadBarrier {
         Self(readers)
     }
 
-    /// Returns once the state is at least as new as this call, with the index that it has applied at least.
+    /// Returns once the state is at least as new as this call, with the index that it has applied
+    /// at least.
     pub(crate) async fn wait(&self) -> Result<u64, MetaError> {
         let (reply, confirmed) = oneshot::channel();
         self.0.try_send(reply).map_err(|error| match error {
@@ -77,19 +79,23 @@ impl ReadIndexWorker {
     }
 
     async fn confirm_read_index(&mut self) -> Result<u64, MetaError> {
-        let (until, leaderless_until) =
-            (Instant::now() + ROUND_TIMEOUT, Instant::now() + LEADERLESS_MAX);
+        let until = Instant::now() + ROUND_TIMEOUT;
+        let leaderless_until = Instant::now() + self.leadership.leaderless_max();
         loop {
             let timeout = leaderless_until.saturating_duration_since(Instant::now());
             let leads = self.leadership.wait_for_leader(timeout).await;
             if leads == CurrentLeader::Unknown {
                 return Err(quorum::no_quorum_error(&self.leadership, &self.peers, false).await);
             }
+
             let within = until.saturating_duration_since(Instant::now());
             let index = tokio::select! {
                 index = self.read_index(leads, within) => index,
-                () = self.leadership.wait_until_deposed(leads) => Err(MetaError::NotLeader { leader: None }),
+                () = self.leadership.wait_until_deposed(leads) => {
+                    Err(MetaError::NotLeader { leader: None })
+                }
             };
+
             match index {
                 Ok(index) => return self.wait_applied(index, until).await,
                 Err(error @ MetaError::Stopped(_)) => return Err(error),

@@ -1,4 +1,5 @@
-//! Rebuilds a damaged state. All of it follows from the last snapshot and the log, which are synced.
+//! Rebuilds a damaged state. All of it follows from the last snapshot and the log, which are
+//! synced.
 
 use std::{
     fs::{self, File},
@@ -22,20 +23,24 @@ use super::{
 /// Where the damaged database is kept until the next one is damaged.
 const DAMAGED: &str = "damaged";
 
-/// Replaces a state that does not open, or that ends before the log begins, by a snapshot or a new one. Raft then
-/// applies the log again. A damaged log is left to those who open it.
+/// Replaces a state that does not open, or that ends before the log begins, by a snapshot or a new
+/// one. Raft then applies the log again. A damaged log is not handled here: opening it reports the
+/// damage.
 pub(crate) fn rebuild_state_if_damaged(dir: &Path) -> Result<(), OpenError> {
     let root = dir.join("state");
     let Some(log) = OfflineLog::read(&dir.join("raft")).ok().filter(|log| log.last.is_some())
     else {
         return Ok(());
     };
+
     let why = match OfflineState::open(&root) {
         Ok(Some(state)) if state.applied >= log.purged => return Ok(()),
         Ok(Some(_)) => "the state ends before the log begins".to_owned(),
         Ok(None) => "the state is missing".to_owned(),
         Err(error) => error.to_string(),
     };
+
+    // The pointer may be damaged too. The snapshot must be new enough for the log to continue it.
     let old =
         read_pointer(&root).ok().flatten().unwrap_or(Pointer { generation: 1, snapshot: None });
     let needed = log.purged.max(old.snapshot);
@@ -47,6 +52,7 @@ pub(crate) fn rebuild_state_if_damaged(dir: &Path) -> Result<(), OpenError> {
             why: format!("{why}, and there is no intact snapshot"),
         });
     }
+
     tracing::warn!(
         why,
         from_snapshot = snapshot.is_some(),
@@ -61,13 +67,19 @@ fn newest_snapshot(
     fits: impl Fn(Option<LogId>) -> bool,
 ) -> Option<std::path::PathBuf> {
     let files = fs::read_dir(root.join("snapshots")).ok()?.flatten().map(|entry| entry.path());
-    let intact = files.filter_map(|path| {
-        Some((snapshot_file::verify(&File::open(&path).ok()?).ok()?.meta.last_log_id, path))
-    });
-    intact.filter(|(last, _)| fits(*last)).max().map(|(_, path)| path)
+    let mut candidates = Vec::new();
+    for path in files {
+        let Ok(file) = File::open(&path) else { continue };
+        let Ok(header) = snapshot_file::verify(&file) else { continue };
+        if fits(header.meta.last_log_id) {
+            candidates.push((header.meta.last_log_id, path));
+        }
+    }
+    candidates.into_iter().max().map(|(_, path)| path)
 }
 
-/// After a crash in between, the pointer still names a state that does not open.
+/// Builds the next generation and sets the damaged one aside. The pointer is written last, so after
+/// a crash in between it still names a state that does not open.
 fn replace_generation(
     root: &Path,
     old: &Pointer,
@@ -75,8 +87,9 @@ fn replace_generation(
     log: &OfflineLog,
 ) -> io::Result<()> {
     let new = Pointer { generation: old.generation + 1, ..*old };
-    let (damaged, folder) =
-        (generation_folder(root, old.generation), generation_folder(root, new.generation));
+    let damaged = generation_folder(root, old.generation);
+    let folder = generation_folder(root, new.generation);
+
     fs::create_dir_all(root)?;
     remove_dir_if_exists(&folder)?;
     if let Some(snapshot) = snapshot {
@@ -84,16 +97,18 @@ fn replace_generation(
     } else {
         apply_bootstrap(&folder, log)?;
     }
+
     if damaged.exists() {
         remove_dir_if_exists(&root.join(DAMAGED))?;
         fs::rename(damaged, root.join(DAMAGED))?;
     }
+
     sync_dir(root)?;
     write_pointer(root, &new)
 }
 
-/// Applies the log up to the cluster's first command, so that `vsd recover` finds a cluster. Those entries are committed:
-/// they had one voter.
+/// Applies the log up to the cluster's first command, so that `vsd recover` finds a cluster. Those
+/// entries are committed: they had one voter.
 fn apply_bootstrap(folder: &Path, log: &OfflineLog) -> io::Result<()> {
     let state = Generation::open(folder.to_owned()).map_err(io::Error::other)?;
     for entry in log.after(None) {

@@ -37,7 +37,7 @@ const HEADER_BYTES_MAX: usize = 1 << 20;
 /// Bytes copied at a time.
 const COPY_BYTES: usize = 256 << 10;
 
-/// What a snapshot says of itself before it is unpacked.
+/// The header of a snapshot file, which can be read without unpacking it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Header {
     pub(crate) meta: SnapshotMeta,
@@ -62,7 +62,7 @@ pub(crate) struct SnapshotInfo {
     pub(crate) nodes: u64,
 }
 
-/// Writes the plain files of a folder.
+/// Packs the database files in `folder` into one archive. The caller syncs it.
 pub(crate) fn pack(header: &Header, folder: &Path, into: &File) -> io::Result<()> {
     let mut out = BufWriter::with_capacity(COPY_BYTES, into);
     let header = codec::encode(header);
@@ -70,6 +70,7 @@ pub(crate) fn pack(header: &Header, folder: &Path, into: &File) -> io::Result<()
     out.write_all(&u32::try_from(header.len()).map_err(io::Error::other)?.to_le_bytes())?;
     out.write_all(&header)?;
     out.write_all(&crc32c::crc32c(&header).to_le_bytes())?;
+
     let mut files: u32 = 0;
     for name in names(folder)? {
         let length = u8::try_from(name.len()).map_err(io::Error::other)?;
@@ -82,6 +83,7 @@ pub(crate) fn pack(header: &Header, folder: &Path, into: &File) -> io::Result<()
         out.write_all(&crc.to_le_bytes())?;
         files += 1;
     }
+
     out.write_all(&[0])?;
     out.write_all(&files.to_le_bytes())?;
     out.flush()
@@ -103,6 +105,7 @@ fn names(folder: &Path) -> io::Result<Vec<String>> {
     Ok(names)
 }
 
+/// Whether a name can only mean a file directly in the folder.
 fn is_plain(name: &str) -> bool {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_');
     !name.is_empty() && !name.starts_with('.') && name.bytes().all(plain)
@@ -113,10 +116,12 @@ pub(crate) fn header(from: &mut impl Read) -> io::Result<Header> {
     if &array::<8>(from)? != MAGIC {
         return Err(invalid_archive("it is not a snapshot of this format"));
     }
+
     let length = usize::try_from(u32::from_le_bytes(array(from)?)).map_err(io::Error::other)?;
     if length > HEADER_BYTES_MAX {
         return Err(invalid_archive("its header is too long"));
     }
+
     let mut header = vec![0; length];
     from.read_exact(&mut header)?;
     if u32::from_le_bytes(array(from)?) != crc32c::crc32c(&header) {
@@ -138,8 +143,8 @@ pub(crate) fn verify(from: &File) -> io::Result<Header> {
     read(from, || Ok(()), |_| Ok(io::sink()), |_| Ok(()))
 }
 
-/// Reads a whole archive. `begin` runs after the header; each file is written to what `open` returns for its name, and
-/// `close` runs once its checksum is right.
+/// Reads a whole archive. `begin` runs after the header; each file is written to what `open`
+/// returns for its name, and `close` runs once its checksum is right.
 fn read<W: Write>(
     from: &File,
     begin: impl FnOnce() -> io::Result<()>,
@@ -149,6 +154,7 @@ fn read<W: Write>(
     let mut from = BufReader::with_capacity(COPY_BYTES, from);
     let header = header(&mut from)?;
     begin()?;
+
     let mut files: u32 = 0;
     loop {
         let [length] = array(&mut from)?;
@@ -158,6 +164,7 @@ fn read<W: Write>(
         close(read_file(&mut from, usize::from(length), &open)?)?;
         files += 1;
     }
+
     if u32::from_le_bytes(array(&mut from)?) != files {
         return Err(invalid_archive("files are missing"));
     }
@@ -178,6 +185,7 @@ fn read_file<W: Write>(
     if !is_plain(&name) {
         return Err(invalid_archive("a file name that leads elsewhere"));
     }
+
     let bytes = u64::from_le_bytes(array(from)?);
     let mut file = open(&name)?;
     let crc = copy(from, &mut file, bytes, crc32c::crc32c(name.as_bytes()))?;

@@ -1,13 +1,15 @@
 //! The snapshots of a node: at most one current, and files on their way to become one.
 //!
-//! A snapshot gets its name once it is durable, so a file with such a name is complete. A newer one replaces the older.
+//! A snapshot gets its name once it is durable, so a file with such a name is complete. A newer one
+//! replaces the older.
 
 use std::{
     fs::{self, File},
     io::{self, Seek, SeekFrom},
     path::{Path, PathBuf},
-    sync::{Mutex, PoisonError},
+    sync::Mutex,
 };
+use vs_core::sync::lock;
 
 use super::{
     database::{OpenError, sync_dir},
@@ -22,6 +24,7 @@ const RECEIVING: &str = "receiving";
 const NEW: &str = "new";
 const RECEIVED: &str = "received";
 
+/// Why a snapshot could not be stored or read.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SnapshotError {
     #[error("{path}: {source}")]
@@ -46,6 +49,7 @@ struct Current {
 pub(crate) struct PendingSnapshot(PathBuf);
 
 impl PendingSnapshot {
+    /// Unpacks the snapshot into a folder that does not exist yet.
     pub(crate) fn unpack(&self, folder: &Path) -> Result<(), SnapshotError> {
         let unpacked = File::open(&self.0).and_then(|file| snapshot_file::unpack(&file, folder));
         unpacked.map(|_| ()).map_err(at(&self.0))
@@ -53,14 +57,16 @@ impl PendingSnapshot {
 }
 
 impl SnapshotStore {
-    /// Finds the newest snapshot that is not ahead of the state, and not older than the one the state was installed from:
-    /// the log has no entries between an older one and the state. Removes everything else.
+    /// Finds the newest snapshot that is not ahead of the state, and not older than the one the
+    /// state was installed from: the log has no entries between an older one and the state. Removes
+    /// everything else.
     pub(crate) fn open(
         folder: &Path,
         installed: Option<LogId>,
         applied: Option<LogId>,
     ) -> Result<Self, OpenError> {
         fs::create_dir_all(folder).map_err(OpenError::io(folder))?;
+
         let mut newest: Option<Current> = None;
         for entry in fs::read_dir(folder).map_err(OpenError::io(folder))? {
             let path = entry.map_err(OpenError::io(folder))?.path();
@@ -83,15 +89,16 @@ impl SnapshotStore {
                 }
             }
         }
+
         let snapshots = Self { folder: folder.to_owned(), current: Mutex::new(None) };
         snapshots.remove_others(newest.as_ref(), None).map_err(OpenError::io(folder))?;
-        *snapshots.current.lock().unwrap_or_else(PoisonError::into_inner) = newest;
+        *lock(&snapshots.current) = newest;
         Ok(snapshots)
     }
 
     /// The current snapshot.
     pub(crate) fn current(&self) -> Result<Option<(SnapshotMeta, File)>, SnapshotError> {
-        let current = self.current.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let current = lock(&self.current).clone();
         current
             .map(|Current { meta, path }| Ok((meta, File::open(&path).map_err(at(&path))?)))
             .transpose()
@@ -139,16 +146,18 @@ impl SnapshotStore {
         Ok(PendingSnapshot(path))
     }
 
-    /// Makes a durable snapshot the current one and removes older ones. If there is a newer one, this one is removed.
+    /// Makes a durable snapshot the current one and removes older ones. If there is a newer one,
+    /// this one is removed.
     pub(crate) fn publish(
         &self,
         pending: PendingSnapshot,
         meta: &SnapshotMeta,
     ) -> Result<(), SnapshotError> {
-        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut current = lock(&self.current);
         if current.as_ref().is_some_and(|current| current.meta.last_log_id > meta.last_log_id) {
             return fs::remove_file(&pending.0).map_err(at(&pending.0));
         }
+
         let index = meta.last_log_id.map_or(0, |id| id.index);
         let path = self.folder.join(format!("{index:020}.{EXTENSION}"));
         fs::rename(&pending.0, &path).and_then(|()| sync_dir(&self.folder)).map_err(at(&path))?;

@@ -1,7 +1,8 @@
-//! The state that the log leads to, in `state/`: one database for each generation, and the snapshots.
+//! The state that the log leads to, in `state/`: one database for each generation, and the
+//! snapshots.
 //!
-//! Invariant: an installed snapshot becomes a new generation, durable as a whole before the pointer names it. Exactly one
-//! generation is current, whatever is interrupted.
+//! Invariant: an installed snapshot becomes a new generation, durable as a whole before the pointer
+//! names it. Exactly one generation is current, whatever is interrupted.
 //!
 //! | name in `state/` | content |
 //! |---|---|
@@ -15,7 +16,7 @@ use std::{
     io,
     path::{Path, PathBuf},
     sync::{
-        Arc, Mutex, PoisonError, RwLock,
+        Arc, Mutex, RwLock,
         atomic::{AtomicBool, AtomicU64, Ordering},
     },
     time::Duration,
@@ -26,6 +27,7 @@ use openraft::{
     storage::RaftStateMachine,
 };
 use tokio::sync::watch;
+use vs_core::sync::{lock, read_lock, write_lock};
 use vsd_core::meta::{Command, table::Response};
 
 use super::{
@@ -53,6 +55,7 @@ const LOG_ROOM_BYTES: u64 = 1 << 20;
 /// The wait before a snapshot that failed is tried again: the first, and the longest.
 const RETRY_DELAY_MIN: Duration = Duration::from_secs(1);
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(60);
+
 /// The state machine store. Clones share it.
 #[derive(Clone)]
 pub(crate) struct StateStore(Arc<Shared>);
@@ -76,11 +79,14 @@ struct Shared {
     marked: Mutex<VecDeque<(u64, StateRead)>>,
 }
 
+/// The install that a purge of the log was waiting for has failed.
 #[derive(Debug, thiserror::Error)]
 #[error("the snapshot was not installed")]
 pub(crate) struct NotInstalled;
 
 impl StateStore {
+    /// Opens the state in `root`, or creates an empty one. Removes what an interrupted install or
+    /// snapshot has left.
     pub(crate) fn open(root: &Path) -> Result<Self, OpenError> {
         fs::create_dir_all(root).map_err(OpenError::io(root))?;
         let pointer = match read_pointer(root)? {
@@ -91,11 +97,13 @@ impl StateStore {
                 first
             }
         };
+
         remove_others(root, pointer.generation).map_err(OpenError::io(root))?;
         let generation = open_generation(root, pointer.generation)?;
         let applied = generation.applied().map_err(|why| OpenError::damaged(root, why))?;
         let snapshots = SnapshotStore::open(&root.join("snapshots"), pointer.snapshot, applied)?;
         sync_dir(root).map_err(OpenError::io(root))?;
+
         Ok(Self(Arc::new(Shared {
             root: root.to_owned(),
             current: RwLock::new(Arc::new(generation)),
@@ -111,8 +119,9 @@ impl StateStore {
         })))
     }
 
+    /// The current generation.
     pub(crate) fn generation(&self) -> Arc<Generation> {
-        self.0.current.read().unwrap_or_else(PoisonError::into_inner).clone()
+        read_lock(&self.0.current).clone()
     }
 
     /// The state as it is now.
@@ -126,10 +135,11 @@ impl StateStore {
 
     /// The last entry of the snapshot that the current generation was installed from.
     pub(crate) fn installed(&self) -> Option<LogId> {
-        self.0.pointer.lock().unwrap_or_else(PoisonError::into_inner).snapshot
+        lock(&self.0.pointer).snapshot
     }
 
-    /// Returns once a snapshot that is being installed covers the log up to `index`; at once when there is none.
+    /// Returns once a snapshot that is being installed covers the log up to `index`; at once when
+    /// there is none.
     pub(crate) async fn wait_until_installed(&self, index: u64) -> Result<(), NotInstalled> {
         if !self.0.is_receiving.load(Ordering::SeqCst) {
             return Ok(());
@@ -142,41 +152,38 @@ impl StateStore {
         }
     }
 
+    /// A receiver of the index of the last entry applied.
     pub(crate) fn watch_applied(&self) -> watch::Receiver<u64> {
         self.0.applied.subscribe()
     }
 
-    /// How long ago the last entry was proposed, by this machine's clock: a leader proposes one every two seconds.
+    /// How long ago the last entry was proposed, by this machine's clock: a leader proposes one
+    /// every two seconds.
     pub(crate) fn since_last_entry(&self) -> Duration {
-        let wall = self
-            .generation()
-            .db
-            .get(LAST_WALL_MS)
-            .ok()
-            .flatten()
-            .and_then(|bytes| bytes.try_into().ok());
-        let now_ms = wall_ms();
-        Duration::from_millis(
-            wall.map_or(now_ms, |wall| now_ms.saturating_sub(u64::from_be_bytes(wall))),
-        )
+        let stored = self.generation().db.get(LAST_WALL_MS).ok().flatten();
+        let stored = stored.and_then(|bytes| bytes.try_into().ok());
+        // A time that is missing or cannot be read counts as long ago.
+        let last_ms = stored.map_or(0, u64::from_be_bytes);
+        Duration::from_millis(wall_ms().saturating_sub(last_ms))
     }
 
     /// The state as it was right after the marked entry at `index`.
     pub(crate) fn take_marked(&self, index: u64) -> Option<StateRead> {
-        let mut marked = self.0.marked.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut marked = lock(&self.0.marked);
         let at = marked.iter().position(|(at, _)| *at == index)?;
         marked.remove(at).map(|(_, state)| state)
     }
 
     fn keep_marked(&self, index: u64) {
         let state = self.read();
-        let mut marked = self.0.marked.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut marked = lock(&self.0.marked);
         marked.push_back((index, state));
         while marked.len() > MARKS_MAX {
             marked.pop_front();
         }
     }
 
+    /// The current snapshot, or `None` if there is none or it cannot be opened.
     pub(crate) fn snapshot_file(&self) -> Option<File> {
         Some(self.0.snapshots.current().ok()??.1)
     }
@@ -199,10 +206,10 @@ impl StateStore {
     /// Applies entries in order and answers each.
     fn apply_batch(&self, entries: &[LogEntry]) -> Result<Vec<Response>, StateError> {
         let answers = self.generation().apply(entries)?;
-        entries
-            .iter()
-            .zip(&answers)
-            .for_each(|(entry, answer)| steps::record_entry("apply", entry.log_id.index, answer));
+        for (entry, answer) in entries.iter().zip(&answers) {
+            steps::record_entry("apply", entry.log_id.index, answer);
+        }
+
         if let Some(last) = entries.last() {
             if is_mark(last) {
                 self.keep_marked(last.log_id.index);
@@ -218,14 +225,17 @@ impl StateStore {
 
     /// Replaces the state by a snapshot. A crash at any point leaves the old state or the new one.
     fn install(&self, meta: &SnapshotMeta, received: &mut File) -> Result<(), StateError> {
-        let (root, shared) = (&self.0.root, &self.0);
+        let root = &self.0.root;
+        let shared = &self.0;
         let kept = shared.snapshots.persist_incoming(received)?;
         self.crash_point(0)?;
-        let next = shared.pointer.lock().unwrap_or_else(PoisonError::into_inner).generation + 1;
+
+        let next = lock(&shared.pointer).generation + 1;
         let folder = generation_folder(root, next);
         remove_dir_if_exists(&folder)?;
         kept.unpack(&folder)?;
         self.crash_point(1)?;
+
         let generation =
             open_generation(root, next).map_err(|error| StateError::Open(error.to_string()))?;
         let held = generation.applied()?;
@@ -238,11 +248,13 @@ impl StateStore {
         shared.snapshots.publish(kept, meta)?;
         self.crash_point(3)?;
 
+        // The new state counts from the moment that the pointer is durable.
         let pointer = Pointer { generation: next, snapshot: held };
         write_pointer(root, &pointer)?;
         self.crash_point(4)?;
-        *shared.pointer.lock().unwrap_or_else(PoisonError::into_inner) = pointer;
-        let mut current = shared.current.write().unwrap_or_else(PoisonError::into_inner);
+
+        *lock(&shared.pointer) = pointer;
+        let mut current = write_lock(&shared.current);
         let old = std::mem::replace(&mut *current, Arc::new(generation));
         drop(current);
         old.folder.retired.store(true, Ordering::SeqCst);
@@ -276,6 +288,7 @@ impl StateStore {
         free_bytes(&self.0.root).is_none_or(|free| free >= bytes.saturating_add(LOG_ROOM_BYTES))
     }
 
+    /// Takes a snapshot of the current generation, and makes it the current snapshot.
     fn build(&self) -> Result<Snapshot, StateError> {
         let checkpoint = self.0.root.join(CHECKPOINT);
         let generation = self.generation();
@@ -283,15 +296,18 @@ impl StateStore {
         if !self.has_room(generation.snapshot_bytes_needed()) {
             return Err(io::Error::from(io::ErrorKind::StorageFull).into());
         }
+
         generation.copy_to(&checkpoint)?;
         let meta = read_snapshot_meta(&checkpoint)?;
         let stored = self.0.snapshots.store(&meta, &checkpoint);
         fs::remove_dir_all(&checkpoint)?;
         stored?;
+
         // a checkpoint flushes its database; that counts only if the generation is still current
         if Arc::ptr_eq(&generation, &self.generation()) {
             self.0.flushed.fetch_max(meta.last_log_id.map_or(0, |id| id.index), Ordering::SeqCst);
         }
+
         let (meta, file) = self.0.snapshots.current()?.ok_or(SnapshotError::Gone)?;
         Ok(Snapshot { meta, snapshot: Box::new(tokio::fs::File::from_std(file)) })
     }
@@ -339,6 +355,7 @@ impl RaftStateMachine<TypeConfig> for StateStore {
                 let Some(entry) = entries.next() else { break };
                 batch.push(entry);
             }
+
             if batch.is_empty() {
                 return Ok(answers);
             }
@@ -370,9 +387,13 @@ impl RaftStateMachine<TypeConfig> for StateStore {
         let installed = meta.clone();
         let done = blocking(self, move |store| store.install(&installed, &mut file)).await;
         self.0.is_receiving.store(false, Ordering::SeqCst);
-        self.0
-            .broken
-            .send_if_modified(|broken| std::mem::replace(broken, done.is_err()) != done.is_err());
+
+        let is_broken = done.is_err();
+        self.0.broken.send_if_modified(|broken| {
+            let has_changed = *broken != is_broken;
+            *broken = is_broken;
+            has_changed
+        });
         done.map_err(failed(ErrorSubject::Snapshot(Some(meta.signature())), ErrorVerb::Write))
     }
 

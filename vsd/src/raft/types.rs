@@ -59,7 +59,10 @@ pub(crate) enum MetaError {
     #[error("{node} was removed from its cluster")]
     Removed { node: NodeId, member: String },
     /// No other voter can lead.
-    #[error("cannot transfer leadership{}: no voter answers", .wanted.map(|node| format!(" to {node}")).unwrap_or_default())]
+    #[error(
+        "cannot transfer leadership{}: no voter answers",
+        .wanted.map(|node| format!(" to {node}")).unwrap_or_default()
+    )]
     NoTransferTarget { wanted: Option<NodeId> },
     /// The command may have been applied, or may be later.
     #[error("no answer within {0:?}: the command may have been applied")]
@@ -93,16 +96,24 @@ impl From<MetaError> for Failure {
             MetaError::TooLong(_) => ErrorCode::Invalid,
             MetaError::Stopped(_) | MetaError::Tables(_) => ErrorCode::Internal,
         };
+
         let failure = Self::new(code, error.to_string());
         match error {
-            MetaError::NotLeader { leader: Some(leader) } => failure.because(format!("{leader} leads")),
-            MetaError::Removed { member, .. } => failure.because(format!("the cluster goes on at {member}")).hint(
-                format!("to take it back with its chunks under a new id, stop it and run `vsd rejoin {member}` there"),
-            ),
+            MetaError::NotLeader { leader: Some(leader) } => {
+                failure.because(format!("{leader} leads"))
+            }
+            MetaError::Removed { member, .. } => {
+                failure.because(format!("the cluster goes on at {member}")).hint(format!(
+                    "to take it back with its chunks under a new id, stop it and run `vsd rejoin \
+                     {member}` there, with the --config or --data-dir of its `vsd serve`. With \
+                     TLS, add --token-file with a token of `vsctl node token`"
+                ))
+            }
             MetaError::NoQuorum(call) => {
                 let failure = call.lines.into_iter().fold(failure, Failure::because);
                 let unknown = "the change may have been made before the quorum was lost";
-                let failure = if call.is_outcome_unknown { failure.because(unknown) } else { failure };
+                let failure =
+                    if call.is_outcome_unknown { failure.because(unknown) } else { failure };
                 failure.hint("reads still work with --stale; see `vsctl help consistency`")
             }
             _ => failure,

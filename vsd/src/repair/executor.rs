@@ -37,14 +37,16 @@ pub(crate) fn spawn_repairer(
     let repairer = Arc::new(Repairer::new(host));
     let (actions, mut pending) = mpsc::channel::<PendingAction>(ACTIONS_QUEUED_MAX);
     let handle = RepairerHandle { repairer: Arc::clone(&repairer), actions };
+
     let work = async move {
         let apply_actions = async {
             while let Some((action, reply)) = pending.recv().await {
-                // a caller that has gone needs no reply
+                // A caller that has gone needs no reply.
                 let _ = reply.send(repairer.apply_action(action).await);
             }
         };
-        // a pass reads all assets without a pause, and must not hold up the calls of clients
+
+        // A pass reads all assets without a pause, and must not hold up the calls of clients.
         let mut running = Box::pin(repairer.run());
         let running = std::future::poll_fn(|context| {
             tokio::task::block_in_place(|| running.as_mut().poll(context))

@@ -1,5 +1,5 @@
-//! Answers `vsctl repair` and `vsctl rebalance`. The leader does that work, so other nodes forward a request to it:
-//! once, since the leader may change on the way.
+//! Answers `vsctl repair` and `vsctl rebalance`. The leader does that work, so other nodes forward
+//! a request to it: once, since the leader may change on the way.
 
 use std::time::Duration;
 
@@ -7,14 +7,21 @@ use vs_client::connect::{Client, channel::call};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
+    text::counted,
 };
-use vs_wire::v1::{self, RebalanceAction, RepairAction};
+use vs_wire::{
+    WorkStatus,
+    v1::{self, RebalanceAction, RepairAction},
+};
 use vsd_core::{
     meta::table::SettingName,
     repair::{ActionTarget, OperatorAction, WorkState},
 };
 
-use super::executor::RepairerHandle;
+use super::{
+    executor::RepairerHandle,
+    holdups::{describe_holdups, uploads_keeping_epochs},
+};
 use crate::{
     meta::{MetaError, handle::Meta},
     system::as_millis,
@@ -33,6 +40,7 @@ pub(crate) struct RepairService {
 }
 
 impl RepairService {
+    /// How far repair is, according to the leader.
     pub(crate) async fn repair_status(
         &self,
         request: v1::RepairStatusRequest,
@@ -40,11 +48,13 @@ impl RepairService {
         if self.is_leader() {
             return self.local_repair_status();
         }
+
         let leader = self.connect_to_leader(request.forwarded).await?;
         let request = v1::RepairStatusRequest { forwarded: true };
         call(LEADER_TIMEOUT, leader.admin().repair_status(request)).await
     }
 
+    /// Starts, pauses or resumes repair, and returns its status.
     pub(crate) async fn control_repair(
         &self,
         request: v1::OrderRepairRequest,
@@ -55,17 +65,20 @@ impl RepairService {
             RepairAction::Pause => OperatorAction::Pause(ActionTarget::Repair),
             RepairAction::Resume => OperatorAction::Resume(ActionTarget::Repair),
         };
+
         if !self.is_leader() {
             let leader = self.connect_to_leader(request.forwarded).await?;
             let request = v1::OrderRepairRequest { forwarded: true, ..request };
             return call(LEADER_TIMEOUT, leader.admin().order_repair(request)).await;
         }
+
         if !request.dry_run {
             self.repairer.send_action(action).await?;
         }
         self.local_repair_status()
     }
 
+    /// How far rebalancing is, according to the leader.
     pub(crate) async fn rebalance_status(
         &self,
         request: v1::RebalanceStatusRequest,
@@ -73,11 +86,13 @@ impl RepairService {
         if self.is_leader() {
             return self.local_rebalance_status().await;
         }
+
         let leader = self.connect_to_leader(request.forwarded).await?;
         let request = v1::RebalanceStatusRequest { forwarded: true };
         call(LEADER_TIMEOUT, leader.admin().rebalance_status(request)).await
     }
 
+    /// Starts, pauses, resumes or stops rebalancing, and returns its status.
     pub(crate) async fn control_rebalance(
         &self,
         request: v1::OrderRebalanceRequest,
@@ -89,11 +104,13 @@ impl RepairService {
             RebalanceAction::Resume => OperatorAction::Resume(ActionTarget::Moves),
             RebalanceAction::Stop => OperatorAction::StopMoves,
         };
+
         if !self.is_leader() {
             let leader = self.connect_to_leader(request.forwarded).await?;
             let request = v1::OrderRebalanceRequest { forwarded: true, ..request };
             return call(LEADER_TIMEOUT, leader.admin().order_rebalance(request)).await;
         }
+
         if !request.dry_run {
             self.repairer.send_action(action).await?;
         }
@@ -134,6 +151,7 @@ impl RepairService {
             .view()
             .setting(SettingName::RepairRate)
             .map_err(MetaError::from)?;
+
         Ok(v1::RepairStatusResponse {
             state: repair.state.as_str().to_owned(),
             leader: self.node.0,
@@ -165,15 +183,27 @@ impl RepairService {
         let epochs = view.epochs_in_use().map_err(MetaError::from)?;
         let assets_behind: u64 =
             epochs.iter().filter(|(used, _)| *used < epoch).map(|(_, assets)| assets).sum();
+
+        let uploads =
+            if assets_behind > 0 { uploads_keeping_epochs(&self.meta).await? } else { Vec::new() };
         let mut waiting = moves.wait_reasons;
+        waiting.extend(describe_holdups(&uploads));
+
         let state = match moves.state {
-            _ if is_stopped && assets_behind > 0 => "stopped",
+            _ if is_stopped && assets_behind > 0 => WorkStatus::Stopped.as_str(),
             WorkState::Idle if assets_behind > 0 => {
-                waiting.push(format!("{assets_behind} assets are still being written or checked"));
+                let others = assets_behind.saturating_sub(uploads.len() as u64);
+                if others > 0 {
+                    let videos = counted(others, "video");
+                    waiting.push(format!(
+                        "{videos} still being encoded, converted or checked: `vsctl job ls`"
+                    ));
+                }
                 WorkState::Waiting.as_str()
             }
             state => state.as_str(),
         };
+
         Ok(v1::RebalanceStatusResponse {
             state: state.to_owned(),
             leader: self.node.0,

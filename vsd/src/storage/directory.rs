@@ -2,19 +2,20 @@
 //!
 //! Invariants:
 //! - One thread writes. A change is answered only after the fsync that covers it (DUR-1).
-//! - A slow disk delays only its own reads and writes: reads are bounded, and slowness, fullness and content are known
-//!   without a call on the disk.
+//! - A slow disk delays only its own reads and writes: reads are bounded, and slowness, fullness
+//!   and content are known without a call on the disk.
 //! - When its writer ends, also by a panic, it takes no more writes; reads continue.
-//! - A replica is deleted only if the decision still holds when the writer begins the delete, and others can wait for the
-//!   delete ([`super::gc_fence`]). The index of a PUT is recorded before the PUT is queued: if it is queued before the
-//!   delete, a newer index voids the decision; if behind it, the chunk is written again.
+//! - A replica is deleted only if the decision still holds when the writer begins the delete, and
+//!   others can wait for the delete ([`super::gc_fence`]). The index of a PUT is recorded before
+//!   the PUT is queued: if it is queued before the delete, a newer index voids the decision; if
+//!   behind it, the chunk is written again.
 
 use std::{
     fs, io,
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc, Mutex, MutexGuard,
         atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
     },
     thread::{self, JoinHandle},
@@ -23,7 +24,7 @@ use std::{
 
 use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
-use vs_core::{id::DirId, text::counted};
+use vs_core::{id::DirId, sync::lock, text::counted};
 use vsd_core::storage::{
     ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, DiskSpace, Engine, EngineConfig,
     EngineReader, OpenError, ReadOnlyReason, RetireError, Stats, WriteError, WriteOp, WriteOutcome,
@@ -40,7 +41,8 @@ use super::{
 const SLOW_AFTER: Duration = Duration::from_secs(2);
 /// A disk that takes longer than this for a call counts as lost: its chunks are repaired elsewhere.
 const LOST_AFTER: Duration = Duration::from_secs(60);
-/// Reads at a time on one disk: enough to keep it busy, and its share of the threads that may block.
+/// Reads at a time on one disk: enough to keep it busy, and its share of the threads that may
+/// block.
 const READS_MAX: usize = 32;
 /// How often a caller that waits for a disk checks whether it is slow.
 const STALL_POLL: Duration = Duration::from_millis(100);
@@ -66,7 +68,7 @@ impl DirLimits {
     }
 }
 
-/// Results of calls since the start.
+/// Counts of a directory's calls and their results since the process started.
 #[derive(Debug, Default)]
 pub(crate) struct Counters {
     pub(crate) puts_created: AtomicU64,
@@ -145,7 +147,8 @@ impl<D: Disk + 'static> Directory<D> {
         config: EngineConfig,
         limits: DirLimits,
     ) -> Result<Self, OpenError> {
-        let (id, full_percent) = (config.dir, config.full_percent);
+        let id = config.dir;
+        let full_percent = config.full_percent;
         let (engine, recovery) = Engine::open(disk, config)?;
         for finding in recovery.findings {
             if finding.is_loss() {
@@ -155,10 +158,17 @@ impl<D: Disk + 'static> Directory<D> {
             }
         }
         if let Some(why) = engine.read_only_reason() {
-            tracing::warn!(dir = %id, path = %path.display(), %why, "the data directory takes no writes");
+            tracing::warn!(
+                dir = %id,
+                path = %path.display(),
+                %why,
+                "the chunk directory takes no writes"
+            );
         }
+
         let reader = engine.reader();
-        let (queue, counters) = (WriteQueue::new(), Arc::new(Counters::default()));
+        let queue = WriteQueue::new();
+        let counters = Arc::new(Counters::default());
         let calls = InFlightCalls::new(limits.slow_after);
         let writer = Writer {
             id,
@@ -171,6 +181,7 @@ impl<D: Disk + 'static> Directory<D> {
             .name(format!("chunks-{id}"))
             .spawn(|| writer.run(engine))
             .map_err(io)?;
+
         Ok(Self {
             id,
             path: path.to_owned(),
@@ -205,7 +216,8 @@ impl<D: Disk + 'static> Directory<D> {
         self.device
     }
 
-    /// For callers that read much on threads of their own, each call under a [`begin_call`](Self::begin_call).
+    /// For callers that read much on threads of their own, each call under a
+    /// [`begin_call`](Self::begin_call).
     pub(crate) fn reader(&self) -> &EngineReader<D> {
         &self.reader
     }
@@ -224,6 +236,7 @@ impl<D: Disk + 'static> Directory<D> {
             Ok(()) => answered.await.unwrap_or(Err(WriteError::ReadOnly(ReadOnlyReason::Stopped))),
             Err(QueueClosed) => Err(WriteError::ReadOnly(ReadOnlyReason::Stopped)),
         };
+
         if is_put {
             let counter = match outcome {
                 Ok(WriteOutcome::AlreadyDurable) => &self.counters.puts_known,
@@ -268,10 +281,11 @@ impl<D: Disk + 'static> Directory<D> {
                 tokio::time::sleep(IDLE_POLL_INTERVAL).await;
             }
         };
+        // After the timeout the caller reads anyway.
         let _ = tokio::time::timeout(IDLE_WAIT_MAX, quiet).await;
     }
 
-    /// Waits for permission to read. None if none is free and the disk is slow.
+    /// Waits for permission to read. Returns `None` if no permit is free and the disk is slow.
     pub(crate) async fn acquire_read(&self) -> Option<ReadPermit> {
         let slots = Arc::clone(&self.read_slots);
         if let Ok(slot) = Arc::clone(&slots).try_acquire_owned() {
@@ -318,7 +332,8 @@ impl<D: Disk + 'static> Directory<D> {
         slot: ReadPermit,
         read: impl FnOnce(&EngineReader<D>) -> Result<T, ChunkReadError> + Send + 'static,
     ) -> Result<T, ChunkReadError> {
-        let (reader, calls) = (self.reader.clone(), Arc::clone(&self.calls));
+        let reader = self.reader.clone();
+        let calls = Arc::clone(&self.calls);
         let done = tokio::task::spawn_blocking(move || {
             let _call = calls.begin();
             let done = read(&reader);
@@ -345,6 +360,7 @@ impl<D: Disk + 'static> Directory<D> {
         }
     }
 
+    /// The number of requests that wait for the writer.
     pub(crate) fn queued(&self) -> usize {
         self.queue.len()
     }
@@ -355,6 +371,7 @@ impl<D: Disk + 'static> Directory<D> {
         self.add_refusals(self.reader.stats_with_space(space))
     }
 
+    /// Marks `stats` as read-only if the writer has ended or the directory is lost.
     fn add_refusals(&self, mut stats: Stats) -> Stats {
         if lock(&self.writer).as_ref().is_none_or(JoinHandle::is_finished) {
             stats.read_only_reason.get_or_insert(ReadOnlyReason::Stopped);
@@ -369,13 +386,14 @@ impl<D: Disk + 'static> Directory<D> {
         lock(&self.stats)
     }
 
-    /// How suitable the directory is for a new chunk, and the size of its disk. Does not call the disk.
+    /// How suitable the directory is for a new chunk, and the size of its disk. Does not call the
+    /// disk.
     pub(crate) fn write_preference(&self) -> (WritePreference, u64) {
         let health = self.health_from(&self.last_stats());
         (health.write_preference(self.full_percent), health.space.map_or(0, |space| space.total))
     }
 
-    /// Does not call the disk.
+    /// Whether the directory is slow or read-only, and its disk space. Does not call the disk.
     pub(crate) fn health(&self) -> DirHealth {
         self.health_from(&self.stats())
     }
@@ -400,10 +418,15 @@ impl<D: Disk + 'static> Directory<D> {
         if self.was_slow.swap(is_slow, Relaxed) == is_slow {
             return;
         }
+
         let path = self.path.display();
         if is_slow {
             self.counters.stalls.fetch_add(1, Relaxed);
-            tracing::warn!(dir = %self.id, %path, "disk is slow; new chunks go to other directories");
+            tracing::warn!(
+                dir = %self.id,
+                %path,
+                "disk is slow; new chunks go to other directories"
+            );
         } else {
             tracing::warn!(dir = %self.id, %path, "the disk is no longer slow");
         }
@@ -414,43 +437,53 @@ impl<D: Disk + 'static> Directory<D> {
         if self.was_lost.swap(lost.is_some(), Relaxed) == lost.is_some() {
             return;
         }
+
         let path = self.path.display();
         match lost {
             Some(why) => {
-                tracing::error!(dir = %self.id, %path, why, "storage directory lost; its chunks will be repaired elsewhere")
+                tracing::error!(
+                    dir = %self.id,
+                    %path,
+                    why,
+                    "chunk directory lost; its chunks will be repaired elsewhere"
+                )
             }
-            None => tracing::warn!(dir = %self.id, %path, "storage directory is available again"),
+            None => tracing::warn!(dir = %self.id, %path, "chunk directory is available again"),
         }
     }
 
-    /// Reads the disk space and logs when the disk fills up. After a read error it samples how much is unreadable.
+    /// Reads the disk space and logs when the disk fills up. After a read error it samples how much
+    /// is unreadable.
     pub(crate) fn refresh(&self) {
         let _call = self.begin_call();
         if self.reader.removed_file().is_some() {
             self.queue.request_rescue();
         }
+
         let stats = self.reader.stats();
         self.loss_detector.sample_if_needed(&self.reader, &stats);
         let stats = self.add_refusals(stats);
         let percent = stats.space.map_or(0, used_percent);
         *self.last_stats() = stats;
+
         let warn_percent = u64::from(self.warn_percent);
+        let path = self.path.display();
         if percent >= warn_percent && !self.is_above_warning.swap(true, Relaxed) {
-            tracing::warn!(dir = %self.id, path = %self.path.display(), percent, "the disk is filling up");
+            tracing::warn!(dir = %self.id, %path, percent, "the disk is filling up");
         } else if percent + WARN_HYSTERESIS <= warn_percent
             && self.is_above_warning.swap(false, Relaxed)
         {
-            tracing::info!(dir = %self.id, path = %self.path.display(), percent, "the disk has room again");
+            tracing::info!(dir = %self.id, %path, percent, "the disk has room again");
         }
     }
 
     /// Warnings for an operator.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        let (id, path, stats) = (self.id, self.path.display(), self.stats());
+        let id = self.id;
+        let path = self.path.display();
+        let stats = self.stats();
+
         let mut notes = Vec::new();
-        if let Some(why) = &stats.read_only_reason {
-            notes.push(format!("{id} ({path}) takes no more writes: {why}"));
-        }
         if self.is_slow() {
             notes.push(format!("{id} ({path}) does not answer in time"));
         }
@@ -460,6 +493,7 @@ impl<D: Disk + 'static> Directory<D> {
                 stats.space.map_or(0, used_percent)
             ));
         }
+
         let removed = [
             (&self.counters.files_rescued, "were written again"),
             (&self.counters.files_lost, "count as damaged"),
@@ -475,10 +509,26 @@ impl<D: Disk + 'static> Directory<D> {
         }
         notes
     }
+
+    /// What keeps the directory from working, as lines for an operator.
+    pub(crate) fn faults(&self) -> Vec<String> {
+        let id = self.id;
+        let path = self.path.display();
+
+        let mut faults = Vec::new();
+        if let Some(why) = &self.stats().read_only_reason {
+            faults.push(format!("{id} ({path}) takes no more writes: {why}"));
+        }
+        if self.is_lost() {
+            faults.push(format!("{id} ({path}) does not answer"));
+        }
+        faults
+    }
 }
 
 impl<D: Disk> Directory<D> {
-    /// Takes no more changes, finishes those queued, and seals the current superblock. Blocks until then.
+    /// Takes no more changes, finishes those queued, and seals the current superblock. Blocks until
+    /// then.
     pub(crate) fn shutdown(&self) {
         self.queue.close();
         let writer = lock(&self.writer).take();
@@ -492,11 +542,6 @@ impl<D: Disk> Drop for Directory<D> {
     fn drop(&mut self) {
         self.shutdown();
     }
-}
-
-/// The values are replaced whole, so a panic elsewhere leaves them consistent.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn used_percent(space: DiskSpace) -> u64 {
@@ -537,9 +582,8 @@ impl<D: Disk> Writer<D> {
                     }
                 }
                 WriterJob::Deletes(deletes, answers) => {
-                    for (answer, outcome) in
-                        answers.into_iter().zip(self.delete_unneeded(&mut engine, &deletes))
-                    {
+                    let outcomes = self.delete_unneeded(&mut engine, &deletes);
+                    for (answer, outcome) in answers.into_iter().zip(outcomes) {
                         let _ = answer.send(outcome);
                     }
                 }
@@ -551,10 +595,12 @@ impl<D: Disk> Writer<D> {
                     let _ = answer.send(freed);
                 }
             }
+
             if was_writing && let Some(why) = engine.read_only_reason() {
-                tracing::error!(dir = %self.id, %why, "the data directory takes no more writes");
+                tracing::error!(dir = %self.id, %why, "the chunk directory takes no more writes");
             }
         }
+
         // the last chance: a removed file is gone once it is closed
         self.rescue_removed_files(&mut engine);
         engine.close();
@@ -563,13 +609,19 @@ impl<D: Disk> Writer<D> {
     fn rescue_removed_files(&self, engine: &mut Engine<D>) {
         let _call = self.calls.begin();
         while let Some((superblock, is_saved)) = engine.rescue_removed_file() {
-            if is_saved { &self.counters.files_rescued } else { &self.counters.files_lost }
-                .fetch_add(1, Relaxed);
-            tracing::error!(dir = %self.id, superblock, is_saved, "a chunk file was removed under the running node");
+            let counter =
+                if is_saved { &self.counters.files_rescued } else { &self.counters.files_lost };
+            counter.fetch_add(1, Relaxed);
+            tracing::error!(
+                dir = %self.id,
+                superblock,
+                is_saved,
+                "a chunk file was removed under the running node"
+            );
         }
     }
 
-    /// Makes those deletes whose decision still holds, and answers all.
+    /// Deletes the replicas whose decision still holds. Returns an outcome for each of `deletes`.
     fn delete_unneeded(
         &self,
         engine: &mut Engine<D>,
@@ -578,6 +630,7 @@ impl<D: Disk> Writer<D> {
         let Some(first) = deletes.first() else { return Vec::new() };
         let decisions: Vec<_> = deletes.iter().map(UnneededChunk::decision).collect();
         let (in_flight, is_valid) = first.guard.begin_deletes(&decisions);
+
         let ops: Vec<_> = deletes
             .iter()
             .zip(&is_valid)
@@ -588,6 +641,7 @@ impl<D: Disk> Writer<D> {
         let mut outcomes = engine.write_batch(&ops).into_iter();
         drop(call);
         drop(in_flight);
+
         let deleted = |outcome| {
             if outcome == WriteOutcome::Absent {
                 DeleteOutcome::Absent

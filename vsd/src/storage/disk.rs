@@ -1,4 +1,5 @@
-//! A directory of the machine's file system as the storage engine sees it, and one that is only read.
+//! A directory of the machine's file system as the storage engine sees it, and one that is only
+//! read.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -29,12 +30,12 @@ pub(crate) const STAT_BLOCK_BYTES: u64 = 512;
 pub(crate) struct RealDisk(Box<dyn Disk<File = File>>);
 
 impl RealDisk {
-    /// A directory that is there, and locked by whoever asks for it or by `lock`.
+    /// The disk of an existing directory. Either `lock` or the caller holds its lock.
     pub(crate) fn new(path: &Path, lock: Option<Flock<File>>) -> Self {
         Self(Box::new(LocalDir::new(path, lock)))
     }
 
-    /// Another disk in its place.
+    /// Uses `disk` in place of a directory.
     pub(crate) fn over(disk: impl Disk<File = File> + 'static) -> Self {
         Self(Box::new(disk))
     }
@@ -108,6 +109,7 @@ impl Disk for RealDisk {
     }
 }
 
+/// A directory of the local file system, as a [`Disk`].
 #[derive(Debug)]
 pub(crate) struct LocalDir {
     path: PathBuf,
@@ -119,30 +121,29 @@ pub(crate) struct LocalDir {
 }
 
 impl LocalDir {
-    /// A directory that is there, and locked by whoever asks for it or by `lock`.
+    /// Uses an existing directory. Either `lock` or the caller holds its lock.
     pub(crate) fn new(path: &Path, lock: Option<Flock<File>>) -> Self {
         Self { path: path.to_owned(), lock, directory: OnceLock::new(), quirks: Quirks::of(path) }
     }
 
-    /// Where a full disk would show only at fsync, every write is synced: the engine takes a failed write for a full disk,
-    /// and a failed fsync for a bad one.
+    /// Where a full disk would show only at fsync, every write is synced: the engine takes a failed
+    /// write for a full disk, and a failed fsync for a bad one.
     fn writable(&self) -> OpenOptions {
+        let flags = if self.quirks.reports_full_late { libc::O_DSYNC } else { 0 };
         let mut options = OpenOptions::new();
-        options.read(true).write(true).custom_flags(if self.quirks.reports_full_late {
-            libc::O_DSYNC
-        } else {
-            0
-        });
+        options.read(true).write(true).custom_flags(flags);
         options
     }
 
-    /// The directory, open from the first use on. Whatever is mounted over its path later, its files stay those of this
-    /// disk; and a sync cannot fail for want of a descriptor.
+    /// The directory, which stays open from its first use on. So its files stay those of this disk
+    /// whatever is mounted over its path later, and a sync cannot fail because no file descriptor
+    /// is free.
     fn directory(&self) -> io::Result<&File> {
         if let Some(lock) = &self.lock {
             return Ok(lock);
         }
         if self.directory.get().is_none() {
+            // Another thread may set it first, which is as good.
             let _ = self.directory.set(File::open(&self.path)?);
         }
         Ok(self.directory.get().expect("set just now"))
@@ -205,7 +206,9 @@ impl Disk for LocalDir {
                 written => break written?,
             }
         };
-        // a write may be cut short, by a signal or a disk that is about to be full: the rest is written part by part
+
+        // a write may be cut short, by a signal or a disk that is about to be full: the rest is
+        // written part by part
         let mut at = offset;
         for part in parts {
             let done = written.min(part.len());
@@ -235,7 +238,7 @@ impl Disk for LocalDir {
 
     fn allocated_bytes(&self, file: &File) -> io::Result<u64> {
         let metadata = file.metadata()?;
-        // there holes count as garbage, so that compaction frees them
+        // Where a hole frees no space it counts as garbage, so that compaction frees it.
         let kept = if self.quirks.keeps_punched_space { metadata.len() } else { 0 };
         Ok(kept.max(metadata.blocks() * STAT_BLOCK_BYTES))
     }

@@ -2,20 +2,22 @@
 //!
 //! A slow disk blocks its callers, so slowness is measured by the clock, without a call.
 //!
-//! One unreadable chunk says nothing of the others, and on a dead disk they would be found one by one. So a read error
-//! makes the directory read a sample of its chunks. When the whole sample is bad, or the disk has not answered for long,
-//! all chunks of the directory count as lost and are repaired elsewhere. An unreadable directory is sampled again after as
-//! long as it has been unreadable: after a short failure soon, and a dead disk rarely.
+//! One unreadable chunk says nothing of the others, and on a dead disk they would be found one by
+//! one. So a read error makes the directory read a sample of its chunks. When the whole sample is
+//! bad, or the disk has not answered for long, all chunks of the directory count as lost and are
+//! repaired elsewhere. An unreadable directory is sampled again after as long as it has been
+//! unreadable: after a short failure soon, and a dead disk rarely.
 
 use std::{
     collections::BTreeMap,
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc, Mutex, MutexGuard,
         atomic::{AtomicBool, Ordering::Relaxed},
     },
     time::{Duration, Instant},
 };
 
+use vs_core::sync::lock;
 use vsd_core::storage::{ChunkKey, Disk, EngineReader, Stats};
 
 /// Chunks in a sample.
@@ -28,9 +30,11 @@ const SAMPLE_INTERVAL_MIN: Duration = Duration::from_secs(1);
 const UNREADABLE: &str = "its chunks cannot be read";
 const SILENT: &str = "its disk has not answered for a long time";
 
+/// Decides whether the chunks of a directory count as lost.
 #[derive(Debug)]
 pub(crate) struct LossDetector {
-    /// How long a disk may take for a call, and the longest time between two samples of an unreadable directory.
+    /// How long a disk may take for a call, and the longest time between two samples of an
+    /// unreadable directory.
     silence_max: Duration,
     is_unreadable: AtomicBool,
     sampling: Mutex<SampleState>,
@@ -56,30 +60,36 @@ impl LossDetector {
 
     /// Why the directory counts as lost, if it does. Does not call the disk.
     pub(crate) fn loss_reason(&self, calls: &InFlightCalls) -> Option<&'static str> {
-        match () {
-            () if self.is_unreadable.load(Relaxed) => Some(UNREADABLE),
-            () if calls.has_call_older_than(self.silence_max) => Some(SILENT),
-            () => None,
+        if self.is_unreadable.load(Relaxed) {
+            Some(UNREADABLE)
+        } else if calls.has_call_older_than(self.silence_max) {
+            Some(SILENT)
+        } else {
+            None
         }
     }
 
-    /// Reads a sample after a new failure, or when the next one is due. May block; for one thread only.
+    /// Reads a sample after a new failure, or when the next one is due. May block; for one thread
+    /// only.
     pub(crate) fn sample_if_needed<D: Disk>(&self, reader: &EngineReader<D>, stats: &Stats) {
-        let mut sampling = self.sampling.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut sampling = lock(&self.sampling);
         let is_unreadable = self.is_unreadable.load(Relaxed);
-        let is_due = match is_unreadable {
-            true => sampling.sampled_at.elapsed() >= self.sample_interval(&sampling),
-            false => failures(stats) != sampling.failures,
+        let is_due = if is_unreadable {
+            sampling.sampled_at.elapsed() >= self.sample_interval(&sampling)
+        } else {
+            failures(stats) != sampling.failures
         };
         if !is_due {
             return;
         }
+
         let (differs, last) = reader.probe_sample(is_unreadable, sampling.sampled, SAMPLE_CHUNKS);
         let now = Instant::now();
         if differs {
             self.is_unreadable.store(!is_unreadable, Relaxed);
             sampling.since = now;
         }
+
         // the sample's own errors must not cause another one
         let failures = failures(&reader.stats_with_space(stats.space));
         *sampling = SampleState { failures, since: sampling.since, sampled_at: now, sampled: last };
@@ -127,6 +137,7 @@ impl InFlightCalls {
         Arc::new(Self { slow_after, calls: Mutex::default() })
     }
 
+    /// Records a call as in flight until the result is dropped.
     pub(crate) fn begin(self: &Arc<Self>) -> InFlightCall {
         let mut calls = self.calls();
         let number = calls.next;
@@ -149,7 +160,7 @@ impl InFlightCalls {
     }
 
     fn calls(&self) -> MutexGuard<'_, Calls> {
-        self.calls.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.calls)
     }
 }
 

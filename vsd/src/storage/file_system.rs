@@ -6,9 +6,11 @@ use nix::sys::statfs::{BTRFS_SUPER_MAGIC, FsType, NFS_SUPER_MAGIC, statfs};
 
 const ZFS_SUPER_MAGIC: FsType = FsType(0x2fc1_2fc1);
 
+/// How a file system differs from what the storage engine expects.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Quirks {
-    /// A hole frees nothing while any part of its extent is in use, although the file's block count falls.
+    /// A hole frees nothing while any part of its extent is in use, although the file's block count
+    /// falls.
     pub(crate) keeps_punched_space: bool,
     /// `fallocate` succeeds and reserves nothing.
     pub(crate) fakes_allocation: bool,
@@ -17,7 +19,7 @@ pub(crate) struct Quirks {
 }
 
 impl Quirks {
-    /// Of the file system that a path is on.
+    /// The quirks of the file system that `path` is on; none if its type cannot be read.
     pub(crate) fn of(path: &Path) -> Self {
         let kind = statfs(path).ok().map(|stat| stat.filesystem_type());
         Self {

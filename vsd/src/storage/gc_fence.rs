@@ -1,15 +1,16 @@
-//! The node's [`GcFence`](fence::GcFence), shared by the writers of its directories and the handlers of requests. Its lock
-//! is held for a lookup only, never while a disk works.
+//! The node's [`GcFence`](fence::GcFence), shared by the writers of its directories and the
+//! handlers of requests. Its lock is held for a lookup only, never while a disk works.
 
 use std::{
     collections::BTreeSet,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard},
 };
 
 use tokio::sync::Notify;
-use vs_core::id::AssetId;
+use vs_core::{id::AssetId, sync::lock};
 use vsd_core::gc::fence::{self, DeleteBatchId, DeleteDecision};
 
+/// Keeps garbage collection from deleting a replica that a sender with newer metadata counts on.
 #[derive(Debug, Default)]
 pub(crate) struct SharedGcFence {
     fence: Mutex<fence::GcFence>,
@@ -23,8 +24,8 @@ pub(crate) struct ActiveDeletes<'a> {
     batch: DeleteBatchId,
 }
 
-/// Assets that garbage collection decides about. Once this is dropped, every decision about them is void. There is one at
-/// a time.
+/// Assets that garbage collection decides about. Once this is dropped, every decision about them is
+/// void. There is one at a time.
 #[derive(Debug)]
 pub(crate) struct AssetWatch {
     of: Arc<SharedGcFence>,
@@ -32,10 +33,12 @@ pub(crate) struct AssetWatch {
 }
 
 impl SharedGcFence {
+    /// Begins a watch that has no assets yet.
     pub(crate) fn watch(self: &Arc<Self>) -> AssetWatch {
         AssetWatch { of: Arc::clone(self), assets: BTreeSet::new() }
     }
 
+    /// Records that a node with the state at `index` stores or checks chunks of the asset.
     pub(crate) fn record_sender_index(&self, asset: AssetId, index: u64) {
         self.lock().record_sender_index(asset, index);
     }
@@ -45,17 +48,18 @@ impl SharedGcFence {
         &self,
         decisions: &[DeleteDecision],
     ) -> (ActiveDeletes<'_>, Vec<bool>) {
-        let (batch, hold) = self.lock().begin_deletes(decisions);
-        (ActiveDeletes { of: self, batch }, hold)
+        let (batch, is_valid) = self.lock().begin_deletes(decisions);
+        (ActiveDeletes { of: self, batch }, is_valid)
     }
 
     /// Returns once every delete of the asset has ended that is in flight now.
     pub(crate) async fn wait_for_deletes(&self, asset: AssetId) {
-        let in_hand = self.lock().in_flight(asset);
+        let in_flight = self.lock().in_flight(asset);
         loop {
+            // Registered before the check, so that a delete that ends in between is not missed.
             let mut ended = std::pin::pin!(self.ended.notified());
             ended.as_mut().enable();
-            if self.lock().have_finished(&in_hand) {
+            if self.lock().have_finished(&in_flight) {
                 return;
             }
             ended.await;
@@ -64,7 +68,7 @@ impl SharedGcFence {
 
     /// Every change is one insertion or removal, so a panic elsewhere leaves it consistent.
     fn lock(&self) -> MutexGuard<'_, fence::GcFence> {
-        self.fence.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.fence)
     }
 }
 
@@ -77,13 +81,13 @@ impl Drop for ActiveDeletes<'_> {
 }
 
 impl AssetWatch {
-    /// Watches these too.
+    /// Adds assets to the watch.
     pub(crate) fn add(&mut self, assets: &BTreeSet<AssetId>) {
         self.of.lock().track(assets.iter().copied());
         self.assets.extend(assets);
     }
 
-    /// Stops watching all others.
+    /// Stops watching all assets but these.
     pub(crate) fn retain_only(&mut self, assets: &BTreeSet<AssetId>) {
         self.of.lock().untrack(self.assets.difference(assets).copied());
         self.assets.retain(|asset| assets.contains(asset));

@@ -1,9 +1,11 @@
-//! Chunks over HTTP/1.1: `PUT`, `GET` and `HEAD` of `/chunk/{asset}/{sha256}`. There is no `DELETE` (SEC-1).
+//! Chunks over HTTP/1.1: `PUT`, `GET` and `HEAD` of `/chunk/{asset}/{sha256}`. There is no `DELETE`
+//! (SEC-1).
 //!
 //! | status | of a PUT | of a GET |
 //! |---|---|---|
 //! | 200, 201 | already durable; new and durable | the chunk |
-//! | 206, 304, 416 | | a range of it; the caller has it; no byte of it in the range |
+//! | 206, 416 | | a range of it; no byte of it is in the range |
+//! | 304, 412 | | the caller has it; `If-Match` names another |
 //! | 400 | not a chunk's path or not a number in `VS-Index` or `VS-Node` | not a chunk's path |
 //! | 403 | sent by a web page | |
 //! | 404 | | not stored here |
@@ -14,9 +16,10 @@
 //! | 503 | no more writes here; too many requests | the disk failed to read; too many requests |
 //! | 507 | the disk is full | |
 //!
-//! A GET may ask for one range of bytes (RFC 9110 §14).
+//! A GET may ask for one range of bytes (RFC 9110 §14). It also answers for a chunk of a derived
+//! original, with 503 if that cannot be rebuilt now. A HEAD says only what is stored.
 
-use std::{ops::Range, sync::Arc, time::Duration};
+use std::{fmt::Debug, ops::Range, sync::Arc, time::Duration};
 
 use axum::{
     Router,
@@ -27,20 +30,27 @@ use axum::{
     routing::get,
 };
 use bytes::{Bytes, BytesMut};
+use futures::future::BoxFuture;
 use http_body_util::BodyExt;
 use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
     time::{Instant, timeout, timeout_at},
 };
-use vs_client::connect::chunk::{INDEX_HEADER, NODE_HEADER};
+use vs_client::connect::chunk::{FREES_SPACE_HEADER, INDEX_HEADER, NODE_HEADER};
 use vs_core::{
+    error::Failure,
     hash::ChunkHash,
     id::{AssetId, NodeId},
     limit::CHUNK_BYTES_MAX,
 };
-use vsd_core::storage::{ChunkReadError, InvalidChunk, VerifiedChunk, WriteError, WriteOutcome};
+use vsd_core::storage::{
+    ChunkReadError, InvalidChunk, Put, VerifiedChunk, WriteError, WriteOutcome,
+};
 
-use super::store::ChunkStore;
+use super::{
+    conditional::{RequestedRange, requested_range, unmet_condition},
+    store::ChunkStore,
+};
 
 /// Chunks being received and written, in bytes.
 const PUT_BYTES_MAX: usize = 64 << 20;
@@ -53,20 +63,37 @@ const BODY_DEADLINE: Duration = Duration::from_secs(60);
 /// A chunk never changes, so caches may keep it for ever: in HTTP that is a year.
 pub(crate) const CACHE_FOR_EVER: &str = "public, max-age=31536000, immutable";
 
+/// Makes the chunks that are not stored because they are derived. That needs the metadata, which
+/// this folder knows nothing of.
+pub(crate) trait ChunkRebuilder: Debug + Send + Sync {
+    /// The verified bytes of a derived chunk; `None` if the asset has no such chunk.
+    fn rebuild(
+        &self,
+        asset: AssetId,
+        hash: ChunkHash,
+    ) -> BoxFuture<'static, Result<Option<Bytes>, Failure>>;
+}
+
 #[derive(Clone, Debug)]
 struct Api {
     node: NodeId,
     store: Arc<ChunkStore>,
+    rebuilder: Arc<dyn ChunkRebuilder>,
     put_memory: Arc<Semaphore>,
     get_memory: Arc<Semaphore>,
 }
 
-pub(crate) fn router(store: Arc<ChunkStore>, node: NodeId) -> Router {
+/// The routes of the chunk API. `node` is this node's id, which `VS-Node` is checked against.
+pub(crate) fn router(
+    store: Arc<ChunkStore>,
+    node: NodeId,
+    rebuilder: Arc<dyn ChunkRebuilder>,
+) -> Router {
     let put_memory = Arc::new(Semaphore::new(PUT_BYTES_MAX));
     let get_memory = Arc::new(Semaphore::new(GET_BYTES_MAX));
     Router::new()
         .route("/chunk/{asset}/{hash}", get(get_chunk).head(head_chunk).put(put_chunk))
-        .with_state(Api { node, store, put_memory, get_memory })
+        .with_state(Api { node, store, rebuilder, put_memory, get_memory })
 }
 
 /// Why a request failed: the status, and a line for people.
@@ -97,7 +124,9 @@ async fn put_chunk(
         return Err(HttpError::new(StatusCode::FORBIDDEN, "a web page cannot store chunks"));
     }
     let index = parse_number(&headers, INDEX_HEADER)?;
+    let frees_space = parse_number(&headers, FREES_SPACE_HEADER)? == Some(1);
     check_node(&headers, api.node)?;
+
     let _share = reserve_memory(&api.put_memory, expected_bytes(&body)?).await?;
     let bytes = read_body(body).await?;
     let verified = tokio::task::spawn_blocking(move || VerifiedChunk::verify(bytes, hash)).await;
@@ -109,10 +138,13 @@ async fn put_chunk(
                 HttpError::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string())
             }
         })?;
+
+    // The index is recorded before the PUT is queued, so that garbage collection does not delete a
+    // replica that the sender counts on.
     if let Some(index) = index {
         api.store.record_sender_index(asset, index);
     }
-    match api.store.put(asset, chunk).await {
+    match api.store.put(Put { asset, chunk, frees_space }).await {
         Ok(WriteOutcome::Created) => Ok(StatusCode::CREATED.into_response()),
         Ok(_) => Ok(StatusCode::OK.into_response()),
         Err(error) => {
@@ -133,24 +165,23 @@ async fn get_chunk(
     headers: HeaderMap,
 ) -> Result<Response, HttpError> {
     let (asset, hash) = parse_chunk_path(&name)?;
-    if matches_etag(&headers, hash) && api.store.chunk_bytes(asset, hash).is_some() {
-        return Ok(chunk_response(StatusCode::NOT_MODIFIED, hash, Body::empty()));
+    let unmet = unmet_condition(&headers, hash);
+    if let Some(status) = unmet
+        && api.store.chunk_bytes(asset, hash).is_some()
+    {
+        return Ok(chunk_response(status, hash, Body::empty()));
     }
-    let unreadable = |error| match error {
-        ChunkReadError::NotFound => not_found(),
-        ChunkReadError::Corrupt { .. } => {
-            tracing::warn!(%asset, %hash, "{error}");
-            HttpError::new(StatusCode::INTERNAL_SERVER_ERROR, error.to_string())
-        }
-        ChunkReadError::Io(_) => {
-            tracing::warn!(%asset, %hash, "{error}");
-            HttpError::new(StatusCode::SERVICE_UNAVAILABLE, error.to_string())
-        }
+
+    let stored = read_stored(&api, asset, hash).await?;
+    let (bytes, share) = match stored {
+        Some(stored) => stored,
+        None => rebuild(&api, asset, hash).await?,
     };
-    // the disk first, so that requests that wait for a slow disk hold no memory
-    let reading = api.store.begin_read(asset, hash).await.map_err(unreadable)?;
-    let share = reserve_memory(&api.get_memory, reading.bytes() as usize).await?;
-    let bytes = reading.read().await.map_err(unreadable)?;
+    // That a derived chunk exists is known only now.
+    if let Some(status) = unmet {
+        return Ok(chunk_response(status, hash, Body::empty()));
+    }
+
     let length = bytes.len();
     let body = |range: Range<usize>| {
         Body::from(Bytes::from_owner(OutgoingBytes { bytes: bytes.slice(range), _share: share }))
@@ -172,6 +203,49 @@ async fn get_chunk(
     })
 }
 
+/// A stored chunk with its share of memory; `None` if this node does not have it.
+async fn read_stored(
+    api: &Api,
+    asset: AssetId,
+    hash: ChunkHash,
+) -> Result<Option<(Bytes, OwnedSemaphorePermit)>, HttpError> {
+    let unreadable = |error: ChunkReadError| {
+        let status = match error {
+            ChunkReadError::NotFound => return Ok(None),
+            ChunkReadError::Corrupt { .. } => StatusCode::INTERNAL_SERVER_ERROR,
+            ChunkReadError::Io(_) => StatusCode::SERVICE_UNAVAILABLE,
+        };
+        tracing::warn!(%asset, %hash, "{error}");
+        Err(HttpError::new(status, error.to_string()))
+    };
+
+    // Wait for the disk first, so that requests that wait for a slow disk hold no memory.
+    let reading = match api.store.begin_read(asset, hash).await {
+        Ok(reading) => reading,
+        Err(error) => return unreadable(error),
+    };
+    let share = reserve_memory(&api.get_memory, reading.bytes() as usize).await?;
+    reading.read().await.map(|bytes| Some((bytes, share))).or_else(unreadable)
+}
+
+/// A derived chunk with its share of memory.
+async fn rebuild(
+    api: &Api,
+    asset: AssetId,
+    hash: ChunkHash,
+) -> Result<(Bytes, OwnedSemaphorePermit), HttpError> {
+    // Clients take 500 for a damaged copy on this node, which has none.
+    let rebuilt = api.rebuilder.rebuild(asset, hash).await.map_err(|failure| {
+        tracing::debug!(%asset, %hash, %failure, "cannot rebuild a derived chunk");
+        HttpError::new(StatusCode::SERVICE_UNAVAILABLE, failure.to_string())
+    })?;
+    let bytes = rebuilt.ok_or_else(not_found)?;
+
+    // Only now, so that rebuilds that wait for their turn do not hold up the reads of players.
+    let share = reserve_memory(&api.get_memory, bytes.len()).await?;
+    Ok((bytes, share))
+}
+
 /// Answered from the index, without reading the disk.
 async fn head_chunk(
     State(api): State<Api>,
@@ -180,8 +254,8 @@ async fn head_chunk(
 ) -> Result<Response, HttpError> {
     let (asset, hash) = parse_chunk_path(&name)?;
     let length = api.store.chunk_bytes(asset, hash).ok_or_else(not_found)?;
-    if matches_etag(&headers, hash) {
-        return Ok(chunk_response(StatusCode::NOT_MODIFIED, hash, Body::empty()));
+    if let Some(status) = unmet_condition(&headers, hash) {
+        return Ok(chunk_response(status, hash, Body::empty()));
     }
     let response = chunk_response(StatusCode::OK, hash, Body::empty());
     Ok(([(header::CONTENT_LENGTH, length)], response).into_response())
@@ -210,18 +284,18 @@ fn chunk_response(status: StatusCode, hash: ChunkHash, body: Body) -> Response {
 }
 
 fn parse_chunk_path((asset, hash): &(String, String)) -> Result<(AssetId, ChunkHash), HttpError> {
-    let digits = asset.bytes().all(|byte| byte.is_ascii_digit());
-    let asset = asset.parse().ok().filter(|_| digits).map(AssetId);
-    let name = asset.zip(hash.parse().ok());
-    name.ok_or_else(|| {
-        HttpError::new(
+    let is_decimal = asset.bytes().all(|byte| byte.is_ascii_digit());
+    match (asset.parse(), hash.parse()) {
+        (Ok(asset), Ok(hash)) if is_decimal => Ok((AssetId(asset), hash)),
+        _ => Err(HttpError::new(
             StatusCode::BAD_REQUEST,
             "a chunk is /chunk/{asset number}/{sha256 in hexadecimal}",
-        )
-    })
+        )),
+    }
 }
 
-/// A caller that counts replicas by node must not be answered by another node that has the address now.
+/// A caller that counts replicas by node must not be answered by another node that has the address
+/// now.
 fn check_node(headers: &HeaderMap, own: NodeId) -> Result<(), HttpError> {
     match parse_number(headers, NODE_HEADER)? {
         Some(other) if other != own.0 => Err(HttpError::new(
@@ -274,36 +348,11 @@ async fn read_body(mut body: Body) -> Result<Bytes, HttpError> {
         let frame =
             frame.map_err(|error| HttpError::new(StatusCode::BAD_REQUEST, error.to_string()))?;
         let Ok(data) = frame.into_data() else { continue };
+
         if bytes.len() + data.len() > CHUNK_BYTES_MAX {
             return Err(too_long());
         }
         bytes.extend_from_slice(&data);
-    }
-}
-
-/// Whether the caller has the chunk already. The ETag is the hash, so a version that it has is this one.
-fn matches_etag(headers: &HeaderMap, hash: ChunkHash) -> bool {
-    let Some(tags) = headers.get(header::IF_NONE_MATCH).and_then(|tags| tags.to_str().ok()) else {
-        return false;
-    };
-    tags.split(',').any(|tag| tag.trim() == "*" || is_tag(tag, hash))
-}
-
-fn is_tag(tag: &str, hash: ChunkHash) -> bool {
-    let tag = tag.trim();
-    tag.strip_prefix("W/").unwrap_or(tag) == format!("\"{hash}\"")
-}
-
-pub(crate) fn requested_range(
-    headers: &HeaderMap,
-    hash: ChunkHash,
-    length: usize,
-) -> RequestedRange {
-    let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
-    match (text(header::RANGE), text(header::IF_RANGE)) {
-        (Some(range), None) => parse_range(range, length),
-        (Some(range), Some(tag)) if is_tag(tag, hash) => parse_range(range, length),
-        _ => RequestedRange::All,
     }
 }
 
@@ -316,73 +365,4 @@ fn too_long() -> HttpError {
         StatusCode::PAYLOAD_TOO_LARGE,
         format!("a chunk has at most {CHUNK_BYTES_MAX} bytes"),
     )
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum RequestedRange {
-    All,
-    Part(Range<usize>),
-    /// No byte of the chunk is in the range.
-    Unsatisfiable,
-}
-
-/// Parses a `Range` header for a chunk of `length` bytes. Invalid headers and several ranges are ignored, as the RFC says.
-pub(crate) fn parse_range(header: &str, length: usize) -> RequestedRange {
-    let Some((first, last)) =
-        header.trim().strip_prefix("bytes=").and_then(|range| range.trim().split_once('-'))
-    else {
-        return RequestedRange::All;
-    };
-    let range = match (number(first), number(last)) {
-        (Some(first), Some(last)) if first <= last => first..last.saturating_add(1).min(length),
-        (Some(first), None) if last.is_empty() => first..length,
-        (None, Some(suffix)) if first.is_empty() => length.saturating_sub(suffix)..length,
-        _ => return RequestedRange::All,
-    };
-    if range.is_empty() { RequestedRange::Unsatisfiable } else { RequestedRange::Part(range) }
-}
-
-/// A decimal number; one that is too large counts as the largest.
-fn number(text: &str) -> Option<usize> {
-    let digits = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    digits.then(|| text.parse().unwrap_or(usize::MAX))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ranges_are_clamped_to_the_chunk() {
-        for (header, expected) in [
-            ("bytes=0-0", RequestedRange::Part(0..1)),
-            ("bytes=2-5", RequestedRange::Part(2..6)),
-            ("bytes=2-99999999999999999999999", RequestedRange::Part(2..10)),
-            ("bytes=7-", RequestedRange::Part(7..10)),
-            ("bytes=-3", RequestedRange::Part(7..10)),
-            ("bytes=-30", RequestedRange::Part(0..10)),
-            ("bytes=10-", RequestedRange::Unsatisfiable),
-            ("bytes=-0", RequestedRange::Unsatisfiable),
-            ("bytes=99999999999999999999999-", RequestedRange::Unsatisfiable),
-        ] {
-            assert_eq!(parse_range(header, 10), expected, "{header}");
-        }
-    }
-
-    #[test]
-    fn invalid_ranges_are_ignored() {
-        for header in [
-            "",
-            "bytes",
-            "bytes=",
-            "bytes=-",
-            "bytes=5-2",
-            "bytes=0-1,3-4",
-            "bytes=+1-2",
-            "items=0-1",
-            "bytes=a-b",
-        ] {
-            assert_eq!(parse_range(header, 10), RequestedRange::All, "{header}");
-        }
-    }
 }

@@ -1,28 +1,30 @@
-//! Whose storage directory this is (`dir.toml`), and how it comes into use.
+//! Which node a chunk directory belongs to (`dir.toml`), and how the directory comes into use.
 //!
 //! | file | content |
 //! |---|---|
 //! | `dir.toml` | format, cluster, node, key, and the id that the cluster gave the directory |
-//! | `dir.new` | made by the operator: this empty directory is a new disk, although another one was here before |
+//! | `dir.new` | made by the operator: this empty directory is a new disk that replaces another |
 //! | `dir.retired` | made by the operator: the node may start without this directory |
-//! | `fsck.toml` | left by `vsd fsck --deep --fix`: format, key, and when the directory was checked |
+//! | `fsck.toml` | left by `vsd fsck --deep --fix`: format, key, and the time of the check |
 //! | `scrub.toml` | how far maintenance is; may be lost |
 //! | `*.vsb` | superblocks |
 //!
-//! A new directory gets, each durable before the next: a `dir.toml` with a random key; an id from the cluster for this key
-//! ([`Command::NodeUpdate`](vsd_core::meta::Command)); a `dir.toml` with the id; the first superblock, which has the id in
-//! its header. After a crash in between, the same key gets the same id.
+//! A new directory gets, each durable before the next: a `dir.toml` with a random key; an id from
+//! the cluster for this key ([`Command::NodeUpdate`](vsd_core::meta::Command)); a `dir.toml` with
+//! the id; the first superblock, which has the id in its header. After a crash in between, the same
+//! key gets the same id.
 //!
 //! Invariants:
-//! - Nothing is written into a directory that is not this node's. An empty one, where a directory of this node was before,
-//!   counts as a disk that is not mounted, until the operator creates `dir.new`.
-//! - Two processes, or two lines of the configuration, never use the same directory: the directory itself is locked
-//!   (flock), which works on a read-only mount too.
+//! - Nothing is written into a directory that is not this node's. An empty one, where a directory
+//!   of this node was before, counts as a disk that is not mounted, until the operator creates
+//!   `dir.new`.
+//! - Two processes, or two lines of the configuration, never use the same directory: the directory
+//!   itself is locked (flock), which works on a read-only mount too.
 
-use std::os::unix::fs::OpenOptionsExt;
 use std::{
     fs::{self, File},
     io::{self, ErrorKind, Write},
+    os::unix::fs::OpenOptionsExt,
     path::{Path, PathBuf},
 };
 
@@ -36,12 +38,14 @@ use vs_core::id::{ClusterId, DirId, NodeId};
 use vsd_core::meta::table::DirRecord;
 
 const FORMAT: u32 = 1;
-const IDENTITY: &str = "dir.toml";
-const IS_NEW: &str = "dir.new";
+pub(crate) const IDENTITY: &str = "dir.toml";
+pub(crate) const IS_NEW: &str = "dir.new";
 pub(crate) const IS_RETIRED: &str = "dir.retired";
+/// A folder with what `vsd lost-key` has given up. Nothing reads it.
+pub(crate) const SET_ASIDE: &str = "unreadable";
 const CHECKED: &str = "fsck.toml";
 /// What an empty directory may hold.
-const IGNORED_FILES: &[&str] = &["lost+found", "dir.toml.new", IS_NEW];
+const IGNORED_FILES: &[&str] = &["lost+found", "dir.toml.new", IS_NEW, SET_ASIDE];
 
 /// The content of `dir.toml`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,7 +82,8 @@ pub(crate) enum ClaimError {
     #[error("it has files in it and no {IDENTITY} that says whose they are; nothing was changed")]
     Foreign,
     #[error(
-        "its {IDENTITY} was written by a newer vsd (format {0}, this one reads {FORMAT}); nothing was changed"
+        "its {IDENTITY} was written by a newer vsd (format {0}, this one reads {FORMAT}); nothing \
+         was changed"
     )]
     Newer(u32),
     #[error("its {file} is damaged: {why}")]
@@ -113,8 +118,8 @@ pub(crate) struct DirOwner<'a> {
 }
 
 impl DirOwner<'_> {
-    /// Claims a directory for this process; a new one gets its key here. `is_default` is for the one in the node's data
-    /// directory, which is created if it never existed.
+    /// Claims a directory for this process; a new one gets its key here. `is_default` is for the
+    /// one in the node's data directory, which is created if it never existed.
     pub(crate) fn claim(&self, path: &Path, is_default: bool) -> Result<ClaimedDir, ClaimError> {
         let path = &std::path::absolute(path)?;
         let was_here =
@@ -128,6 +133,7 @@ impl DirOwner<'_> {
                 None => return Err(ClaimError::Absent(path.clone())),
             }
         }
+
         let lock = flock_dir(path)?;
         let identity = match DirIdentity::read(path)? {
             // the node has rejoined under a new id, and the cluster has given it the directory
@@ -149,6 +155,7 @@ impl DirOwner<'_> {
             Some(identity) => identity,
             None => self.initialize(path, was_here)?,
         };
+
         // a marker of another format does not count
         let checked = read::<FsckMarker>(path, CHECKED)?.filter(|checked| checked.format == FORMAT);
         let fault_cleared = checked.is_some_and(|checked| checked.key == identity.key);
@@ -162,11 +169,13 @@ impl DirOwner<'_> {
         if names.iter().any(|name| !IGNORED_FILES.iter().any(|allowed| name == allowed)) {
             return Err(ClaimError::Foreign);
         }
+
         if let Some(dir) = was_here
             && !names.iter().any(|name| name == IS_NEW)
         {
             return Err(ClaimError::Missing { dir, there: true, path: path.to_owned() });
         }
+
         let key = uuid::Builder::from_random_bytes(rand::random()).into_uuid();
         let identity =
             DirIdentity { format: FORMAT, cluster: self.cluster, node: self.node, key, dir: None };
@@ -213,6 +222,7 @@ impl FsckMarker {
         Self { format: FORMAT, key, checked_at_ms }
     }
 
+    /// Stores the marker in the chunk directory at `path`, durably.
     pub(crate) fn write(&self, path: &Path) -> io::Result<()> {
         write_atomically(path, CHECKED, &toml::to_string(self).map_err(io::Error::other)?)
     }
@@ -231,8 +241,8 @@ impl ClaimedDir {
         }
     }
 
-    /// To be called once the cluster knows that the fault is fixed, and before the first write: the marker must not cover a
-    /// later fault.
+    /// To be called once the cluster knows that the fault is fixed, and before the first write: the
+    /// marker must not cover a later fault.
     pub(crate) fn remove_fsck_marker(&self) -> io::Result<()> {
         remove_file_if_exists(&self.path, CHECKED)
     }
@@ -266,8 +276,9 @@ pub(crate) fn write_atomically(dir: &Path, file: &str, text: &str) -> io::Result
     write_with_mode(dir, file, text, 0o666)
 }
 
-/// The same for a file that only its owner may read.
+/// Replaces a file atomically and durably, and lets only its owner read it.
 pub(crate) fn write_secret(dir: &Path, file: &str, text: &str) -> io::Result<()> {
+    // A leftover file would keep the mode that it has.
     remove_file_if_exists(dir, &format!("{file}.new"))?;
     write_with_mode(dir, file, text, 0o600)
 }

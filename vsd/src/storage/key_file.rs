@@ -1,4 +1,5 @@
-//! The file of `storage.key_file`: a key on each line, as 64 hexadecimal digits. The last one encrypts. `#` begins a comment.
+//! The file of `storage.key_file`: a key on each line, as 64 hexadecimal digits. The last one
+//! encrypts. `#` begins a comment.
 
 use std::{
     fs,
@@ -17,19 +18,28 @@ use crate::config::StorageConfig;
 /// As in `LoadCredential=storage-key:/etc/vsd.key`.
 const CREDENTIAL: &str = "storage-key";
 
+pub(crate) const LOST_KEY_HINT: &str =
+    "if the key is lost for good, go on without what it encrypts: `vsd lost-key`";
+
+/// The key file that the configuration names, or else systemd's credential if there is one.
 pub(crate) fn key_file(storage: &StorageConfig) -> Option<PathBuf> {
-    let credential = || {
-        Some(Path::new(&std::env::var_os("CREDENTIALS_DIRECTORY")?).join(CREDENTIAL))
-            .filter(|file| file.exists())
-    };
-    Some(storage.key_file.clone()).filter(|file| !file.as_os_str().is_empty()).or_else(credential)
+    if !storage.key_file.as_os_str().is_empty() {
+        return Some(storage.key_file.clone());
+    }
+
+    let credentials = std::env::var_os("CREDENTIALS_DIRECTORY")?;
+    let file = Path::new(&credentials).join(CREDENTIAL);
+    file.exists().then_some(file)
 }
 
-/// Empty if the node does not encrypt.
+/// The node's keys. There are none if it does not use encryption at rest.
 pub(crate) fn load_keys(storage: &StorageConfig) -> Result<KeyRing, Failure> {
-    key_file(storage).map_or(Ok(KeyRing::default()), |file| read_keys(&file).map(|(_, keys)| keys))
+    let Some(file) = key_file(storage) else { return Ok(KeyRing::default()) };
+    let (_, keys) = read_keys(&file)?;
+    Ok(keys)
 }
 
+/// The keys for one chunk directory. A directory in `storage.plain_dirs` uses them only to read.
 pub(crate) fn keys_of_dir(storage: &StorageConfig, keys: &KeyRing, dir: &Path) -> KeyRing {
     let is_plain = storage
         .plain_dirs
@@ -44,21 +54,25 @@ pub(crate) fn read_keys(file: &Path) -> Result<(String, KeyRing), Failure> {
         Failure::new(ErrorCode::Config, format!("cannot use the key file {}", file.display()))
             .because(why)
             .hint(format!(
-                "restore it from your copy; if nothing is encrypted yet: `vsd new-key {}`",
+                "restore it from your copy; if nothing is encrypted yet: `vsd new-key {}`; \
+                 {LOST_KEY_HINT}",
                 shell_quote_path(file)
             ))
     };
     let text = fs::read_to_string(file).map_err(|error| refused(error.to_string()))?;
-    let lines = text
-        .trim_start_matches('\u{feff}')
-        .lines()
-        .map(|line| line.split('#').next().unwrap_or_default().trim());
-    let key = |(line, nth): (&str, usize)| match line.to_ascii_lowercase().parse() {
-        Ok(Hash(secret)) => Ok(StorageKey::new(&secret)),
-        Err(_) => Err(refused(format!("line {nth} is not 64 hexadecimal digits"))),
-    };
-    let keys: Vec<_> =
-        lines.zip(1..).filter(|(line, _)| !line.is_empty()).map(key).collect::<Result<_, _>>()?;
+
+    let mut keys = Vec::new();
+    for (line, nth) in text.trim_start_matches('\u{feff}').lines().zip(1_usize..) {
+        let line = line.split('#').next().unwrap_or_default().trim();
+        if line.is_empty() {
+            continue;
+        }
+        match line.to_ascii_lowercase().parse() {
+            Ok(Hash(secret)) => keys.push(StorageKey::new(&secret)),
+            Err(_) => return Err(refused(format!("line {nth} is not 64 hexadecimal digits"))),
+        }
+    }
+
     if keys.is_empty() {
         Err(refused("it has no key".to_owned()))
     } else {

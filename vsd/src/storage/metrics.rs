@@ -17,7 +17,6 @@ use crate::metrics::{Histogram, Metrics, Value};
 /// A metric of each directory, and of the node as their sum.
 struct DirMetric {
     name: &'static str,
-
     help: &'static str,
     of: fn(&Stats) -> u64,
 }
@@ -78,6 +77,7 @@ const DIR_COUNTERS: &[DirCounter] = &[
 ];
 
 impl<D: Disk + 'static> ChunkStore<D> {
+    /// Adds the metrics of the node's chunk directories to `to`.
     pub(crate) fn metrics(&self, to: &mut Metrics) {
         let stats = self.stats();
 
@@ -96,16 +96,18 @@ impl<D: Disk + 'static> ChunkStore<D> {
             || stats.iter().map(|(dir, stats)| (*dir, u64::from(stats.read_only_reason.is_none())));
         let help = "1 while chunks can be stored.";
         to.total("writable", help, writable().map(|(_, one)| one).max().unwrap_or(0));
-        to.per_dir("writable", "1 while the data directory takes writes.", writable());
+        to.per_dir("writable", "1 while the chunk directory takes writes.", writable());
+
         let slow = self.dirs().iter().map(|dir| (dir.id(), u64::from(dir.is_slow())));
         to.per_dir("slow", "1 while its disk does not answer in time.", slow);
         let queued = self.dirs().iter().map(|dir| (dir.id(), dir.queued() as u64));
         to.per_dir("queued", "Changes that wait for the writer.", queued);
         to.total(
             "dirs_lost",
-            "Data directories that are not in use.",
+            "Chunk directories that are not in use.",
             self.unusable_dirs().len() as u64,
         );
+
         let spaces = || stats.iter().filter_map(|(dir, stats)| Some((*dir, stats.space?)));
         let (total, free) = self.space();
         to.total("disk_bytes", "Size of the file systems.", total);
@@ -144,11 +146,13 @@ impl<D: Disk + 'static> ChunkStore<D> {
             }
         }
         to.by("outcome", "gets_total", "", [("absent", self.gets_absent.load(Relaxed))]);
+
         let read =
             || self.dirs().iter().map(|dir| (dir.id(), dir.counters.get_bytes.load(Relaxed)));
         let help = "Bytes of chunks read.";
         to.total("get_bytes_total", help, read().map(|(_, bytes)| bytes).sum());
         to.per_dir("get_bytes_total", help, read());
+
         for (name, help, of) in DIR_COUNTERS {
             to.per_dir(name, help, self.dirs().iter().map(|dir| (dir.id(), count(dir, *of))));
         }
@@ -167,6 +171,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
                 sum: Duration::from_micros(histogram.total_us.load(Relaxed)).as_secs_f64(),
                 buckets,
             });
+
             to.push(
                 "dir_put_seconds",
                 "From a PUT being queued to its answer.",

@@ -6,7 +6,7 @@ use std::{
 };
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
-use vs_core::limit::CHUNK_BYTES_MAX;
+use vs_core::{limit::CHUNK_BYTES_MAX, sync::lock};
 use vsd_core::{
     gc::fence::DeleteDecision,
     storage::{
@@ -31,6 +31,7 @@ pub(crate) struct UnneededChunk {
 }
 
 impl UnneededChunk {
+    /// The decision that the fence checks before the delete begins.
     pub(crate) fn decision(&self) -> DeleteDecision {
         DeleteDecision { asset: self.key.asset, index: self.decided_at }
     }
@@ -91,6 +92,7 @@ struct QueueState<D: Disk> {
 #[derive(Debug)]
 pub(crate) struct QueueClosed;
 
+/// The requests that wait for a directory's writer thread.
 #[derive(Debug)]
 pub(crate) struct WriteQueue<D: Disk> {
     waiting: Mutex<QueueState<D>>,
@@ -176,7 +178,7 @@ impl<D: Disk> WriteQueue<D> {
 
     /// Every change is a single call, so a panic elsewhere leaves it consistent.
     fn waiting(&self) -> MutexGuard<'_, QueueState<D>> {
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.waiting)
     }
 }
 
@@ -184,7 +186,9 @@ impl<D: Disk> QueueState<D> {
     /// The first change and those right behind it that may share its fsync.
     fn group(&mut self, first: WriteOp, answer: ReplySender) -> WriterJob<D> {
         let mut bytes = first.payload_bytes();
-        let (mut ops, mut answers) = (vec![first], vec![answer]);
+        let mut ops = vec![first];
+        let mut answers = vec![answer];
+        // Another change is taken only while even the longest chunk would fit.
         while bytes + CHUNK_BYTES_MAX <= BATCH_BYTES_MAX
             && let Some((WriteRequest::Write(..), _)) = self.requests.front()
         {
@@ -204,7 +208,8 @@ impl<D: Disk> QueueState<D> {
         first: UnneededChunk,
         answer: ReplySender<DeleteOutcome>,
     ) -> WriterJob<D> {
-        let (mut deletes, mut answers) = (vec![first], vec![answer]);
+        let mut deletes = vec![first];
+        let mut answers = vec![answer];
         while let Some((WriteRequest::DeleteUnneeded(..), _)) = self.requests.front() {
             let Some((WriteRequest::DeleteUnneeded(unneeded, answer), _)) =
                 self.requests.pop_front()

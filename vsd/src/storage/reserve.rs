@@ -1,8 +1,9 @@
-//! Disk space kept for the metadata, and released when something else has filled the disk: without it the node could not
-//! even take a command to delete.
+//! Disk space kept for the metadata, and released when something else has filled the disk: without
+//! it the node could not even take a command to delete.
 //!
-//! The reserve is a preallocated file, `reserve` in the metadata folder. It is removed only when the disk is full: what is
-//! released earlier, others fill as well.
+//! The reserve is a preallocated file, `reserve` in the metadata folder. It is removed only when
+//! the disk is full: if it were released earlier, whatever fills the disk would take that space
+//! too.
 
 use std::{
     fs::{self, File},
@@ -24,7 +25,8 @@ use crate::metrics::Metrics;
 
 /// Enough for thousands of commands and a snapshot of a small library.
 const RESERVE_BYTES: u64 = 64 << 20;
-/// A file system smaller than this many times the reserve has none: chunks would take what is released.
+/// A file system smaller than this many times the reserve has none: chunks would take what is
+/// released.
 const DISK_TO_RESERVE_MIN: u64 = 25;
 /// The disk counts as full below this.
 const RELEASE_BELOW_BYTES: u64 = 8 << 20;
@@ -33,6 +35,7 @@ const ALLOCATE_ABOVE_BYTES: u64 = 4 * RESERVE_BYTES;
 const POLL: Duration = Duration::from_millis(250);
 const POLLS_PER_MEASUREMENT: u32 = 20;
 
+/// The reserve file of a metadata folder.
 #[derive(Debug)]
 pub(crate) struct MetaReserve {
     path: PathBuf,
@@ -49,17 +52,19 @@ enum ReserveAction {
 
 /// What to do on a file system of `total` bytes of which `free` are free.
 fn next_action(total: u64, free: u64, is_held: bool) -> ReserveAction {
-    match is_held {
-        true if free < RELEASE_BELOW_BYTES => ReserveAction::Release,
-        false if free >= ALLOCATE_ABOVE_BYTES && total >= DISK_TO_RESERVE_MIN * RESERVE_BYTES => {
-            ReserveAction::Allocate
-        }
-        _ => ReserveAction::Nothing,
+    let is_large_enough = total >= DISK_TO_RESERVE_MIN * RESERVE_BYTES;
+    if is_held && free < RELEASE_BELOW_BYTES {
+        ReserveAction::Release
+    } else if !is_held && free >= ALLOCATE_ABOVE_BYTES && is_large_enough {
+        ReserveAction::Allocate
+    } else {
+        ReserveAction::Nothing
     }
 }
 
 impl MetaReserve {
-    /// The reserve of a metadata folder. If the disk is full it is released at once, so that the metadata can be opened.
+    /// The reserve of a metadata folder. If the disk is full it is released at once, so that the
+    /// metadata can be opened.
     pub(crate) fn open(meta: &Path) -> Self {
         let path = meta.join("reserve");
         let held_bytes = disk_bytes(&path);
@@ -84,6 +89,7 @@ impl MetaReserve {
         }
     }
 
+    /// The disk space that the reserve holds; 0 while it is released.
     pub(crate) fn held_bytes(&self) -> u64 {
         self.held_bytes.load(Relaxed)
     }
@@ -101,15 +107,14 @@ impl MetaReserve {
         );
     }
 
+    /// Releases or allocates the reserve, as the free disk space requires.
     fn adjust(&self) {
         let Some(folder) = self.path.parent() else { return };
         let Ok(stat) = statvfs(folder) else { return };
-        let bytes = |blocks: u64| blocks * stat.fragment_size();
-        match next_action(
-            bytes(stat.blocks()),
-            bytes(stat.blocks_available()),
-            self.held_bytes.load(Relaxed) > 0,
-        ) {
+        let total = stat.blocks() * stat.fragment_size();
+        let free = stat.blocks_available() * stat.fragment_size();
+
+        match next_action(total, free, self.held_bytes() > 0) {
             ReserveAction::Nothing => {}
             ReserveAction::Release => match fs::remove_file(&self.path) {
                 Ok(()) => {
@@ -144,17 +149,19 @@ fn allocate(path: &Path) -> io::Result<()> {
         allocated => allocated.map_err(io::Error::from),
     };
     allocated.and_then(|()| file.sync_all()).inspect_err(|_| {
+        // A partial reserve is of no use. The first error is the one to report.
         let _ = fs::remove_file(path);
     })
 }
 
 /// Takes the space by writing to it, with random bytes because the file system may compress.
 fn fill(mut file: &File) -> io::Result<()> {
-    let mut piece = vec![0; 1 << 20];
-    (0..RESERVE_BYTES >> 20).try_for_each(|_| {
-        rand::fill(&mut piece[..]);
-        file.write_all(&piece)
-    })
+    let mut buffer = vec![0; 1 << 20];
+    for _ in 0..RESERVE_BYTES >> 20 {
+        rand::fill(&mut buffer[..]);
+        file.write_all(&buffer)?;
+    }
+    Ok(())
 }
 
 /// Disk space of a file, or of everything in a folder.

@@ -1,7 +1,7 @@
 //! The node's chunks: its chunk directories as one.
 //!
-//! A chunk is in one directory. If that directory fails, another one may get the chunk too: reads take any good copy, and
-//! deletes remove all.
+//! A chunk is in one directory. If that directory fails, another one may get the chunk too: reads
+//! take any good copy, and deletes remove all.
 //!
 //! Invariants:
 //! - A directory that is full, read-only, failed or slow does not affect the others.
@@ -14,7 +14,7 @@ use std::{
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::{
-        Arc, Mutex, PoisonError,
+        Arc, Mutex,
         atomic::{AtomicU64, Ordering::Relaxed},
         mpsc::{self, RecvTimeoutError},
     },
@@ -29,10 +29,10 @@ use vs_core::{
     hash::{ChunkHash, Hash},
     id::{AssetId, DirId},
     state::ReplicaState,
+    sync::lock,
 };
 use vsd_core::storage::{
-    ChunkKey, ChunkReadError, Disk, Put, ReadOnlyReason, Stats, VerifiedChunk, WriteError, WriteOp,
-    WriteOutcome,
+    ChunkKey, ChunkReadError, Disk, Put, ReadOnlyReason, Stats, WriteError, WriteOp, WriteOutcome,
     directories::{DirCandidate, WritePreference, rank_dirs, replica_state},
 };
 
@@ -96,20 +96,32 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// Serves from these directories. [`Self::warnings`] names the unusable ones.
     pub(crate) fn new(dirs: Vec<Directory<D>>, unusable: Vec<UnusableDir>) -> io::Result<Self> {
         let dirs: Arc<[_]> = dirs.into();
-        let monitors = (0..dirs.len()).map(|at| {
-            let (watched, (stop, stopped)) = (Arc::clone(&dirs), mpsc::channel());
-            let monitor = thread::Builder::new().name(format!("watch-{}", watched[at].id()));
-            Ok((stop, monitor.spawn(move || monitor_dir(&watched[at], &stopped))?))
-        });
-        let monitors = Mutex::new(monitors.collect::<io::Result<_>>()?);
-        let (gc_fence, checks) = (Arc::default(), Semaphore::new(CHECKS_MAX));
-        Ok(Self { dirs, unusable, gc_fence, checks, gets_absent: AtomicU64::new(0), monitors })
+
+        let mut monitors = Vec::new();
+        for at in 0..dirs.len() {
+            let watched = Arc::clone(&dirs);
+            let (stop, stopped) = mpsc::channel();
+            let monitor = thread::Builder::new()
+                .name(format!("watch-{}", watched[at].id()))
+                .spawn(move || monitor_dir(&watched[at], &stopped))?;
+            monitors.push((stop, monitor));
+        }
+
+        Ok(Self {
+            dirs,
+            unusable,
+            gc_fence: Arc::default(),
+            checks: Semaphore::new(CHECKS_MAX),
+            gets_absent: AtomicU64::new(0),
+            monitors: Mutex::new(monitors),
+        })
     }
 
     pub(crate) fn dirs(&self) -> &[Directory<D>] {
         &self.dirs
     }
 
+    /// The directories, for a thread that keeps a reference of its own.
     pub(crate) fn dirs_shared(&self) -> &Arc<[Directory<D>]> {
         &self.dirs
     }
@@ -119,14 +131,11 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     /// Stores a chunk; durable when this returns.
-    pub(crate) async fn put(
-        &self,
-        asset: AssetId,
-        chunk: VerifiedChunk,
-    ) -> Result<WriteOutcome, WriteError> {
-        let put = Put { asset, chunk };
+    pub(crate) async fn put(&self, put: Put) -> Result<WriteOutcome, WriteError> {
         let mut order = self.put_candidates(&put.key());
         order.retain(|dir| !dir.is_lost());
+
+        // A write that stalls is left running while the next directory is tried.
         let mut failure = None;
         let mut slow = Vec::new();
         for (nth, dir) in order.iter().enumerate() {
@@ -143,13 +152,15 @@ impl<D: Disk + 'static> ChunkStore<D> {
                 }
             }
         }
-        // all others refused it: a slow disk may still store it
+
+        // All other directories have refused the chunk, but a slow disk may still store it.
         for writing in slow {
             match writing.await {
                 Ok(outcome) => return Ok(outcome),
                 Err(error) => failure = Some(more_specific(failure, error)),
             }
         }
+
         let refusal = || {
             self.stats()
                 .into_iter()
@@ -180,8 +191,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
         self.gc_fence.watch()
     }
 
-    /// Records that a node with the state at this index stores or checks chunks of the asset. To be called before the PUT
-    /// is queued; before a check, [`Self::wait_for_deletes`] follows.
+    /// Records that a node with the state at this index stores or checks chunks of the asset. To be
+    /// called before the PUT is queued; before a check, [`Self::wait_for_deletes`] follows.
     pub(crate) fn record_sender_index(&self, asset: AssetId, index: u64) {
         self.gc_fence.record_sender_index(asset, index);
     }
@@ -191,8 +202,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
         timeout(READ_WAIT, self.gc_fence.wait_for_deletes(asset)).await.is_ok()
     }
 
-    /// Deletes chunks that are not needed by the state at `decided_at`, unless a newer index of their asset was recorded.
-    /// Durable when this returns. Failures are counted.
+    /// Deletes chunks that are not needed by the state at `decided_at`, unless a newer index of
+    /// their asset was recorded. Durable when this returns. Failures are counted.
     pub(crate) async fn delete_unneeded(&self, keys: &[ChunkKey], decided_at: u64) -> GcStats {
         let copies =
             keys.iter().flat_map(|key| self.dirs_with(key).into_iter().map(move |dir| (dir, *key)));
@@ -205,6 +216,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
                 () = dir.wait_for_stall() => (None, bytes),
             }
         }));
+
         let mut sum = GcStats::default();
         for (deleted, bytes) in answers.await {
             match deleted {
@@ -232,7 +244,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
         holders
     }
 
-    /// Waits for permission to read a chunk. [`ChunkReadError::Io`] when its disk is too busy or slow.
+    /// Waits for permission to read a chunk. [`ChunkReadError::Io`] when its disk is too busy or
+    /// slow.
     pub(crate) async fn begin_read(
         &self,
         asset: AssetId,
@@ -248,6 +261,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
                 return Ok(PendingRead { key, bytes, dir, slot, others: holders.collect() });
             }
         }
+
         if found {
             return Err(ChunkReadError::Io(io::Error::new(
                 io::ErrorKind::TimedOut,
@@ -258,8 +272,24 @@ impl<D: Disk + 'static> ChunkStore<D> {
         Err(ChunkReadError::NotFound)
     }
 
-    /// The bytes of a chunk as they were written. The caller checks their hash (INT-1).
-    #[cfg(test)]
+    /// A chunk for this node's own use, checked by its CRC-32C (INT-1). `None` if it has no intact
+    /// copy, or if the disk is slow, so that another node would answer sooner.
+    pub(crate) async fn read_own_copy(&self, asset: AssetId, hash: ChunkHash) -> Option<Bytes> {
+        let key = ChunkKey { hash, asset };
+        let dir = *self.dirs_with(&key).first()?;
+        if dir.is_slow() || dir.reader().is_known_damaged(&key) {
+            return None;
+        }
+
+        tokio::select! {
+            read = self.get(asset, hash) => {
+                read.inspect_err(|error| tracing::warn!(%asset, %hash, "{error}")).ok()
+            }
+            () = dir.wait_for_stall() => None,
+        }
+    }
+
+    /// The bytes of a chunk as they were written.
     pub(crate) async fn get(
         &self,
         asset: AssetId,
@@ -277,12 +307,10 @@ impl<D: Disk + 'static> ChunkStore<D> {
         let key = ChunkKey { hash, asset };
         let mut outcome = Err(ChunkReadError::NotFound);
         for dir in self.dirs_with(&key) {
-            let busy = || ChunkReadError::Io(io::ErrorKind::TimedOut.into());
-            let slot = timeout(READ_WAIT, dir.acquire_read()).await.ok().flatten();
-            outcome = match slot {
-                Some(slot) => Ok(dir.check(slot, key).await?),
-                None => return Err(busy()),
+            let Ok(Some(slot)) = timeout(READ_WAIT, dir.acquire_read()).await else {
+                return Err(ChunkReadError::Io(io::ErrorKind::TimedOut.into()));
             };
+            outcome = Ok(dir.check(slot, key).await?);
         }
         outcome
     }
@@ -293,14 +321,17 @@ impl<D: Disk + 'static> ChunkStore<D> {
         let is_bad =
             |dir: &Directory<D>| dir.reader().is_known_damaged(key) || dir.reader().is_suspect(key);
         let is_good = |dir: &&Directory<D>| !dir.is_lost() && !is_bad(dir);
-        match holders.iter().any(is_good) {
-            true => ReplicaState::Stored,
-            false if holders.is_empty() => ReplicaState::Missing,
-            false => ReplicaState::Damaged,
+        if holders.iter().any(is_good) {
+            ReplicaState::Stored
+        } else if holders.is_empty() {
+            ReplicaState::Missing
+        } else {
+            ReplicaState::Damaged
         }
     }
 
-    /// The status of a chunk by reading it from the device: one good copy is enough. Requests of players go first.
+    /// The status of a chunk by reading it from the device: one good copy is enough. Requests of
+    /// players go first.
     pub(crate) async fn check_any_copy(&self, key: &ChunkKey) -> ReplicaState {
         let mut found = ReplicaState::default();
         for dir in self.dirs_with(key) {
@@ -308,6 +339,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
                 found = found.merge(ReplicaState::Damaged);
                 continue;
             }
+
             let Ok(_turn) = self.checks.acquire().await else { return ReplicaState::Unknown };
             dir.wait_until_idle().await;
             let slot = timeout(READ_WAIT, dir.acquire_read()).await.ok().flatten();
@@ -315,6 +347,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
                 found = found.merge(ReplicaState::Unknown);
                 continue;
             };
+
             let checked = dir.check(slot, *key).await;
             found = found.merge(replica_state(&checked, dir.reader().is_suspect(key)));
             if found == ReplicaState::Stored {
@@ -330,7 +363,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
         self.dirs.iter().find_map(|dir| dir.reader().chunk_bytes(&key))
     }
 
-    /// Up to `max` keys after `after` whose hash begins with a number in `leading`, in order, each once.
+    /// Up to `max` keys after `after` whose hash begins with a number in `leading`, in order, each
+    /// once.
     pub(crate) fn list(
         &self,
         leading: &RangeInclusive<u64>,
@@ -342,7 +376,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
         all.into_iter().take(max).collect()
     }
 
-    /// Up to `max` keys after `after` of chunks that were found damaged and not repaired since, in order, each once.
+    /// Up to `max` keys after `after` of chunks that were found damaged and not repaired since, in
+    /// order, each once.
     pub(crate) fn damaged(&self, after: Option<ChunkKey>, max: usize) -> Vec<ChunkKey> {
         let all: BTreeSet<_> =
             self.dirs.iter().flat_map(|dir| dir.reader().damaged(after, max)).collect();
@@ -354,7 +389,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
         self.dirs.iter().map(|dir| (dir.id(), dir.stats())).collect()
     }
 
-    /// Changes whenever a directory is added, removed, lost, read-only, or found damaged at its opening.
+    /// Changes whenever a directory is added, removed, lost, read-only, or found damaged at its
+    /// opening.
     pub(crate) fn dirs_fingerprint(&self) -> u64 {
         let mut input = Vec::new();
         for (dir, stats) in self.stats() {
@@ -365,7 +401,8 @@ impl<D: Disk + 'static> ChunkStore<D> {
         Hash::of(&input).leading_u64()
     }
 
-    /// Total and free bytes of all disks. Directories on the same disk count once; a read-only one has nothing free.
+    /// Total and free bytes of all disks. Directories on the same disk count once; a read-only one
+    /// has nothing free.
     pub(crate) fn space(&self) -> (u64, u64) {
         let mut disks = BTreeSet::new();
         let own =
@@ -374,10 +411,12 @@ impl<D: Disk + 'static> ChunkStore<D> {
         usable.fold((0, 0), |(total, free), usable| (total + usable.total, free + usable.free))
     }
 
-    /// How many more bytes of chunks fit, if all disk spaces are known. Directories on the same disk count once.
+    /// How many more bytes of chunks fit, if all disk spaces are known. Directories on the same
+    /// disk count once.
     pub(crate) fn room_bytes(&self) -> Option<u64> {
         let mut disks = BTreeMap::new();
         for dir in self.dirs.iter() {
+            // A directory whose device is not known counts as a disk of its own.
             let disk = disks.entry(dir.device().ok_or(dir.id())).or_insert(0);
             *disk = dir.room_bytes()?.max(*disk);
         }
@@ -403,7 +442,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// Ok if chunks can be stored; with warnings in any case.
     pub(crate) fn ready(&self) -> Result<Vec<String>, Vec<String>> {
-        let notes = self.warnings();
+        let notes = [self.faults(), self.warnings()].concat();
         if self.stats().iter().any(|(_, stats)| stats.read_only_reason.is_none()) {
             Ok(notes)
         } else {
@@ -413,27 +452,41 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// Warnings for an operator.
     pub(crate) fn warnings(&self) -> Vec<String> {
+        let mut warnings: Vec<_> = self.dirs.iter().flat_map(Directory::warnings).collect();
+        let corrupt_reads: u64 = self.stats().iter().map(|(_, stats)| stats.corrupt_reads).sum();
+        if corrupt_reads > 0 {
+            warnings.push(format!("read {corrupt_reads} bad chunks since it started"));
+        }
+        warnings
+    }
+
+    /// What keeps directories from working.
+    pub(crate) fn faults(&self) -> Vec<String> {
         let unusable = self
             .unusable
             .iter()
             .map(|unusable| format!("{} is not in use: {}", unusable.path.display(), unusable.why));
-        unusable.chain(self.dirs.iter().flat_map(Directory::warnings)).collect()
+        unusable.chain(self.dirs.iter().flat_map(Directory::faults)).collect()
     }
 }
 
 impl<D: Disk> ChunkStore<D> {
-    /// Takes no more changes, finishes those queued, and seals the current superblocks. Blocks until then.
+    /// Takes no more changes, finishes those queued, and seals the current superblocks. Blocks
+    /// until then.
     pub(crate) fn shutdown(&self) {
         thread::scope(|scope| {
             for dir in self.dirs.iter() {
                 scope.spawn(|| dir.shutdown());
             }
         });
-        let monitors =
-            std::mem::take(&mut *self.monitors.lock().unwrap_or_else(PoisonError::into_inner));
+
+        let monitors = std::mem::take(&mut *lock(&self.monitors));
         let (stops, monitors): (Vec<_>, Vec<_>) = monitors.into_iter().unzip();
         drop(stops);
-        monitors.into_iter().for_each(|monitor| drop(monitor.join()));
+        for monitor in monitors {
+            // A panic was already reported where it happened.
+            drop(monitor.join());
+        }
     }
 }
 
@@ -445,6 +498,7 @@ impl<D: Disk> Drop for ChunkStore<D> {
 }
 
 impl<D: Disk + 'static> PendingRead<'_, D> {
+    /// The length of the chunk.
     pub(crate) fn bytes(&self) -> u32 {
         self.bytes
     }
@@ -464,7 +518,7 @@ impl<D: Disk + 'static> PendingRead<'_, D> {
     }
 }
 
-/// Of two errors for a put the one that says more.
+/// Of two errors of a put, the one that tells the caller more.
 fn more_specific(former: Option<WriteError>, latter: WriteError) -> WriteError {
     let rank = |error: &WriteError| match error {
         WriteError::Full => 2,

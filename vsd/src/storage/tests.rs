@@ -26,7 +26,9 @@ use super::{
     disk::RealDisk,
     store::ChunkStore,
 };
-use crate::{commands::routers::node_router as router, metrics::Metrics, port::probes::Probes};
+use crate::{
+    commands::routers::node_router as router, metrics::Metrics, operations::probes::Probes,
+};
 
 fn config() -> EngineConfig {
     EngineConfig::new(DirId(1), [1; 32])
@@ -39,13 +41,26 @@ fn open(path: &Path, config: EngineConfig) -> (Arc<ChunkStore>, Router) {
     let scraped = Arc::clone(&store);
     let ready = Arc::new(|| Err(vec!["still joining".to_owned()]));
     let probes = Probes {
-        problems: Arc::new(|| Box::pin(std::future::ready(Ok(Vec::new())))),
+        problems: Arc::new(|_| Box::pin(std::future::ready(Ok(Vec::new())))),
         ready,
         metrics: Arc::new(move || {
             Box::pin(std::future::ready(Metrics::of(|to| scraped.metrics(to))))
         }),
     };
-    (Arc::clone(&store), router(store, vs_core::id::NodeId(1), probes))
+    (Arc::clone(&store), router(store, vs_core::id::NodeId(1), Arc::new(NothingDerived), probes))
+}
+
+#[derive(Debug)]
+struct NothingDerived;
+
+impl super::http::ChunkRebuilder for NothingDerived {
+    fn rebuild(
+        &self,
+        _: AssetId,
+        _: Hash,
+    ) -> futures::future::BoxFuture<'static, Result<Option<Bytes>, vs_core::error::Failure>> {
+        Box::pin(async { Ok(None) })
+    }
 }
 
 struct Answer {
@@ -120,7 +135,7 @@ async fn concurrent_puts_share_fsyncs() {
         let (store, bytes) = (Arc::clone(&store), Bytes::from(vec![name; 100_000]));
         let chunk =
             VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("the hash matches");
-        tokio::spawn(async move { store.put(AssetId(1), chunk).await })
+        tokio::spawn(async move { store.put(vsd_core::storage::Put::new(AssetId(1), chunk)).await })
     };
     let tasks: Vec<_> = (0..64).map(|name| put(name % 32)).collect();
     let mut created = 0;

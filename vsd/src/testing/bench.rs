@@ -1,5 +1,5 @@
-//! Daemon internals for benchmarks: a standalone storage directory for `benches/store`, and a client that forwards
-//! commands to the leader for `benches/cluster`.
+//! Daemon internals for benchmarks: a standalone storage directory for `benches/store`, and a
+//! client that forwards commands to the leader for `benches/cluster`.
 
 use std::{io, path::Path, sync::Arc};
 

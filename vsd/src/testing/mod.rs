@@ -1,7 +1,4 @@
-//! Test support: `vsd dev`, network, disk and memory faults, short waits, and benchmark hooks.
+//! What only tests and benchmarks use: short waits, and access to the parts that are measured.
 
 pub(crate) mod bench;
-pub(crate) mod dev;
-pub(crate) mod faults;
-pub(crate) mod faulty_disk;
 pub(crate) mod timing;

@@ -5,8 +5,8 @@ use std::env;
 use vs_core::error::{ErrorCode, Failure};
 use vsd_core::timing::Timing;
 
-/// This is a variable and no key of the configuration, so that the nodes of `vsd dev` inherit it and earlier builds in a
-/// mixed cluster ignore it.
+/// This is a variable and no key of the configuration, so that the nodes of `vsd dev` inherit it
+/// and earlier builds in a mixed cluster ignore it.
 const VARIABLE: &str = "VS_TEST_TIMING";
 
 pub(crate) fn timing_from_environment() -> Result<Timing, Failure> {

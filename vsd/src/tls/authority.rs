@@ -1,10 +1,11 @@
-//! The cluster's certificate authority. Every node has its key, and issues its own certificate with it.
+//! The cluster's certificate authority. Every node has its key, and issues its own certificate with
+//! it.
 
 use std::{fmt, sync::Arc, time::Duration};
 
 use rcgen::{
-    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
-    KeyUsagePurpose, date_time_ymd,
+    BasicConstraints, Certificate, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa,
+    Issuer, KeyPair, KeyUsagePurpose, date_time_ymd,
 };
 use rustls::{
     pki_types::{CertificateDer, PrivatePkcs8KeyDer, pem::PemObject},
@@ -17,10 +18,11 @@ use vs_core::id::NodeId;
 /// A certificate is valid for so long before and after it was issued, so that clocks may differ.
 const VALID_FOR: Duration = Duration::from_secs(30 * 86_400);
 
+/// The certificate and the private key of the cluster's authority.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Authority {
     name: String,
-    /// Both in PEM.
+    /// The certificate and the key are in PEM.
     pub(super) certificate: String,
     key: String,
 }
@@ -33,8 +35,8 @@ impl fmt::Debug for Authority {
 
 impl Authority {
     pub(super) fn generate() -> anyhow::Result<Self> {
-        let (name, key) =
-            (format!("V-Stack authority {:08x}", rand::random::<u32>()), KeyPair::generate()?);
+        let name = format!("V-Stack authority {:08x}", rand::random::<u32>());
+        let key = KeyPair::generate()?;
         Ok(Self {
             certificate: authority_params(&name).self_signed(&key)?.pem(),
             key: key.serialize_pem(),
@@ -46,40 +48,42 @@ impl Authority {
         Ok(CertificateDer::from_pem_slice(self.certificate.as_bytes())?)
     }
 
-    /// `hosts` are for browsers and other programs that check names.
-    pub(super) fn issue(
-        &self,
-        node: NodeId,
-        hosts: &[String],
-        now_ms: u64,
-    ) -> anyhow::Result<Arc<CertifiedKey>> {
-        let names = hosts
-            .iter()
-            .filter(|host| host.is_ascii() && !host.is_empty())
-            .cloned()
-            .chain([CLUSTER_NAME.to_owned()]);
-        let mut params = CertificateParams::new(names.collect::<Vec<_>>())?;
+    /// The certificate with which a node proves its id to other nodes and to our clients.
+    pub(super) fn issue(&self, node: NodeId, now_ms: u64) -> anyhow::Result<Arc<CertifiedKey>> {
+        let mut params = CertificateParams::new([CLUSTER_NAME.to_owned()])?;
         params.distinguished_name.push(DnType::CommonName, node.to_string());
         params.extended_key_usages =
             vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
-        params.use_authority_key_identifier_extension = true;
-        let (epoch, now) = (date_time_ymd(1970, 1, 1), Duration::from_millis(now_ms));
-        (params.not_before, params.not_after) =
-            (epoch + now.saturating_sub(VALID_FOR), epoch + now + VALID_FOR);
-        let (key, issuer) = (
-            KeyPair::generate()?,
-            Issuer::new(authority_params(&self.name), KeyPair::from_pem(&self.key)?),
-        );
-        let chain = vec![params.signed_by(&key, &issuer)?.into(), self.der()?];
+
+        let key = KeyPair::generate()?;
+        let chain = vec![self.sign(params, &key, now_ms, VALID_FOR)?.into(), self.der()?];
         Ok(Arc::new(CertifiedKey::from_der(
             chain,
             PrivatePkcs8KeyDer::from(key.serialize_der()).into(),
             &PROVIDER,
         )?))
     }
+
+    /// Signs a certificate that is valid from [`VALID_FOR`] before now until `lifetime` after now.
+    pub(super) fn sign(
+        &self,
+        mut params: CertificateParams,
+        key: &KeyPair,
+        now_ms: u64,
+        lifetime: Duration,
+    ) -> anyhow::Result<Certificate> {
+        let epoch = date_time_ymd(1970, 1, 1);
+        let now = Duration::from_millis(now_ms);
+        params.not_before = epoch + now.saturating_sub(VALID_FOR);
+        params.not_after = epoch + now + lifetime;
+        params.use_authority_key_identifier_extension = true;
+
+        let issuer = Issuer::new(authority_params(&self.name), KeyPair::from_pem(&self.key)?);
+        Ok(params.signed_by(key, &issuer)?)
+    }
 }
 
-/// It does not expire: clients know it by its hash.
+/// The authority's own certificate. It does not expire: clients know it by its hash.
 fn authority_params(name: &str) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name.push(DnType::CommonName, name);

@@ -1,9 +1,10 @@
-//! How this node accepts and makes connections. That is kept in `tls.toml`, because it is needed before the metadata.
+//! How this node accepts and makes connections. That is kept in `tls.toml`, because it is needed
+//! before the metadata.
 
 use std::{
     fs, io,
     path::PathBuf,
-    sync::{Arc, Mutex, PoisonError, RwLock},
+    sync::{Arc, Mutex, RwLock},
 };
 
 use rustls::{
@@ -28,11 +29,13 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::NodeId,
+    sync::{lock, read_lock, write_lock},
 };
 use vsd_core::meta::table::TlsStage;
 
 use super::{
     authority::{Authority, node_of},
+    browser,
     public::PublicCertificate,
 };
 use crate::{
@@ -52,7 +55,7 @@ struct TlsFile {
     authority: Authority,
 }
 
-/// How a connection came.
+/// Whether a connection uses TLS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Transport {
     Plain,
@@ -60,6 +63,7 @@ pub(crate) enum Transport {
     Tls(Option<NodeId>),
 }
 
+/// The certificates of this node, and the server configurations that use them.
 #[derive(Debug)]
 struct Issued {
     file: TlsFile,
@@ -67,11 +71,14 @@ struct Issued {
     node: NodeId,
     at_ms: u64,
     certificate: Arc<CertifiedKey>,
+    for_browsers: Arc<CertifiedKey>,
     for_cluster: Arc<ServerConfig>,
     /// It asks for no certificate, or browsers would ask their user.
     for_others: Arc<ServerConfig>,
 }
 
+/// The TLS state of this node: the cluster's authority, how far the switch to TLS has come, and the
+/// node's certificates.
 #[derive(Debug, Default)]
 pub(crate) struct NodeTls {
     data_dir: PathBuf,
@@ -80,18 +87,20 @@ pub(crate) struct NodeTls {
     issued: RwLock<Option<Arc<Issued>>>,
     /// Held while the file is changed.
     writing: Mutex<()>,
-    /// Cancelled once callers have to say who they are.
+    /// Cancelled once callers have to authenticate.
     pub(crate) open: CancellationToken,
 }
 
 impl NodeTls {
+    /// Reads `tls.toml`, if there is one, and issues a certificate for `node`.
     pub(crate) fn load(config: &Config, node: NodeId) -> Result<Arc<Self>, Failure> {
         let public = PublicCertificate::open(config)?.map(Arc::new);
-        let hosts = [config.own_hosts(), config.gateway.hosts.clone()].concat();
+        let hosts = config.certified_hosts();
         let tls = Self { data_dir: config.node.data_dir.clone(), hosts, public, ..Self::default() };
         if config.node.needs_tls() {
             tls.open.cancel();
         }
+
         match fs::read_to_string(tls.data_dir.join(TLS_FILE)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             text => tls.change(|| tls.issue(parse(&text?)?, node))?,
@@ -99,19 +108,29 @@ impl NodeTls {
         Ok(Arc::new(tls))
     }
 
+    /// Whether callers are still accepted without authentication.
     pub(crate) fn is_open(&self) -> bool {
         !self.open.is_cancelled()
     }
 
+    /// The hash of the authority's certificate, if the cluster has one.
     pub(crate) fn authority(&self) -> Option<Hash> {
         Some(self.issued()?.authority)
     }
 
+    /// The fingerprint of the certificate that is issued for browsers, as a browser shows it beside
+    /// its warning.
+    pub(crate) fn browser_fingerprint(&self) -> Option<Hash> {
+        Some(Hash::of(self.issued()?.for_browsers.cert.first()?))
+    }
+
+    /// How far the switch to TLS has come; `None` without an authority.
     pub(crate) fn stage(&self) -> Option<TlsStage> {
         Some(self.issued()?.file.stage)
     }
 
-    /// For a cluster with this authority: with this node's certificate, if it has one from there.
+    /// The credentials for calling a cluster with this authority. They include this node's
+    /// certificate if that authority issued it.
     pub(crate) fn credentials(&self, authority: Hash) -> Credentials {
         Credentials::of_node(
             authority,
@@ -132,22 +151,27 @@ impl NodeTls {
         })
     }
 
-    /// What a new node needs, with the authority's key.
+    /// The content of `tls.toml` for a new node, which includes the authority's key. Empty without
+    /// an authority.
     pub(crate) fn export(&self) -> String {
-        self.issued().and_then(|own| toml::to_string(&own.file).ok()).unwrap_or_default()
-    }
-
-    pub(crate) fn import(&self, text: &str, node: NodeId) -> Result<(), Failure> {
-        self.change(|| {
-            let file = parse(text)?;
-            self.store(
-                TlsFile { stage: file.stage.max(self.stage().unwrap_or(file.stage)), ..file },
-                node,
-            )
-            .map(drop)
+        let Some(own) = self.issued() else { return String::new() };
+        toml::to_string(&own.file).unwrap_or_else(|error| {
+            tracing::error!(%error, "cannot serialize the TLS authority for a new node");
+            String::new()
         })
     }
 
+    /// Stores what [`Self::export`] returned on another node. The stage never goes back.
+    pub(crate) fn import(&self, text: &str, node: NodeId) -> Result<(), Failure> {
+        self.change(|| {
+            let file = parse(text)?;
+            let stage = file.stage.max(self.stage().unwrap_or(file.stage));
+            self.store(TlsFile { stage, ..file }, node).map(drop)
+        })
+    }
+
+    /// Stores a later stage. Does nothing without an authority, or if the node has reached the
+    /// stage.
     pub(crate) fn raise_stage(&self, stage: TlsStage) -> Result<(), Failure> {
         self.change(|| match self.issued().filter(|own| own.file.stage < stage) {
             Some(own) => self.store(TlsFile { stage, ..own.file.clone() }, own.node).map(drop),
@@ -168,6 +192,8 @@ impl NodeTls {
         })
     }
 
+    /// Does the server's half of the TLS handshake. The requested server name decides whether the
+    /// caller gets the node's certificate or the one for browsers.
     pub(crate) async fn accept(&self, stream: TcpStream) -> io::Result<(NodeStream, Transport)> {
         let own = self.issued().ok_or(io::ErrorKind::Unsupported)?;
         let hello = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
@@ -176,17 +202,18 @@ impl NodeTls {
         } else {
             &own.for_others
         };
+
         let stream = hello.into_stream(config.clone()).await?;
         let node = stream.get_ref().1.peer_certificates().and_then(|chain| node_of(chain.first()?));
         Ok((Box::new(stream), Transport::Tls(node)))
     }
 
     fn issued(&self) -> Option<Arc<Issued>> {
-        self.issued.read().unwrap_or_else(PoisonError::into_inner).clone()
+        read_lock(&self.issued).clone()
     }
 
     fn change<T>(&self, change: impl FnOnce() -> anyhow::Result<T>) -> Result<T, Failure> {
-        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _writing = lock(&self.writing);
         change().map_err(|error| {
             Failure::new(
                 ErrorCode::DataDir,
@@ -205,30 +232,48 @@ impl NodeTls {
     }
 
     fn issue(&self, file: TlsFile, node: NodeId) -> anyhow::Result<()> {
-        let (root, stage, at_ms) = (file.authority.der()?, file.stage, wall_ms());
-        let (authority, certificate) =
-            (Hash::of(&root), file.authority.issue(node, &self.hosts, at_ms)?);
+        let root = file.authority.der()?;
+        let stage = file.stage;
+        let at_ms = wall_ms();
+        let authority = Hash::of(&root);
+        let certificate = file.authority.issue(node, at_ms)?;
+        let for_browsers =
+            browser::load_or_issue(&self.data_dir, &file.authority, &self.hosts, at_ms)?;
+
         let mut roots = RootCertStore::empty();
         roots.add(root)?;
         let members = Arc::new(Members(
             WebPkiClientVerifier::builder_with_provider(roots.into(), PROVIDER.clone()).build()?,
         ));
+
         let builder = ServerConfig::builder_with_provider(PROVIDER.clone())
             .with_safe_default_protocol_versions()?;
-        let own: Arc<dyn ResolvesServerCert> =
-            Arc::new(SingleCertAndKey::from(certificate.clone()));
+        let own = Arc::new(SingleCertAndKey::from(certificate.clone()));
+        let public: Arc<dyn ResolvesServerCert> = match &self.public {
+            Some(of_operator) => of_operator.clone(),
+            None => Arc::new(SingleCertAndKey::from(for_browsers.clone())),
+        };
         let [for_cluster, for_others] = [
-            builder.clone().with_client_cert_verifier(members).with_cert_resolver(own.clone()),
-            builder
-                .with_no_client_auth()
-                .with_cert_resolver(self.public.clone().map_or(own, |public| public)),
+            builder.clone().with_client_cert_verifier(members).with_cert_resolver(own),
+            builder.with_no_client_auth().with_cert_resolver(public),
         ]
         .map(|mut config| {
             config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
             Arc::new(config)
         });
-        let issued = Issued { file, authority, node, at_ms, certificate, for_cluster, for_others };
-        *self.issued.write().unwrap_or_else(PoisonError::into_inner) = Some(Arc::new(issued));
+
+        let issued = Issued {
+            file,
+            authority,
+            node,
+            at_ms,
+            certificate,
+            for_browsers,
+            for_cluster,
+            for_others,
+        };
+        *write_lock(&self.issued) = Some(Arc::new(issued));
+
         if stage >= TlsStage::Dialing {
             self.credentials(authority).install();
         }
@@ -244,7 +289,8 @@ fn parse(text: &str) -> anyhow::Result<TlsFile> {
     toml::from_str(text).map_err(|_| anyhow::anyhow!("it is damaged"))
 }
 
-/// Accepts no certificate, or one of the authority whatever its dates are.
+/// Accepts a client without a certificate, or with one that the authority issued, whatever its
+/// dates are.
 #[derive(Debug)]
 struct Members(Arc<dyn ClientCertVerifier>);
 

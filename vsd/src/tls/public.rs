@@ -3,7 +3,7 @@
 use std::{
     fs,
     path::PathBuf,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex},
 };
 
 use rustls::{
@@ -12,10 +12,14 @@ use rustls::{
     sign::CertifiedKey,
 };
 use vs_client::connect::tls::PROVIDER;
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    sync::lock,
+};
 
 use crate::config::Config;
 
+/// The certificate and key of `gateway.certificate` and `gateway.key`.
 #[derive(Debug)]
 pub(crate) struct PublicCertificate {
     files: [PathBuf; 2],
@@ -24,6 +28,7 @@ pub(crate) struct PublicCertificate {
 }
 
 impl PublicCertificate {
+    /// Loads the operator's certificate. Returns `None` if none is configured.
     pub(crate) fn open(config: &Config) -> Result<Option<Self>, Failure> {
         let files = [config.gateway.certificate.clone(), config.gateway.key.clone()];
         if files[0].as_os_str().is_empty() {
@@ -32,7 +37,7 @@ impl PublicCertificate {
         Ok(Some(Self { loaded: Mutex::new(load(&files)?), files }))
     }
 
-    /// In seconds since 1970.
+    /// When the certificate expires, in seconds since 1970.
     pub(crate) fn expires_at_s(&self) -> Option<u64> {
         let current = self.current();
         let (_, parsed) = x509_parser::parse_x509_certificate(current.cert.first()?).ok()?;
@@ -40,9 +45,9 @@ impl PublicCertificate {
     }
 
     fn current(&self) -> Arc<CertifiedKey> {
-        let mut loaded = self.loaded.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut loaded = lock(&self.loaded);
         if fs::read(&self.files[0]).is_ok_and(|text| text != loaded.0) {
-            // the two files are not replaced at the same moment
+            // The two files are not replaced at the same moment, so they may not match yet.
             match load(&self.files) {
                 Ok(new) => *loaded = new,
                 Err(failure) => tracing::warn!(%failure, "keeping the certificate from before"),
@@ -68,8 +73,14 @@ fn load([certificate, key]: &[PathBuf; 2]) -> Result<(Vec<u8>, Arc<CertifiedKey>
         ))
     };
     read().map_err(|error| {
-        Failure::new(ErrorCode::Config, format!("cannot use {} with {}", certificate.display(), key.display()))
-            .because(error)
-            .hint("gateway.certificate is the full chain and gateway.key its key, both in PEM and readable for vsd")
+        Failure::new(
+            ErrorCode::Config,
+            format!("cannot use {} with {}", certificate.display(), key.display()),
+        )
+        .because(error)
+        .hint(
+            "gateway.certificate is the full chain and gateway.key its key, both in PEM and \
+             readable for vsd",
+        )
     })
 }

@@ -1,7 +1,5 @@
 //! What a new upload is checked for before its first byte.
 
-use std::collections::BTreeMap;
-
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{UploadId, VideoId},
@@ -10,9 +8,10 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_core::{
-    access::routes::Need,
+    access::{caller::Caller, routes::Need},
+    derive::policy::is_deriving_on,
     meta::{
-        UploadBegin, View,
+        UploadAmendment, UploadBegin, View,
         table::{
             AssetRecord, OnDuplicate, Reason, Redundancy, Rejection, Scope, TrackOptions,
             UploadRecord, VideoAccess,
@@ -22,22 +21,21 @@ use vsd_core::{
 };
 
 use super::sessions::Uploader;
-use crate::{
-    caller::this_request,
-    meta::cluster_view::disk_usage,
-    rpc::{find_account, internal_error},
-};
+use crate::{meta::cluster_view::disk_usage, rpc::find_account};
 
 /// Longest file name that is kept, in characters.
 const FILE_NAME_CHARS_MAX: usize = 255;
 
+/// Parses a client's request into the command that begins the upload.
 pub(super) fn begin_command(
     uploader: &Uploader,
     request: v1::BeginRequest,
+    access: VideoAccess,
 ) -> Result<UploadBegin, Failure> {
-    let renditions =
-        Rendition::parse_list(&request.renditions)?.iter().map(Rendition::to_string).collect();
-    let access = access_of(&uploader.meta().local().view(), &request)?;
+    let state = uploader.meta().local();
+    let keeps_tus_metadata = state.view().upgrade()?.has_upload_changes();
+    let described = amendment_of(&request)?;
+
     let video = match request.video.as_str() {
         "" => VideoId::from_random(rand::random()),
         id => id.parse().map_err(|_| invalid(format!("`{id}` is not a video's id")))?,
@@ -47,42 +45,64 @@ pub(super) fn begin_command(
         v1::OnDuplicate::New => OnDuplicate::New,
         v1::OnDuplicate::Error => OnDuplicate::Error,
     };
-    let title = match request.title.trim() {
-        "" => title_of(&request.file_name),
-        title => title.to_owned(),
-    };
     let offered_sha256 =
         (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
+
     Ok(UploadBegin {
-        upload: upload_id(&request.upload)?,
+        upload: described.upload,
         video,
         access,
         node: uploader.node(),
         file_name: base_name(&request.file_name),
-        title,
-        description: request.description,
-        tags: request.tags.into_iter().map(|tag| (tag.key, tag.value)).collect::<BTreeMap<_, _>>(),
+        title: described.title,
+        description: described.description,
+        tags: described.tags,
         size: Some(request.size).filter(|size| *size > 0),
-        options: TrackOptions { renditions, keep_original: !request.drop_original },
-        redundancy: parse_redundancy(&request.redundancy)?,
+        options: TrackOptions {
+            renditions: described.renditions,
+            keep_original: !request.drop_original,
+        },
+        redundancy: described.redundancy,
         on_duplicate,
         file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
         offered_sha256: offered_sha256.map_err(|error| invalid(error.to_string()))?,
+        tus_metadata: if keeps_tus_metadata { request.tus_metadata } else { String::new() },
+    })
+}
+
+/// What a request says of its video.
+pub(super) fn amendment_of(request: &v1::BeginRequest) -> Result<UploadAmendment, Failure> {
+    let title = match request.title.trim() {
+        "" => title_of(&request.file_name),
+        title => title.to_owned(),
+    };
+    Ok(UploadAmendment {
+        upload: upload_id(&request.upload)?,
+        title,
+        description: request.description.clone(),
+        tags: request.tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())).collect(),
+        renditions: Rendition::parse_list(&request.renditions)?
+            .iter()
+            .map(Rendition::to_string)
+            .collect(),
+        redundancy: parse_redundancy(&request.redundancy)?,
+        is_private: request.private,
     })
 }
 
 /// Whose the upload is.
 pub(super) fn access_of(
     view: &View<'_>,
+    caller: &Caller,
     request: &v1::BeginRequest,
 ) -> Result<VideoAccess, Failure> {
-    let caller = &this_request().caller;
     if !request.owner.is_empty() || !request.video.is_empty() {
         caller.require(Need::Scope(Scope::Operate))?;
     }
-    if request.private && view.security().map_err(internal_error)?.is_none() {
+    if request.private && view.security()?.is_none() {
         return Err(Rejection::from(Reason::NotSecured).into());
     }
+
     let named =
         (!request.owner.is_empty()).then(|| find_account(view, &request.owner)).transpose()?;
     Ok(VideoAccess {
@@ -98,14 +118,17 @@ pub(super) fn check_quota(
     upload: &UploadRecord,
     bytes: u64,
 ) -> Result<(), Failure> {
-    let Some(owner) =
-        view.owner(&upload.access).map_err(internal_error)?.filter(|_| upload.size.is_none())
-    else {
+    let Some(owner) = view.owner(&upload.access)?.filter(|_| upload.size.is_none()) else {
         return Ok(());
     };
+
     let used = owner.used_bytes();
-    let exceeded = owner.quota_bytes.filter(|quota| used.saturating_add(bytes) > *quota);
-    exceeded.map_or(Ok(()), |quota| Err(Rejection::from(Reason::OverQuota { used, quota }).into()))
+    match owner.quota_bytes {
+        Some(quota) if used.saturating_add(bytes) > quota => {
+            Err(Rejection::from(Reason::OverQuota { used, quota }).into())
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Refuses a new upload if there is no room for it, here or in the cluster.
@@ -115,21 +138,22 @@ pub(super) async fn check_can_begin(
 ) -> Result<(), Failure> {
     let state = uploader.meta().read().await?;
     let view = state.view();
-    if view.upload(begin.upload).map_err(internal_error)?.is_some() {
+    if view.upload(begin.upload)?.is_some() {
         return Ok(());
     }
-    let existing = begin
-        .offered_sha256
-        .map(|offered| view.asset_with_content(&offered, &begin.options))
-        .transpose();
-    let existing = existing.map_err(internal_error)?.flatten();
-    // the client sends no bytes then
+
+    let existing = match &begin.offered_sha256 {
+        Some(offered) => view.asset_with_content(offered, &begin.options)?,
+        None => None,
+    };
+    // The client sends no bytes if the library can reuse the content that it has.
     if !begin.access.is_confined && existing.as_ref().is_some_and(AssetRecord::is_reusable) {
         return Ok(());
     }
+
     let bytes = begin.size.unwrap_or(0);
-    check_room(uploader, bytes, begin.options.keep_original)?;
-    // the size of the tracks is not known yet
+    check_room(uploader, bytes, begin.options.keep_original && !is_deriving_on(&view)?)?;
+    // Only an original can be checked against the cluster: the size of the tracks is not known yet.
     if existing.is_some() || !begin.options.keep_original {
         Ok(())
     } else {
@@ -145,28 +169,34 @@ fn check_cluster_room(
     bytes: u64,
 ) -> Result<(), Failure> {
     let meta = uploader.meta();
-    let Some(layout) = meta.layouts().current(view).map_err(internal_error)? else { return Ok(()) };
+    let Some(layout) = meta.layouts().current(view)? else { return Ok(()) };
     let scheme = begin.redundancy.initial_scheme(layout.width());
     Ok(space::check_capacity(bytes, scheme, &layout, &disk_usage(&meta.cluster_state().nodes))?)
 }
 
-/// Refuses `more` bytes if the disk has no room for them in the spool, or for the chunks made from them.
+/// Refuses `more` bytes if the disk has no room for them in the spool, or for the chunks made from
+/// them: the tracks, and the original if that is stored too.
 pub(super) fn check_room(
     uploader: &Uploader,
     more: u64,
-    keep_original: bool,
+    stores_original: bool,
 ) -> Result<(), Failure> {
     let options = uploader.options();
-    let stored = more.saturating_mul(if keep_original { 3 } else { 2 });
+    let stored = more.saturating_mul(if stores_original { 3 } else { 2 });
     let limits = [(Some(options.spool_full_percent), more), (options.chunks_full_percent, stored)];
-    for (percent, more) in limits.into_iter().filter_map(|(percent, more)| Some((percent?, more))) {
-        let full = uploader.spool().is_full(percent, more);
-        if full.map_err(|error| {
+
+    for (percent, more) in limits {
+        let Some(percent) = percent else { continue };
+        let is_full = uploader.spool().is_full(percent, more).map_err(|error| {
             Failure::new(ErrorCode::Internal, "cannot check the spool").because(error)
-        })? {
+        })?;
+        if is_full {
             return Err(Failure::new(ErrorCode::NoSpace, "no room for the upload")
                 .because(format!("it would fill the server's disk above {percent} %"))
-                .hint("free some space; `vsctl df` shows what the trash and purged videos give back, and when"));
+                .hint(
+                    "free some space; `vsctl df` shows what the trash and purged videos give \
+                     back, and when",
+                ));
         }
     }
     Ok(())

@@ -1,6 +1,5 @@
-//! What [`vsd_core::upload::process`] needs of this node for one upload: spool file, ffmpeg, memory and progress reports.
-
-use std::process::Stdio;
+//! What [`vsd_core::upload::process`] needs of this node for one upload: spool file, ffmpeg, memory
+//! and progress reports.
 
 use bytes::Bytes;
 use tokio::sync::{OnceCell, OwnedSemaphorePermit};
@@ -9,26 +8,23 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
 };
-use vs_wire::v1::SessionState;
 use vsd_core::{
-    encode::worker::Encoder,
+    derive::error::NotDerived,
     upload::{
-        ffmpeg_args::pass_args,
-        host::{ProcessError, ProcessingStage, TrackHost, UploadEvent, UploadHost},
+        host::{MediaHost, ProcessError, ProcessingStage, TrackHost, UploadEvent, UploadHost},
         sidecar::Sidecar,
         track_plan::{MediaPlan, TrackPlan},
     },
 };
 
 use super::{
-    ffmpeg::probe,
-    runner::Ffmpeg,
     sessions::{BUDGET_UNIT, UploadProgress, Uploader},
     spool::{self, SpoolFile, blocking},
     spool_input::SpoolInput,
 };
-use crate::cluster::io::DaemonHost;
+use crate::{cluster::io::DaemonHost, ffmpeg::runner::Ffmpeg};
 
+/// Connects the processing of one upload to this node.
 #[derive(Debug)]
 pub(crate) struct DaemonUploadHost {
     uploader: Uploader,
@@ -48,7 +44,7 @@ impl DaemonUploadHost {
             .input
             .get_or_try_init(|| SpoolInput::open(self.uploader.spool(), self.upload))
             .await;
-        Ok(&opened.map_err(|error| spool::spool_error(&error))?.url)
+        Ok(opened.map_err(|error| spool::spool_error(&error))?.url())
     }
 
     fn report(&self, change: impl FnOnce(&mut UploadProgress)) {
@@ -56,24 +52,22 @@ impl DaemonUploadHost {
     }
 
     fn report_stage(&self, stage: ProcessingStage, replicas: usize, quorum: usize) {
-        let (state, total, unit, tracks) = match stage {
-            ProcessingStage::Probing => (SessionState::Probing, 0, "", 0),
-            ProcessingStage::Storing { bytes } => (SessionState::Storing, bytes, "bytes", 0),
-            ProcessingStage::Segmenting { duration_ms, tracks } => {
-                (SessionState::Processing, duration_ms, "ms", tracks)
-            }
+        let (total, unit, tracks) = match stage {
+            ProcessingStage::Probing => (0, "", 0),
+            ProcessingStage::Storing { bytes } => (bytes, "bytes", 0),
+            ProcessingStage::Segmenting { duration_ms, tracks } => (duration_ms, "ms", tracks),
         };
         let tracks_total = u32::try_from(tracks).unwrap_or(u32::MAX);
+        let stage = Some(stage);
+
         self.report(|progress| {
-            let video = progress.video;
             *progress = UploadProgress {
-                state,
+                stage,
                 total,
                 unit,
                 tracks_total,
                 replicas,
                 quorum,
-                video,
                 ..UploadProgress::default()
             };
         });
@@ -83,14 +77,9 @@ impl DaemonUploadHost {
 impl UploadHost for DaemonUploadHost {
     type UploadSlot = Option<OwnedSemaphorePermit>;
     type SpoolWriter = SpoolFile;
-    type MediaProcess = Ffmpeg;
 
     async fn acquire_slot(&self) -> Self::UploadSlot {
         self.uploader.acquire_slot().await
-    }
-
-    async fn cancelled(&self) {
-        self.stop.cancelled().await;
     }
 
     fn cancel(&self) {
@@ -106,31 +95,27 @@ impl UploadHost for DaemonUploadHost {
 
     fn check_spool_space(&self, more: u64) -> Result<(), Failure> {
         let percent = self.uploader.options().spool_full_percent;
-        let looked = self.uploader.spool().is_full(percent, more);
-        match looked.map_err(|error| {
+        let is_full = self.uploader.spool().is_full(percent, more).map_err(|error| {
             Failure::new(ErrorCode::Internal, "cannot check the spool").because(error)
-        })? {
-            true => Err(Failure::new(ErrorCode::NoSpace, "no room to finish the upload here")
-                .because(format!(
-                    "its original would fill the disk of {}'s spool above {percent} %",
-                    self.uploader.node()
-                ))),
-            false => Ok(()),
+        })?;
+        if !is_full {
+            return Ok(());
         }
-    }
 
-    async fn read_spool(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
-        let (spool, upload) = (self.uploader.spool().clone(), self.upload);
-        blocking(move || spool.read(upload, at, bytes)).await
+        let node = self.uploader.node();
+        let why = format!("its original would fill the disk of {node}'s spool above {percent} %");
+        Err(Failure::new(ErrorCode::NoSpace, "no room to finish the upload here").because(why))
     }
 
     async fn read_sidecars(&self) -> Result<Vec<Sidecar>, Failure> {
-        let (spool, upload) = (self.uploader.spool().clone(), self.upload);
+        let spool = self.uploader.spool().clone();
+        let upload = self.upload;
         blocking(move || spool.read_sidecars(upload)).await
     }
 
     async fn create_spool(&self) -> Result<SpoolFile, Failure> {
-        let (spool, upload) = (self.uploader.spool().clone(), self.upload);
+        let spool = self.uploader.spool().clone();
+        let upload = self.upload;
         spool.remove(upload);
         blocking(move || spool.open(upload)).await
     }
@@ -142,13 +127,24 @@ impl UploadHost for DaemonUploadHost {
     async fn sync_spool(&self, mut file: SpoolFile) -> Result<(), Failure> {
         blocking(move || file.sync()).await
     }
+}
+
+impl MediaHost for DaemonUploadHost {
+    type MediaProcess = Ffmpeg;
+
+    async fn cancelled(&self) {
+        self.stop.cancelled().await;
+    }
+
+    async fn read_file(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
+        let spool = self.uploader.spool().clone();
+        let upload = self.upload;
+        blocking(move || spool.read(upload, at, bytes)).await
+    }
 
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
-        probe(
-            &self.uploader.options().media,
-            self.input().await.map_err(ProcessError::NotRunnable)?,
-        )
-        .await
+        let input = self.input().await.map_err(ProcessError::NotRunnable)?;
+        self.uploader.inner.ffmpeg.probe(input).await
     }
 
     async fn start_process(
@@ -156,11 +152,7 @@ impl UploadHost for DaemonUploadHost {
         plan: &MediaPlan,
         tracks: &[TrackPlan],
     ) -> Result<Ffmpeg, Failure> {
-        let (ffmpeg, input) = (&self.uploader.inner.ffmpeg, self.input().await?);
-        let version = ffmpeg.version().await?;
-        ffmpeg
-            .run(pass_args(input, plan, tracks, version), tracks.len(), input, Stdio::null())
-            .await
+        self.uploader.inner.ffmpeg.start_pass(self.input().await?, plan, tracks).await
     }
 }
 
@@ -183,7 +175,9 @@ impl TrackHost for DaemonUploadHost {
             UploadEvent::StageStarted { stage, copies, quorum } => {
                 self.report_stage(stage, copies, quorum)
             }
-            UploadEvent::Listed(video) => self.report(|progress| progress.video = Some(video)),
+            UploadEvent::Listed(video) => {
+                tracing::debug!(%upload, %video, "the original is stored")
+            }
             UploadEvent::Progress(done) => {
                 self.report(|progress| progress.done = done.min(progress.total))
             }
@@ -217,10 +211,22 @@ impl TrackHost for DaemonUploadHost {
                 tracing::warn!(%upload, why, "ffmpeg was killed; will retry")
             }
             UploadEvent::Fallback { track, why, means } => {
-                tracing::info!(%upload, track, why, ?means, "making the track failed; trying a fallback");
+                tracing::info!(
+                    %upload, track, why, ?means,
+                    "making the track failed; trying a fallback"
+                );
+            }
+            UploadEvent::OriginalNotDerived(why @ NotDerived::LittleGain) => {
+                tracing::info!(%upload, %why, "the original is stored, not derived")
+            }
+            UploadEvent::OriginalNotDerived(why) => {
+                tracing::warn!(%upload, %why, "cannot derive the original; it is stored instead")
             }
             UploadEvent::TrackSkipped { track, why } => {
-                tracing::info!(%upload, track, why, "stream skipped: no track could be made from it")
+                tracing::info!(
+                    %upload, track, why,
+                    "stream skipped: no track could be made from it"
+                )
             }
         }
     }

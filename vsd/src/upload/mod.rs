@@ -1,5 +1,5 @@
-//! The uploader: receives videos and makes them playable. [`vsd_core::upload::process`] has the steps; here are the spool,
-//! ffmpeg and the sessions of clients.
+//! The uploader: receives videos and makes them playable. [`vsd_core::upload::process`] has the
+//! steps; here are the spool and the sessions of clients.
 //!
 //! | step | what is stored | after a crash |
 //! |---|---|---|
@@ -9,17 +9,20 @@
 //! | segment | each track's chunks and parts as ffmpeg makes them, then one commit: the video is ready | the step is repeated |
 //!
 //! Invariants:
-//! - A chunk counts as stored only on a quorum, and a video is listed only when all of it can be read.
+//! - A chunk counts as stored only on a quorum, and a video is listed only when all of it can be
+//!   read.
 //! - Memory does not grow with the video: segments share a budget, and the spool is a file.
 //! - Every child process ends before its upload does.
 
+mod append;
 pub(crate) mod begin;
-pub(crate) mod ffmpeg;
+mod finish;
+pub(crate) mod handle;
 pub(crate) mod host;
-pub(crate) mod runner;
-pub(crate) mod service;
+mod service;
 pub(crate) mod sessions;
 pub(crate) mod spool;
 mod spool_cipher;
 mod spool_input;
+mod watch;
 pub(crate) mod worker;

@@ -4,7 +4,7 @@ use std::{
     collections::HashMap,
     net::IpAddr,
     path::PathBuf,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex},
 };
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
@@ -12,35 +12,34 @@ use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use vs_client::connect::chunk::ChunkClient;
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{NodeId, UploadId, VideoId},
+    id::{NodeId, UploadId},
     manifest::TrackKind,
+    state::NodeState,
+    sync::lock,
 };
 use vs_wire::v1::{self, SessionState};
-use vsd_core::storage::cipher::KeyRing;
 use vsd_core::{
     meta::{
         View,
-        table::{
-            ClusterTime, IngestStatus, Role, SettingName, UploadEnd, UploadPhase, UploadRecord,
-        },
+        table::{Role, SettingName, UploadEnd, UploadPhase, UploadRecord},
     },
+    storage::cipher::KeyRing,
+    stream::presentation::Presentation,
     upload::{
-        lease::DeclinedUploads, process::NO_SPACE_PREFIX, segment::SEGMENT_BYTES_MAX,
-        track_plan::source_warnings,
+        host::ProcessingStage, lease::DeclinedUploads, process::NO_SPACE_PREFIX,
+        segment::SEGMENT_BYTES_MAX, state::UploadState, warnings::source_warnings,
     },
 };
 
-use super::{
-    runner::FfmpegRunner,
-    spool::{Spool, SpoolFile},
-};
-use crate::metrics::{Histogram, Metrics, Value};
+use super::spool::{Spool, SpoolFile};
 use crate::{
     cluster::{chunks::ChunkSender, io::DaemonHost},
     config::MediaConfig,
+    ffmpeg::runner::FfmpegRunner,
     meta::handle::Meta,
-    rpc::{duration_ms, internal_error},
-    system::wall_ms,
+    metrics::{Histogram, Metrics, Value},
+    rpc::{duration_ms, to_wall_ms},
+    storage::store::ChunkStore,
 };
 
 /// Memory for segments on their way to the nodes, over all uploads, and its granularity.
@@ -50,13 +49,15 @@ pub(super) const BUDGET_UNIT: usize = 64 << 10;
 const BUDGET_UNITS: usize = BUDGET_BYTES / BUDGET_UNIT;
 const _: () = assert!(SEGMENT_BYTES_MAX <= BUDGET_BYTES);
 
+/// What the uploader takes from the node's configuration.
 #[derive(Clone, Debug)]
 pub(crate) struct UploaderOptions {
     pub(crate) node: NodeId,
     /// The local address of connections to other nodes.
     pub(crate) source_ip: Option<IpAddr>,
-    /// Without `uploader` the node begins no uploads; with `worker` it encodes.
+    /// Without `uploader` the node begins no uploads.
     pub(crate) roles: Vec<Role>,
+    pub(crate) store: Arc<ChunkStore>,
     pub(crate) spool: PathBuf,
     pub(crate) keys: KeyRing,
     pub(crate) concurrency: usize,
@@ -69,14 +70,13 @@ pub(crate) struct UploaderOptions {
 /// The progress of an upload's current step.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct UploadProgress {
-    pub(crate) state: SessionState,
+    pub(crate) stage: Option<ProcessingStage>,
     pub(crate) done: u64,
     pub(crate) total: u64,
     /// What `done` and `total` count.
     pub(crate) unit: &'static str,
     pub(crate) tracks_done: u32,
     pub(crate) tracks_total: u32,
-    pub(crate) video: Option<VideoId>,
     pub(crate) replicas: usize,
     pub(crate) quorum: usize,
     /// The failure after which it waits for a retry.
@@ -107,7 +107,7 @@ impl LiveSession {
     /// Cancels the current appender, and returns the token that cancels the caller.
     pub(crate) fn take_over(&self) -> CancellationToken {
         let fresh = CancellationToken::new();
-        let mut current = self.appender.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut current = lock(&self.appender);
         std::mem::replace(&mut *current, fresh.clone()).cancel();
         fresh
     }
@@ -119,13 +119,14 @@ pub(crate) struct Uploader {
     pub(super) inner: Arc<Inner>,
 }
 
+/// The state that the clones of an [`Uploader`] share.
 #[derive(Debug)]
 pub(super) struct Inner {
     pub(super) options: UploaderOptions,
     pub(super) meta: Meta,
     pub(super) spool: Spool,
     sender: ChunkSender,
-    host: DaemonHost,
+    host: Arc<DaemonHost>,
     pub(super) live: Mutex<HashMap<UploadId, LiveSession>>,
     /// Uploads that are being processed, each with its cancellation.
     pub(super) running: Mutex<HashMap<UploadId, CancellationToken>>,
@@ -147,7 +148,12 @@ impl Uploader {
             spool: Spool::new(options.spool.clone(), options.keys.clone()),
             upload_slots: Arc::new(Semaphore::new(options.concurrency)),
             memory_budget: Arc::new(Semaphore::new(BUDGET_UNITS)),
-            host: DaemonHost::new(meta.clone(), chunks, sender.clone()),
+            host: Arc::new(DaemonHost::new(
+                meta.clone(),
+                options.store.clone(),
+                chunks,
+                sender.clone(),
+            )),
             sender,
             live: Mutex::default(),
             running: Mutex::default(),
@@ -160,6 +166,12 @@ impl Uploader {
             meta,
         };
         Self { inner: Arc::new(inner) }
+    }
+
+    /// The host that uploads write through. Renditions share it, so that their chunks count in the
+    /// same metrics.
+    pub(crate) fn shared_host(&self) -> Arc<DaemonHost> {
+        self.inner.host.clone()
     }
 
     /// Lets running steps end; unfinished uploads continue at the next start.
@@ -182,6 +194,7 @@ impl Uploader {
         self.inner.spool.remove(upload);
     }
 
+    /// Forgets the live part of a session, and cancels its appender.
     pub(super) fn drop_live(&self, upload: UploadId) {
         let removed = lock(&self.inner.live).remove(&upload);
         if let Some(live) = removed {
@@ -189,6 +202,7 @@ impl Uploader {
         }
     }
 
+    /// The live part of a session. If there is none, it is made at the spool's synced offset.
     pub(crate) fn live(&self, upload: UploadId) -> LiveSession {
         let fresh = || LiveSession::new(self.inner.spool.offset(upload));
         lock(&self.inner.live).entry(upload).or_insert_with(fresh).clone()
@@ -214,14 +228,14 @@ impl Uploader {
     ) -> Result<v1::Session, Failure> {
         let live = lock(&self.inner.live).get(&record.id).cloned();
         let progress = live.as_ref().map(|live| live.progress.borrow().clone()).unwrap_or_default();
-        let addr = view
-            .node(record.node)
-            .map_err(internal_error)?
-            .map(|node| node.spec.addr)
-            .unwrap_or_default();
+        let addr = view.node(record.node)?.map(|node| node.spec.addr).unwrap_or_default();
+        let state = UploadState::of(view, record, progress.stage)?;
+
         let mut session = v1::Session {
             upload: record.id.to_string(),
-            state: progress.state.into(),
+            state: state_to_wire(state).into(),
+            stored: state.is_stored(),
+            video: if state.is_stored() { record.video.to_string() } else { String::new() },
             node: record.node.0,
             node_addr: addr,
             file_name: record.file_name.clone(),
@@ -240,31 +254,54 @@ impl Uploader {
             failure: progress.waiting.as_ref().map(vs_wire::failure_to_wire),
             ..v1::Session::default()
         };
+
+        if record.is_only_spooled() {
+            let expiry_ms = view.setting(SettingName::UploadExpiry)?;
+            session.expires_at_ms = to_wall_ms(view, record.last_active.plus_ms(expiry_ms))?;
+            session.failure = self
+                .spool_failure(record, state)
+                .as_ref()
+                .map(vs_wire::failure_to_wire)
+                .or(session.failure);
+        }
+
         match &record.phase {
-            UploadPhase::Receiving => {
-                session.state = SessionState::Receiving.into();
-                let expiry = record
-                    .last_active
-                    .plus_ms(view.setting(SettingName::UploadExpiry).map_err(internal_error)?);
-                session.expires_at_ms = to_wall_ms(view, expiry)?;
-            }
+            UploadPhase::Receiving => {}
             UploadPhase::Received { sha256, bytes } | UploadPhase::Stored { sha256, bytes } => {
                 session.sha256 = sha256.0.to_vec();
                 session.size = *bytes;
                 session.durable_offset = *bytes;
-                let stored = matches!(record.phase, UploadPhase::Stored { .. });
-                let least = if stored { SessionState::Processing } else { SessionState::Probing };
-                session.state = session.state.max(least.into());
-                // the commit may not be applied here yet
-                if stored || progress.video.is_some() {
-                    session.video = record.video.to_string();
-                }
             }
             UploadPhase::Ended(end) => fill_outcome(&mut session, record, end, view)?,
         }
         Ok(session)
     }
 
+    /// Why an upload that only one spool has cannot go on, if the node with that spool is the
+    /// reason.
+    fn spool_failure(&self, record: &UploadRecord, state: UploadState) -> Option<Failure> {
+        let node = record.node;
+        if state == UploadState::Lost {
+            let failure =
+                Failure::new(ErrorCode::Integrity, "the upload was lost before it was stored")
+                    .because(format!("only {node} had its bytes, and {node} was removed"));
+            return Some(failure.hint("upload the file again"));
+        }
+
+        let cluster = self.meta().watch_cluster_state().borrow().clone();
+        let is_down =
+            cluster.nodes.iter().any(|info| info.id == node.0 && info.status() == NodeState::Down);
+        is_down.then(|| {
+            Failure::new(ErrorCode::Unreachable, "the upload is not stored yet")
+                .because(format!("only {node} has its bytes, and {node} is down"))
+                .hint(format!(
+                    "start {node}, or `vsctl session cancel {}` and upload the file again",
+                    record.id.short()
+                ))
+        })
+    }
+
+    /// Waits until this node may process one more upload.
     pub(crate) async fn acquire_slot(&self) -> Option<OwnedSemaphorePermit> {
         self.inner.upload_slots.clone().acquire_owned().await.ok()
     }
@@ -305,6 +342,7 @@ impl Uploader {
         );
     }
 
+    /// The memory for segments, in permits of [`BUDGET_UNIT`] bytes.
     pub(crate) fn budget(&self) -> Arc<Semaphore> {
         self.inner.memory_budget.clone()
     }
@@ -318,6 +356,19 @@ impl Uploader {
     }
 }
 
+fn state_to_wire(state: UploadState) -> SessionState {
+    match state {
+        UploadState::Receiving => SessionState::Receiving,
+        UploadState::Probing => SessionState::Probing,
+        UploadState::Storing => SessionState::Storing,
+        UploadState::Processing => SessionState::Processing,
+        UploadState::Ready => SessionState::Ready,
+        UploadState::Unplayable => SessionState::Failed,
+        UploadState::Rejected | UploadState::Lost => SessionState::Rejected,
+        UploadState::Aborted => SessionState::Aborted,
+    }
+}
+
 /// Fills in the outcome of an upload.
 fn fill_outcome(
     session: &mut v1::Session,
@@ -325,27 +376,25 @@ fn fill_outcome(
     end: &UploadEnd,
     view: &View<'_>,
 ) -> Result<(), Failure> {
-    let (state, failure) = match end {
-        UploadEnd::Ready | UploadEnd::Duplicate { .. } => (SessionState::Ready, None),
+    let state = session.state();
+    let failure = match end {
+        UploadEnd::Ready | UploadEnd::Duplicate { .. } | UploadEnd::Aborted => None,
         UploadEnd::Unplayable { reason } => {
             let code = if reason.starts_with(NO_SPACE_PREFIX) {
                 ErrorCode::NoSpace
             } else {
                 ErrorCode::MediaRejected
             };
-            (SessionState::Failed, Some((code, reason.clone())))
+            Some((code, reason.clone()))
         }
-        UploadEnd::Failed { code, reason } => (
-            SessionState::Rejected,
-            Some((code.parse().unwrap_or(ErrorCode::Internal), reason.to_string())),
-        ),
-        UploadEnd::Aborted => (SessionState::Aborted, None),
-        UploadEnd::Expired => (
-            SessionState::Aborted,
-            Some((ErrorCode::NotFound, "it was unfinished for too long".to_owned())),
-        ),
+        UploadEnd::Failed { code, reason } => {
+            Some((code.parse().unwrap_or(ErrorCode::Internal), reason.to_string()))
+        }
+        UploadEnd::Expired => {
+            Some((ErrorCode::NotFound, "it was unfinished for too long".to_owned()))
+        }
     };
-    session.state = state.into();
+
     session.done = session.total;
     session.failure = failure.map(|(code, reason)| {
         let what = match code {
@@ -359,52 +408,36 @@ fn fill_outcome(
         };
         vs_wire::failure_to_wire(&Failure::new(code, what).because(reason))
     });
+
     session.deduplicated = matches!(end, UploadEnd::Duplicate { .. });
     session.restored = *end == UploadEnd::Duplicate { restored: true };
-    if !matches!(end, UploadEnd::Ready | UploadEnd::Unplayable { .. } | UploadEnd::Duplicate { .. })
-    {
+    if !session.stored {
         return Ok(());
     }
-    session.video = record.video.to_string();
-    if let Some(video) = view.video(record.video).map_err(internal_error)? {
+
+    if let Some(video) = view.video(record.video)? {
         session.title = video.title;
     }
-    if let Some(asset) = view.asset(record.asset).map_err(internal_error)? {
-        let room = view
-            .layout(asset.placement_epoch)
-            .map_err(internal_error)?
-            .map_or(0, |layout| layout.width());
+    if let Some(asset) = view.asset(record.asset)? {
+        let room = view.layout(asset.placement_epoch)?.map_or(0, |layout| layout.width());
         session.logical_bytes = asset.track_bytes();
         session.physical_bytes = asset.physical_bytes(room);
         session.duration_ms = duration_ms(&asset);
         session.sha256 = asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default();
         session.size = asset.bytes;
         session.missing_ms = asset.missing_ms();
-        session.warnings = asset
-            .source
-            .iter()
-            .filter(|_| state == SessionState::Ready)
-            .flat_map(source_warnings)
-            .collect();
+        if state == SessionState::Ready {
+            session.warnings = source_warnings(&asset);
+            let presentation = Presentation::load(view, &asset)?;
+            session.notices.extend(presentation.as_ref().and_then(Presentation::browser_notice));
+        }
+
         let sidecars = asset
             .tracks
             .iter()
             .filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
         session.sidecar_hashes = sidecars.map(|track| track.sha256.0.to_vec()).collect();
-        if asset.status == IngestStatus::Processing {
-            session.state = SessionState::Processing.into();
-        }
     }
     session.durable_offset = session.size;
     Ok(())
-}
-
-/// When cluster time reaches `at`, by the wall clock.
-pub(crate) fn to_wall_ms(view: &View<'_>, at: ClusterTime) -> Result<u64, Failure> {
-    let now = view.cluster_time().map_err(internal_error)?;
-    Ok(wall_ms().saturating_add(at.0.saturating_sub(now.0)))
-}
-
-pub(super) fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -14,7 +14,8 @@ use std::{
     io::{self, ErrorKind, Read},
     os::unix::fs::FileExt,
     path::{Path, PathBuf},
-    sync::{Arc, LazyLock},
+    sync::{Arc, LazyLock, Mutex},
+    time::{Duration, Instant},
 };
 
 use bytes::Bytes;
@@ -24,6 +25,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
     id::UploadId,
+    sync::lock,
 };
 use vsd_core::{
     storage::{cipher::KeyRing, pool::BufferPool},
@@ -35,12 +37,16 @@ use super::spool_cipher::SpoolCipher;
 /// Bytes written between two syncs.
 pub(crate) const SYNC_BYTES: u64 = 32 << 20;
 const READ_BYTES: usize = 1 << 20;
+/// How often the log warns of an offset that cannot be read.
+const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The spool of a node.
 #[derive(Clone, Debug)]
 pub(crate) struct Spool {
     dir: PathBuf,
     keys: KeyRing,
+    /// When the log last warned of an offset that cannot be read.
+    warned_at: Arc<Mutex<Option<Instant>>>,
 }
 
 /// The file of one upload, open for appending.
@@ -58,7 +64,7 @@ pub(crate) struct SpoolFile {
 
 impl Spool {
     pub(crate) fn new(dir: PathBuf, keys: KeyRing) -> Self {
-        Self { dir, keys }
+        Self { dir, keys, warned_at: Arc::default() }
     }
 
     pub(crate) fn path(&self, upload: UploadId) -> PathBuf {
@@ -87,11 +93,27 @@ impl Spool {
 
     /// Whether an upload here is plain, or has another key than the current one.
     pub(crate) fn needs_old_key(&self, upload: UploadId) -> bool {
-        !self
-            .cipher(upload)
-            .is_ok_and(|cipher| self.keys.is_current(cipher.as_ref().map(|cipher| &cipher.key)))
+        let Ok(cipher) = self.cipher(upload) else { return true };
+        !self.keys.is_current(cipher.as_ref().map(|cipher| &cipher.key))
     }
 
+    /// Moves the files of uploads whose key is missing into a folder. Their uploads then fail, and
+    /// say so.
+    pub(crate) fn set_aside_unreadable(&self, aside: &Path) -> io::Result<()> {
+        for upload in self.uploads()?.into_iter().filter(|upload| self.cipher(*upload).is_err()) {
+            fs::create_dir_all(aside)?;
+            for file in
+                [self.marker(upload), self.path(upload), self.sidecars(upload), self.tags(upload)]
+            {
+                if let Some(name) = file.file_name().filter(|_| file.exists()) {
+                    fs::rename(&file, aside.join(name))?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads exactly `bytes` of an upload from the offset `at`, and decrypts them if needed.
     pub(crate) fn read(&self, upload: UploadId, at: u64, bytes: usize) -> io::Result<Bytes> {
         static BUFFERS: LazyLock<Arc<BufferPool>> = LazyLock::new(Arc::default);
         let mut read = BUFFERS.take(bytes);
@@ -99,25 +121,27 @@ impl Spool {
         Ok(read.freeze())
     }
 
-    /// Durable when this returns. The upload is received only after that, so a torn file is written again or not needed.
+    /// Durable when this returns. The upload is received only after that, so a torn file is written
+    /// again or not needed.
     pub(crate) fn write_sidecars(&self, upload: UploadId, sidecars: &[Sidecar]) -> io::Result<()> {
         if sidecars.is_empty() && !self.sidecars(upload).exists() {
             return Ok(());
         }
+
         let file = File::create(self.sidecars(upload))?;
         let bytes = codec::encode(&sidecars);
-        file.write_all_at(
-            &match self.cipher(upload)? {
-                Some(cipher) => cipher.encrypt_file(bytes),
-                None => bytes,
-            },
-            0,
-        )?;
+        let stored = match self.cipher(upload)? {
+            Some(cipher) => cipher.encrypt_file(bytes),
+            None => bytes,
+        };
+        file.write_all_at(&stored, 0)?;
+
         file.sync_data()?;
         File::open(&self.dir)?.sync_all()
     }
 
-    /// A damaged file does not cost the video: the client reports the sidecars that it lacks.
+    /// A damaged file counts as empty, so that it does not cost the video. The client reports the
+    /// sidecars that are missing.
     pub(crate) fn read_sidecars(&self, upload: UploadId) -> io::Result<Vec<Sidecar>> {
         match fs::read(self.sidecars(upload)) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(Vec::new()),
@@ -126,20 +150,42 @@ impl Spool {
                     Some(cipher) => cipher.decrypt_file(&read?).unwrap_or_default(),
                     None => read?,
                 };
-                Ok(codec::decode(&bytes).unwrap_or_default())
+                // A file that cannot be decrypted leaves no bytes, so it is reported here too.
+                Ok(codec::decode(&bytes).unwrap_or_else(|_| {
+                    tracing::warn!(%upload, "the spooled sidecars are damaged and are left out");
+                    Vec::new()
+                }))
             }
         }
     }
 
-    /// How many bytes of an upload are synced.
+    /// How many bytes of an upload are synced; 0 if its files are unreadable or damaged.
     pub(crate) fn offset(&self, upload: UploadId) -> u64 {
-        let length = fs::metadata(self.path(upload)).map_or(0, |meta| meta.len());
-        read_marker(&self.marker(upload)).ok().flatten().unwrap_or(0).min(length)
+        self.read_offset(upload).unwrap_or_else(|error| {
+            // Every listing of the uploads comes here, so the warnings are limited.
+            let mut warned_at = lock(&self.warned_at);
+            if warned_at.is_none_or(|at| at.elapsed() >= WARNING_INTERVAL) {
+                *warned_at = Some(Instant::now());
+                tracing::warn!(%upload, %error, "cannot read the offset of an upload; assuming 0");
+            }
+            0
+        })
+    }
+
+    fn read_offset(&self, upload: UploadId) -> io::Result<u64> {
+        let length = match fs::metadata(self.path(upload)) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(0),
+            file => file?.len(),
+        };
+        let synced = read_marker(&self.marker(upload))?
+            .ok_or_else(|| io::Error::other("its `.synced` file has a wrong checksum"))?;
+        Ok(synced.min(length))
     }
 
     /// Opens an upload's file at its synced offset, and reads it for the hash.
     pub(crate) fn open(&self, upload: UploadId) -> io::Result<SpoolFile> {
         let mut synced = self.offset(upload);
+        // An upload that has bytes keeps its key. An empty one gets the current key, if any.
         let mut cipher = match self.keys.current() {
             _ if synced > 0 => self.cipher(upload)?,
             Some(key) => Some(SpoolCipher::create(&self.tags(upload), key, upload)?),
@@ -148,37 +194,39 @@ impl Spool {
         if let Some(cipher) = &mut cipher {
             synced = cipher.truncate(synced)?;
         }
+
         let open = |path: &Path| {
             OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path)
         };
         let file = open(&self.path(upload))?;
         let marker = open(&self.marker(upload))?;
         file.set_len(synced)?;
+
         let mut hasher = Hasher::default();
         for_each_block(&file, cipher.as_ref(), synced, |bytes| hasher.update(bytes))?;
         File::open(&self.dir)?.sync_all()?;
         Ok(SpoolFile { file, marker, cipher, written: synced, synced, hasher })
     }
 
-    /// Whether all `bytes` of a received upload are synced. Bytes behind them came after its end, and are removed.
+    /// Whether all `bytes` of a received upload are synced. Bytes behind them came after its end,
+    /// and are removed.
     pub(crate) fn has_durable(&self, upload: UploadId, bytes: u64) -> io::Result<bool> {
         let length = match fs::metadata(self.path(upload)) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
             file => file?.len(),
         };
+
         if length > bytes {
             OpenOptions::new().write(true).open(self.path(upload))?.set_len(bytes)?;
         }
         if bytes > 0
-            && self
-                .cipher(upload)?
-                .map(|mut cipher| cipher.truncate(bytes))
-                .transpose()?
-                .is_some_and(|end| end < bytes)
+            && let Some(mut cipher) = self.cipher(upload)?
+            && cipher.truncate(bytes)? < bytes
         {
             return Ok(false);
         }
-        // a damaged marker does not lose the upload
+
+        // A damaged marker does not lose the upload.
         let synced = read_marker(&self.marker(upload))?.unwrap_or(u64::MAX);
         Ok(length.min(synced) >= bytes)
     }
@@ -209,7 +257,7 @@ impl Spool {
     /// Whether the disk would be above `percent` full with `more` bytes on it.
     pub(crate) fn is_full(&self, percent: u8, more: u64) -> io::Result<bool> {
         let disk = statvfs(&self.dir)?;
-        // as `df` counts, without the blocks reserved for root
+        // This counts as `df` does, without the blocks reserved for root.
         let used = disk.blocks().saturating_sub(disk.blocks_free()) * disk.fragment_size();
         let total = used + disk.blocks_available() * disk.fragment_size();
         Ok((u128::from(used) + u128::from(more)) * 100 > u128::from(total) * u128::from(percent))
@@ -233,8 +281,13 @@ impl SpoolFile {
         if self.synced == self.written {
             return Ok(());
         }
+
         self.file.sync_data()?;
-        self.cipher.as_ref().map(SpoolCipher::sync).transpose()?;
+        if let Some(cipher) = &self.cipher {
+            cipher.sync()?;
+        }
+
+        // The marker comes last: it must never name bytes that a power cut could take back.
         let length = self.written.to_le_bytes();
         let marker = [&length[..], &crc32c::crc32c(&length).to_le_bytes()].concat();
         self.marker.write_all_at(&marker, 0)?;
@@ -257,8 +310,10 @@ fn read_at(file: &File, cipher: Option<&SpoolCipher>, into: &mut [u8], at: u64) 
 }
 
 fn remove_if_exists(path: &Path) -> io::Result<()> {
-    fs::remove_file(path)
-        .or_else(|error| if error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) })
+    match fs::remove_file(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+        removed => removed,
+    }
 }
 
 /// Runs file work off the threads that serve tasks.
@@ -289,6 +344,7 @@ fn read_marker(path: &Path) -> io::Result<Option<u64>> {
         }
         read => read?,
     }
+
     let (length, crc) = bytes.split_at(8);
     let mut value = [0; 8];
     value.copy_from_slice(length);

@@ -1,4 +1,5 @@
-//! Encrypts the spool. The bytes of an upload keep their offsets, and each append is one or more messages of AES-256-GCM.
+//! Encrypts the spool. The bytes of an upload keep their offsets, and each append is one or more
+//! messages of AES-256-GCM.
 //!
 //! `<upload>.tags` has the id of the key in 8 bytes, and then for each message:
 //!
@@ -26,6 +27,7 @@ const ENTRY_BYTES: usize = 8 + SALT_BYTES + TAG_BYTES;
 /// A read decrypts whole messages.
 const MESSAGE_BYTES_MAX: usize = 256 << 10;
 
+/// The key and the file of tags of one upload that is encrypted at rest.
 #[derive(Debug)]
 pub(super) struct SpoolCipher {
     pub(super) key: StorageKey,
@@ -34,6 +36,7 @@ pub(super) struct SpoolCipher {
     messages: u64,
 }
 
+/// What the file of tags holds for one message.
 struct Entry {
     end: u64,
     salt: [u8; SALT_BYTES],
@@ -81,8 +84,11 @@ impl SpoolCipher {
 
     /// Forgets the messages that end behind `length`. Returns where the last other one ends.
     pub(super) fn truncate(&mut self, length: u64) -> io::Result<u64> {
-        let (mut entries, mut bytes, mut end) = (BufReader::new(&self.tags), [0; ENTRY_BYTES], 0);
+        let mut entries = BufReader::new(&self.tags);
         io::Seek::seek(&mut entries, io::SeekFrom::Start(HEADER_BYTES))?;
+
+        let mut bytes = [0; ENTRY_BYTES];
+        let mut end = 0;
         for kept in 0..self.messages {
             entries.read_exact(&mut bytes)?;
             let next = Entry::decode(&bytes).end;
@@ -92,18 +98,24 @@ impl SpoolCipher {
             }
             end = next;
         }
-        self.tags.set_len(offset_of(self.messages)).map(|()| end)
+
+        self.tags.set_len(offset_of(self.messages))?;
+        Ok(end)
     }
 
-    /// Writes bytes at the end of the upload's file, which is at `at`. After an error it can be called again.
+    /// Writes bytes at the end of the upload's file, which is at `at`. After an error it can be
+    /// called again.
     pub(super) fn append(&mut self, file: &File, at: u64, plain: &[u8]) -> io::Result<()> {
-        let (mut bytes, mut entries, mut start) = (plain.to_vec(), Vec::new(), at);
+        let mut bytes = plain.to_vec();
+        let mut entries = Vec::new();
+        let mut start = at;
         for message in bytes.chunks_mut(MESSAGE_BYTES_MAX) {
             let salt = rand::random();
             let tag = self.key.encrypt(&self.name(start, salt), message);
             start += message.len() as u64;
             entries.extend([&start.to_le_bytes()[..], &salt, &tag].concat());
         }
+
         file.write_all_at(&bytes, at)?;
         self.tags.write_all_at(&entries, offset_of(self.messages))?;
         self.messages += (entries.len() / ENTRY_BYTES) as u64;
@@ -114,15 +126,23 @@ impl SpoolCipher {
         self.tags.sync_data()
     }
 
+    /// Fills `into` with the decrypted bytes of the upload from the offset `at`.
     pub(super) fn read_at(&self, file: &File, mut into: &mut [u8], mut at: u64) -> io::Result<()> {
-        let (mut nth, mut behind, mut start) = (0, self.messages, 0);
+        // A binary search finds the message that contains `at`, and where that message starts.
+        let mut nth = 0;
+        let mut behind = self.messages;
+        let mut start = 0;
         while nth < behind {
             let middle = nth.midpoint(behind);
-            match self.entry(middle)?.end {
-                end if end <= at => (nth, start) = (middle + 1, end),
-                _ => behind = middle,
+            let end = self.entry(middle)?.end;
+            if end <= at {
+                nth = middle + 1;
+                start = end;
+            } else {
+                behind = middle;
             }
         }
+
         let mut message = Vec::new();
         while !into.is_empty() {
             let Entry { end, salt, tag } = self.entry(nth)?;
@@ -133,13 +153,17 @@ impl SpoolCipher {
             };
             message.resize(from_start(end).ok_or_else(damaged)?, 0);
             file.read_exact_at(&mut message, start)?;
-            let is_sound = self.key.decrypt(&self.name(start, salt), tag, &mut message);
+            let is_intact = self.key.decrypt(&self.name(start, salt), tag, &mut message);
+
             let mut wanted = from_start(at)
                 .and_then(|skipped| message.get(skipped..))
-                .filter(|_| is_sound)
+                .filter(|_| is_intact)
                 .ok_or_else(damaged)?;
             let copied = wanted.read(into)?;
-            (into, at, start, nth) = (&mut into[copied..], end, end, nth + 1);
+            into = &mut into[copied..];
+            at = end;
+            start = end;
+            nth += 1;
         }
         Ok(())
     }
@@ -151,6 +175,7 @@ impl SpoolCipher {
         [&bytes[..], &salt, &tag].concat()
     }
 
+    /// Reverses [`Self::encrypt_file`]. None if the file is damaged.
     pub(super) fn decrypt_file(&self, file: &[u8]) -> Option<Vec<u8>> {
         let (rest, tag) = file.split_last_chunk()?;
         let (bytes, salt) = rest.split_last_chunk()?;

@@ -1,15 +1,12 @@
-//! Finishes uploads in the background: those of this node, and those that another node has left. A worker also encodes.
+//! Finishes uploads in the background: those of this node, and those that another node has left.
 
-use std::collections::hash_map::Entry;
-use std::time::Instant;
+use std::{collections::hash_map::Entry, time::Instant};
 
-use vs_core::{error::Failure, id::UploadId};
+use vs_core::{error::Failure, id::UploadId, sync::lock};
 use vsd_core::{
     cluster::NodeHost,
-    encode::{planner::keep_planning, worker::keep_encoding},
     meta::table::{Role, UploadRecord},
     upload::{
-        index::keep_indexing,
         lease,
         process::{self, UploadOutcome},
     },
@@ -17,37 +14,21 @@ use vsd_core::{
 
 use super::{
     host::DaemonUploadHost,
-    sessions::{Uploader, UploaderOptions, lock},
+    sessions::{Uploader, UploaderOptions},
     spool::blocking,
 };
-use crate::{meta::handle::Meta, rpc::internal_error};
+use crate::meta::handle::Meta;
 
 impl Uploader {
     /// Starts the role, and continues what an earlier run left.
     pub(crate) async fn start(options: UploaderOptions, meta: Meta) -> Result<Self, Failure> {
         let uploader = Self::new(options, meta);
         match uploader.scan_spool().await {
-            // without a quorum the node serves its chunks all the same (AVL-1)
+            // Without a quorum the node still has to start and serve its chunks (AVL-1).
             Err(failure) if failure.code.is_retryable() => warn_scan_failed(&failure),
             scanned => scanned?,
         }
-        let indexer = uploader.clone();
-        uploader.inner.tasks.spawn(async move {
-            let warn =
-                |asset, failure: &Failure| tracing::warn!(%asset, %failure, "cannot index the fragments; will retry");
-            indexer.inner.stop.run_until_cancelled(Box::pin(keep_indexing(indexer.host(), warn))).await
-        });
-        if uploader.options().roles.contains(&Role::Worker) {
-            let worker = uploader.clone();
-            uploader.inner.tasks.spawn(async move {
-                let warn = |job, failure: &Failure| tracing::warn!(%job, %failure, "cannot make a rendition");
-                let work = futures::future::join(
-                    keep_planning(worker.host()),
-                    keep_encoding(worker.host(), &worker.inner.ffmpeg, warn),
-                );
-                worker.inner.stop.run_until_cancelled(Box::pin(work)).await
-            });
-        }
+
         let scanner = uploader.clone();
         uploader.inner.tasks.spawn(async move {
             loop {
@@ -63,14 +44,14 @@ impl Uploader {
         Ok(uploader)
     }
 
-    /// Continues received uploads of this node, and uploads of other nodes whose original is stored and whose lease has
-    /// expired. Removes spool files of uploads that are over.
+    /// Continues received uploads of this node, and uploads of other nodes whose original is stored
+    /// and whose lease has expired. Removes spool files of uploads that are over.
     async fn scan_spool(&self) -> Result<(), Failure> {
         let found = {
             let state = self.meta().read().await?;
-            tokio::task::block_in_place(|| lease::scan_uploads(&state.view(), self.node()))
-                .map_err(internal_error)?
+            tokio::task::block_in_place(|| lease::scan_uploads(&state.view(), self.node()))?
         };
+
         let is_uploader = self.options().roles.contains(&Role::Uploader);
         for upload in found
             .due
@@ -85,10 +66,11 @@ impl Uploader {
                 self.spawn_processing(upload);
             }
         }
+
         let spool = self.inner.spool.clone();
         let files = blocking(move || spool.uploads()).await?;
         for upload in files.into_iter().filter(|upload| !found.open.contains(upload)) {
-            // it may have begun after the list was read
+            // The record is read again, since the upload may have begun after the list was read.
             if read_record(self, upload).await?.is_none_or(|record| record.is_over())
                 && !self.is_running(upload)
             {
@@ -106,9 +88,10 @@ impl Uploader {
             Entry::Vacant(entry) if !self.is_stopping() => drop(entry.insert(stop.clone())),
             _ => return,
         }
+
         let uploader = self.clone();
         self.inner.tasks.spawn(async move {
-            // in a task of its own, so that the upload can be resumed even after a panic
+            // It runs in a task of its own, so that the upload can be resumed even after a panic.
             let host = DaemonUploadHost::new(uploader.clone(), upload, stop);
             let began = Instant::now();
             let ended =
@@ -139,7 +122,7 @@ async fn read_record(
     upload: UploadId,
 ) -> Result<Option<UploadRecord>, Failure> {
     let state = uploader.meta().read().await?;
-    state.view().upload(upload).map_err(internal_error)
+    state.view().upload(upload).map_err(Failure::from)
 }
 
 fn warn_scan_failed(failure: &Failure) {

@@ -1,8 +1,8 @@
 //! The buffer of one track: which chunks are requested, buffered and fed.
 //!
-//! Three cursors move along the track: `requested` (the next chunk to request), `feed` (the next to feed to the
-//! outputs) and `consumed` (the next that the outputs have not finished). Chunks are fed as soon as they are next, so
-//! the buffer has no gap up to `feed`.
+//! Three cursors move along the track: `requested` (the next chunk to request), `feed` (the next to
+//! feed to the outputs) and `consumed` (the next that the outputs have not finished). Chunks are
+//! fed as soon as they are next, so the buffer has no gap up to `feed`.
 //!
 //! Invariants:
 //! - consumed ≤ feed, and every chunk between them is buffered.
@@ -24,7 +24,9 @@ pub struct FetchAttempts {
     pub tried_nodes: Vec<NodeId>,
     /// Nodes without the chunk, or with a corrupt copy.
     pub refused_by: Vec<NodeId>,
+    /// Completed rounds, in each of which every node has failed.
     pub rounds: u32,
+    /// The earliest time for the next attempt.
     pub not_before: Duration,
     /// The node that failed last.
     pub last_node: Option<NodeId>,
@@ -32,18 +34,21 @@ pub struct FetchAttempts {
     pub is_lost: bool,
     /// Most bytes that any attempt received.
     pub best_bytes: u64,
-    /// Its node was too slow, so it is rebuilt. That is tried once.
+    /// Its node was too slow, so it is rebuilt from its stripe instead (late binding). That is
+    /// tried only once.
     pub is_bound_late: bool,
 }
 
+/// The state of a chunk that has been requested.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BufferSlot {
     /// To be fetched from another node, or later.
     Pending(FetchAttempts),
     Fetching(FetchId, FetchAttempts),
-    /// No node that should hold it returns it: other members of its stripe are fetched to rebuild it.
+    /// No node that should hold it returns it: other members of its stripe are fetched to rebuild
+    /// it.
     Rebuilding(FetchAttempts),
-    /// The node it came from, or one that it was rebuilt from.
+    /// Verified and held, with the node that it came from, or one that it was rebuilt from.
     Buffered(NodeId),
 }
 
@@ -69,7 +74,8 @@ pub struct TrackBuffer {
     feed: Cursor,
     consumed: Cursor,
     is_positioned: bool,
-    /// Whether the track is played from now on. One that is not may still have chunks from before a switch.
+    /// Whether the track is played from now on. One that is not may still have chunks from before a
+    /// switch.
     pub(crate) is_selected: bool,
     /// The segment and the time with which it took over from another rendition.
     pub(crate) first_segment: u32,
@@ -117,11 +123,15 @@ impl TrackBuffer {
 
     /// Plays from this segment to the end. Before `from` another track is shown.
     pub(crate) fn open_at(&mut self, segment: u32, from: Duration) {
-        (self.first_segment, self.from, self.timeline.stop_segment) =
-            (segment, from, self.timeline.track().segments);
+        self.first_segment = segment;
+        self.from = from;
+        self.timeline.stop_segment = self.timeline.track().segments;
+
         let start = Cursor { segment, chunk: 0 };
-        (self.requested, self.feed, self.consumed, self.is_positioned) =
-            (start, start, start, true);
+        self.requested = start;
+        self.feed = start;
+        self.consumed = start;
+        self.is_positioned = true;
     }
 
     /// Forgets the position; [`Self::set_position`] finds the new one.
@@ -130,11 +140,13 @@ impl TrackBuffer {
         self.timeline.stop_segment = self.timeline.track().segments;
     }
 
+    /// Whether the cursors have been set for the current position.
     #[must_use]
     pub fn is_positioned(&self) -> bool {
         self.is_positioned
     }
 
+    /// The next chunk to feed to the outputs.
     #[must_use]
     pub fn feed_cursor(&self) -> Cursor {
         self.feed
@@ -152,22 +164,29 @@ impl TrackBuffer {
         self.time_of(self.consumed)
     }
 
+    /// The size of a chunk, or 0 if its part of the manifest is not loaded.
     #[must_use]
     pub fn chunk_bytes(&self, at: Cursor) -> u64 {
         self.timeline.chunk(at).map_or(0, |(chunk, _)| chunk.bytes.into())
     }
 
+    /// When the chunk at a cursor is played: zero without a position, and `Duration::MAX` past the
+    /// end.
     pub(crate) fn time_of(&self, at: Cursor) -> Duration {
-        match () {
-            () if !self.is_positioned => Duration::ZERO,
-            () if self.timeline.is_past_end(at) => Duration::MAX,
-            // The cursor is in a part that is not loaded yet: everything before that part is buffered.
-            () => self
-                .timeline
-                .start_time(at)
-                .unwrap_or_else(|| self.timeline.finite_segment_end(at.segment.saturating_sub(1)))
-                .max(self.from),
+        if !self.is_positioned {
+            return Duration::ZERO;
         }
+        if self.timeline.is_past_end(at) {
+            return Duration::MAX;
+        }
+
+        // If the cursor is in a part that is not loaded yet, the end of the segment before it is
+        // the best that is known.
+        let time = self
+            .timeline
+            .start_time(at)
+            .unwrap_or_else(|| self.timeline.finite_segment_end(at.segment.saturating_sub(1)));
+        time.max(self.from)
     }
 
     /// The next chunk that was never requested, if it begins before `horizon`.
@@ -175,11 +194,14 @@ impl TrackBuffer {
         if !self.is_positioned {
             return None;
         }
-        // chunks from before a seek may be played and released before a fetch is free
+
+        // Chunks that were kept across a seek may have been played and released before a fetch
+        // became free.
         self.requested = self.requested.max(self.feed);
         while self.slots.contains_key(&self.requested) {
             self.requested = self.timeline.next(self.requested);
         }
+
         let time = self
             .timeline
             .start_time(self.requested)
@@ -190,7 +212,10 @@ impl TrackBuffer {
     /// The first chunk to retry now.
     #[must_use]
     pub fn next_retry(&self, now: Duration) -> Option<(Duration, Cursor)> {
-        let due = |slot: &BufferSlot| matches!(slot, BufferSlot::Pending(attempts) if attempts.not_before <= now);
+        let due = |slot: &BufferSlot| match slot {
+            BufferSlot::Pending(attempts) => attempts.not_before <= now,
+            _ => false,
+        };
         let at = *self.slots.iter().find(|(_, slot)| due(slot))?.0;
         Some((self.timeline.start_time(at)?, at))
     }
@@ -204,6 +229,7 @@ impl TrackBuffer {
         {
             return None;
         }
+
         self.feed = self.timeline.next(at);
         Some(at)
     }
@@ -227,8 +253,9 @@ impl TrackBuffer {
         self.is_positioned && self.is_drained() && self.timeline.is_past_end(self.feed)
     }
 
-    /// Drops what is consumed and before `position`, and returns its cursors. Normally whole segments, because an
-    /// output restarts at the first chunk of a segment; single chunks when memory is full.
+    /// Drops the chunks that are consumed and lie before `position`, and returns their cursors.
+    /// Normally only whole segments are dropped, because an output restarts at the first chunk of a
+    /// segment. When memory is full, single chunks are dropped too.
     pub fn release(&mut self, position: Duration, is_memory_full: bool) -> Vec<Cursor> {
         let mut released = Vec::new();
         while let Some((&at, _)) = self
@@ -245,6 +272,7 @@ impl TrackBuffer {
             if end.min(self.timeline.segment_end(at.segment)) > position {
                 break;
             }
+
             self.slots.remove(&at);
             released.push(at);
         }

@@ -2,13 +2,15 @@
 //!
 //! Invariants:
 //! - The position never passes what is buffered on every track.
-//! - It stands still while paused, starting or rebuffering, and while the process itself did not run.
+//! - It stands still while paused, starting or rebuffering, and while the process itself did not
+//!   run.
 //! - Waiting after a seek does not count as rebuffering.
 
 use std::time::Duration;
 
 use crate::settings::STEP_MAX;
 
+/// The stage of a playback. Any of them can also be paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
     /// Before the first picture, or after a seek.
@@ -27,14 +29,17 @@ pub struct Bounds {
     pub end: Duration,
 }
 
+/// Moves the position with time, and counts stalls.
 #[derive(Clone, Debug)]
 pub struct PlayClock {
     phase: Phase,
     paused: bool,
     pub(crate) speed: f64,
     position: Duration,
+    /// The time of the last call of [`Self::advance`].
     last: Duration,
     started: bool,
+    /// The length of the current stall.
     stalled: Duration,
     stats: PlaybackStats,
 }
@@ -112,16 +117,19 @@ impl PlayClock {
         false
     }
 
+    /// Plays for `elapsed` of real time, or as far as the buffer reaches. True if it ran empty.
     fn play(&mut self, elapsed: Duration, bounds: Bounds) -> bool {
         let elapsed = elapsed.mul_f64(self.speed);
         let limit = bounds.buffered_to.min(bounds.end).max(self.position);
         let played = elapsed.min(limit - self.position);
+
         let buffer_before = bounds.buffered_to.min(bounds.end).saturating_sub(self.position);
         let mean = buffer_before.saturating_sub(played / 2).as_secs_f64();
         self.stats.buffer_s2 += mean * played.as_secs_f64();
         self.stats.playing += played;
         self.stats.played += played;
         self.position += played;
+
         let empty = played < elapsed && self.position < bounds.end;
         if empty {
             self.phase = Phase::Rebuffering;
@@ -152,7 +160,7 @@ impl PlayClock {
         }
     }
 
-    /// Corrects the position to what was heard.
+    /// Corrects the position to what was heard, but never beyond the buffer.
     pub fn follow(&mut self, heard: Duration, bounds: Bounds) {
         if self.phase == Phase::Playing && !self.paused {
             let heard = heard.min(bounds.buffered_to.min(bounds.end).max(self.position));
@@ -161,6 +169,7 @@ impl PlayClock {
         }
     }
 
+    /// Jumps to a position, and waits there until [`Self::start`].
     pub fn seek(&mut self, position: Duration) {
         self.position = position;
         self.phase = Phase::Starting;

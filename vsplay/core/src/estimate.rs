@@ -6,12 +6,14 @@ use vs_core::{id::NodeId, read::ReadPlan, score::PRIOR_MBPS};
 
 use crate::{event::ChunkIndex, picker::Candidate, player::Player, state::Fetch};
 
-/// The bytes of a chunk that playback waits for count this often: another fetch on its node would delay it.
+/// The missing bytes of a chunk that playback is waiting for count this many times, because another
+/// fetch from the same node would delay it.
 const AWAITED_WEIGHT: u64 = 8;
 const RELIABILITY_MIN: f64 = 0.05;
-/// A fetch is judged after this time and a few round trips, as if it had received at least this part.
+/// A fetch is judged only after this time plus a few round trips.
 const OBSERVATION_S: f64 = 0.1;
 const OBSERVATION_ROUND_TRIPS: f64 = 3.0;
+/// A fetch is judged as if it had received at least this part of its chunk.
 const RECEIVED_PART_MIN: f64 = 1.0 / 32.0;
 
 impl Player {
@@ -29,43 +31,55 @@ impl Player {
         bytes: u64,
         tried: &[NodeId],
     ) -> Vec<Candidate> {
+        // A node without a measurement is assumed to be as fast as the fastest one.
         let measured = self.nodes.iter().filter_map(|(_, node)| node.throughput.recent_bps());
         let prior_bps = measured.fold(PRIOR_MBPS * 1e6, f64::max);
-        // a node that was slow gets another chance while the buffer can bear it
+
+        // A node that was slow gets another chance while the buffer is long enough to risk it.
         let may_explore = self.ahead() >= self.settings.low_water;
-        let weighted_bytes = |fetch: &Fetch| {
-            fetch.missing_bytes() * if self.slack_s(fetch.at) > 0.0 { 1 } else { AWAITED_WEIGHT }
-        };
-        let candidate = |id: &NodeId| {
-            let node =
-                self.nodes.get(*id).filter(|node| !node.is_excluded(now) && !tried.contains(id))?;
-            let rate_bps = match may_explore && node.is_measurement_old(now) {
-                true => prior_bps,
-                false => {
-                    node.throughput.estimate_bps().unwrap_or(prior_bps)
-                        * node.score.reliability.max(RELIABILITY_MIN)
-                }
+
+        let mut candidates = Vec::new();
+        for &id in &plan.nodes[..plan.likely_count] {
+            let Some(node) = self.nodes.get(id) else { continue };
+            if node.is_excluded(now) || tried.contains(&id) {
+                continue;
+            }
+
+            let rate_bps = if may_explore && node.is_measurement_old(now) {
+                prior_bps
+            } else {
+                node.throughput.estimate_bps().unwrap_or(prior_bps)
+                    * node.score.reliability.max(RELIABILITY_MIN)
             };
-            let queued: u64 =
-                self.fetches.values().filter(|fetch| fetch.node == *id).map(weighted_bytes).sum();
-            let zone = self.placement.zone(*id);
+            let transfer_s = (self.queued_bytes(id) + bytes) as f64 * 8.0 / rate_bps;
+
+            let zone = self.placement.zone(id);
             let cost = self
                 .settings
                 .costs_per_gib
                 .iter()
                 .rfind(|(name, _)| name == zone || *name == id.to_string());
-            Some(Candidate {
-                id: *id,
+
+            candidates.push(Candidate {
+                id,
                 score: node.score,
                 in_flight: node.in_flight,
                 chunks: node.chunks,
-                completion_s: node.score.latency_ms / 1e3
-                    + (queued + bytes) as f64 * 8.0 / rate_bps,
+                completion_s: node.score.latency_ms / 1e3 + transfer_s,
                 cost_per_gib: cost.map_or(0.0, |(_, cost)| *cost),
                 is_in_other_zone: self.settings.zone.as_ref().is_some_and(|own| own != zone),
-            })
+            });
+        }
+        candidates
+    }
+
+    /// The bytes that a node still has to send, weighted by [`AWAITED_WEIGHT`].
+    fn queued_bytes(&self, node: NodeId) -> u64 {
+        let weighted_bytes = |fetch: &Fetch| {
+            let weight = if self.slack_s(fetch.at) > 0.0 { 1 } else { AWAITED_WEIGHT };
+            fetch.missing_bytes() * weight
         };
-        plan.nodes[..plan.likely_count].iter().filter_map(candidate).collect()
+        self.fetches.values().filter(|fetch| fetch.node == node).map(weighted_bytes).sum()
     }
 
     /// How much longer a fetch takes; none while it is too young to tell.
@@ -75,12 +89,11 @@ impl Player {
         if elapsed_s < OBSERVATION_S + OBSERVATION_ROUND_TRIPS * node.score.latency_ms / 1e3 {
             return None;
         }
-        let own_bps =
-            (fetch.received_bytes as f64).max(fetch.total_bytes as f64 * RECEIVED_PART_MIN) * 8.0
-                / elapsed_s;
-        Some(
-            fetch.missing_bytes() as f64 * 8.0
-                / own_bps.min(node.throughput.recent_bps().unwrap_or(own_bps)),
-        )
+
+        let received =
+            (fetch.received_bytes as f64).max(fetch.total_bytes as f64 * RECEIVED_PART_MIN);
+        let own_bps = received * 8.0 / elapsed_s;
+        let rate_bps = own_bps.min(node.throughput.recent_bps().unwrap_or(own_bps));
+        Some(fetch.missing_bytes() as f64 * 8.0 / rate_bps)
     }
 }

@@ -98,6 +98,7 @@ impl fmt::Display for FetchFailure {
     }
 }
 
+/// Something that has happened, which the caller passes to the player.
 #[derive(Clone, Debug)]
 pub enum Event {
     /// Time has passed. The first event starts the playback.
@@ -157,8 +158,10 @@ pub enum Event {
     Speed(f64),
     /// Play this track of a kind, or none. For video, none lets the player choose.
     Select(TrackKind, Option<usize>),
-    /// The height of the picture on the screen, in pixels: no larger rendition than needed is chosen.
+    /// The height of the picture on the screen, in pixels: no larger rendition than needed is
+    /// chosen.
     ScreenLines(u32),
+    /// The user excludes a node (true), or includes it again (false).
     Exclude(NodeId, bool),
     /// Lowers the limit of bytes that are held.
     LimitBytes(u64),
@@ -167,6 +170,7 @@ pub enum Event {
     Quit,
 }
 
+/// Something that the player asks the caller to do.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
     FetchPart {
@@ -178,12 +182,12 @@ pub enum Effect {
         /// The chunk to play.
         at: ChunkIndex,
         /// What to fetch: that chunk, or another of its stripe.
-        piece: BufferKey,
+        key: BufferKey,
         hash: ChunkHash,
         node: NodeId,
     },
-    /// Rebuild a member of a stripe from others that the caller keeps, and verify it. If an identical chunk is
-    /// buffered, `from` is that one alone.
+    /// Rebuild a member of a stripe from others that the caller keeps, and verify it. If an
+    /// identical chunk is buffered, `from` is that one alone.
     Rebuild {
         fetch: FetchId,
         at: ChunkIndex,
@@ -201,7 +205,8 @@ pub enum Effect {
         position: Duration,
         tracks: Vec<usize>,
     },
-    /// From this time on the picture comes from this track, whose next chunk is the first of a segment.
+    /// From this time on the picture comes from this track, whose next chunk is the first of a
+    /// segment.
     Switch {
         track: usize,
         from: Duration,
@@ -213,7 +218,7 @@ pub enum Effect {
     },
     /// Drop the bytes.
     Release {
-        piece: BufferKey,
+        key: BufferKey,
     },
     Ping {
         node: NodeId,

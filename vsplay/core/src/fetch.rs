@@ -1,7 +1,7 @@
 //! Progress, success and failure of fetches.
 //!
-//! A fetch is for a chunk to play, or for a stripe read that rebuilds one. Its result goes to the buffer slot or to the
-//! stripe read.
+//! A fetch is for a chunk to play, or for a stripe read that rebuilds one. Its result goes to the
+//! buffer slot or to the stripe read.
 
 use std::time::Duration;
 
@@ -18,19 +18,27 @@ use crate::{
 const RECENT_MAX: usize = 8;
 
 impl Player {
+    /// Records that a fetch has received `bytes` in total.
     pub(crate) fn fetch_progressed(&mut self, now: Duration, id: FetchId, bytes: u64) {
         let Some(fetch) = self.fetches.get_mut(&id) else { return };
         let more = bytes.saturating_sub(fetch.received_bytes);
         if fetch.received_bytes == 0 && more > 0 {
             self.nodes.first_byte(fetch.node, now.saturating_sub(fetch.began));
         }
+
         fetch.received_bytes += more;
         fetch.last_progress = now;
         self.nodes.received(fetch.node, more);
         self.throughput.received(more);
         self.counters.bytes_fetched += more;
-        let (at, for_stripe, received) = (fetch.at, fetch.for_stripe, fetch.received_bytes);
-        let received = for_stripe.map_or(received, |(stripe, _)| self.stripe_bytes(stripe));
+
+        // Only getting further than every earlier attempt counts as progress of the playback.
+        // Otherwise a node that always breaks off would put off the timeout forever.
+        let at = fetch.at;
+        let received = match fetch.for_stripe {
+            Some((stripe, _)) => self.stripe_bytes(stripe),
+            None => fetch.received_bytes,
+        };
         if let Some(BufferSlot::Fetching(_, attempts) | BufferSlot::Rebuilding(attempts)) =
             self.slot_mut(at)
             && received > attempts.best_bytes
@@ -40,6 +48,7 @@ impl Player {
         }
     }
 
+    /// Handles a fetch whose chunk has arrived and is verified. A rival fetch is cancelled.
     pub(crate) fn fetch_completed(
         &mut self,
         now: Duration,
@@ -50,6 +59,7 @@ impl Player {
         self.fetch_progressed(now, id, total);
         self.cancel_all(|fetch| fetch.rival == Some(id), effects);
         let Some(fetch) = self.fetches.remove(&id) else { return };
+
         let took = now.saturating_sub(fetch.began);
         let sent = self
             .nodes
@@ -57,10 +67,12 @@ impl Player {
             .map_or(0, |node| node.received_bytes - fetch.node_bytes_before);
         self.nodes.fetch_completed(fetch.node, sent, took);
         self.counters.chunks_verified += 1;
+
         if self.recent.len() == RECENT_MAX {
             self.recent.pop_front();
         }
         self.recent.push_back(fetch.clone());
+
         match fetch.piece {
             BufferKey::Media(at) => {
                 self.last_progress = now;
@@ -80,6 +92,7 @@ impl Player {
         }
     }
 
+    /// Counts the failure against the node, and makes the chunk due for another attempt.
     pub(crate) fn fetch_failed(
         &mut self,
         now: Duration,
@@ -94,6 +107,7 @@ impl Player {
         } else if self.nodes.fetch_failed(fetch.node, now, why) {
             effects.push(Effect::Log(LogMessage::Excluded { node: fetch.node }));
         }
+
         if let Some((stripe, request)) = fetch.for_stripe {
             let response = match why {
                 FetchFailure::Absent => MemberResponse::Absent,
@@ -102,12 +116,15 @@ impl Player {
             };
             return self.handle_stripe_response(stripe, request, response);
         }
+
+        // If a rival is still fetching the chunk, no new attempt is needed.
         if self.leave_race(&fetch) {
             if let Some(BufferSlot::Fetching(_, attempts)) = self.slot_mut(fetch.at) {
                 attempts.tried_nodes.push(fetch.node);
             }
             return;
         }
+
         let plan = self.read_plan(fetch.at).map(|plan| plan.nodes).unwrap_or_default();
         if let Some(slot) = self.slot_mut(fetch.at)
             && let BufferSlot::Fetching(_, attempts) = slot
@@ -121,7 +138,8 @@ impl Player {
         }
     }
 
-    /// Whether the node was asked as a last resort. It is not to blame for lacking the chunk.
+    /// Whether the node was asked as a last resort. Such a node is not to blame if the chunk is
+    /// missing there.
     fn is_guess(&self, fetch: &Fetch) -> bool {
         let plan = || {
             let Some((stripe, request)) = fetch.for_stripe else { return self.read_plan(fetch.at) };
@@ -144,6 +162,7 @@ impl Player {
         }));
     }
 
+    /// Treats fetches that have received nothing for too long as failed.
     pub(crate) fn cancel_stalled_fetches(&mut self, now: Duration, effects: &mut Vec<Effect>) {
         let is_low = self.ahead() < self.settings.low_water;
         let is_stalled = |fetch: &Fetch| self.is_stalled(now, fetch, is_low);
@@ -155,6 +174,7 @@ impl Player {
         }
     }
 
+    /// Stops a fetch without counting it against its node.
     pub(crate) fn cancel(&mut self, id: FetchId, effects: &mut Vec<Effect>) {
         effects.push(Effect::CancelFetch { fetch: id });
         if let Some(fetch) = self.fetches.remove(&id) {

@@ -1,11 +1,12 @@
-//! A second way to a chunk that would miss its deadline: another replica races the first, or the chunk is rebuilt from the
-//! fastest members of its stripe (late binding).
+//! Hedging gets a chunk that would miss its deadline in another way: a second replica races the
+//! first, or the chunk is rebuilt from the fastest members of its stripe (late binding).
 //!
-//! Invariant: a hedge begins only if its worst case keeps the extra bytes within [`EXTRA_PERCENT_MAX`] of the playback.
+//! Invariant: a hedge begins only if its worst case keeps the extra bytes within
+//! [`EXTRA_PERCENT_MAX`] of the playback.
 
 use std::time::Duration;
 
-use vs_core::id::NodeId;
+use vs_core::{group::ChunkGroup, id::NodeId};
 
 use crate::{
     buffer::{BufferSlot, FetchAttempts},
@@ -14,45 +15,66 @@ use crate::{
     player::Player,
     scheduler::{FetchRequest, GroupMember},
     state::Fetch,
+    timeline::Cursor,
 };
 
 const EXTRA_PERCENT_MAX: u64 = 5;
-/// So much of what is still to be played counts already, or nothing could be hedged at the start.
+/// Up to this many bytes that are still to be played count towards the budget in advance. Otherwise
+/// nothing could be hedged at the start.
 const CREDIT_BYTES_MAX: f64 = 80e6;
-/// A chunk is late if it needs more than this part of the time until it is due: the hedge needs time too.
+/// A chunk is late if it needs more than this part of the time until it is due: the hedge needs
+/// time too.
 const LATE_PART: f64 = 0.5;
 /// The other way must be expected to be this many times faster.
 const GAIN_MIN: f64 = 2.0;
 
+/// How one member of a stripe could be obtained for a rebuild.
+struct MemberSource {
+    /// How long it would take to arrive.
+    takes_s: f64,
+    /// The bytes that would be fetched only for the rebuild.
+    extra_bytes: u64,
+    /// The node to ask. None if the member is already buffered or in flight.
+    node: Option<NodeId>,
+}
+
 impl Player {
+    /// Hedges each fetch that is late, and ends the races that are decided.
     pub(crate) fn hedge(&mut self, now: Duration, effects: &mut Vec<Effect>) {
         if !self.settings.hedges() {
             return;
         }
+
         for id in self.fetches.keys().copied().collect::<Vec<_>>() {
             let Some(fetch) =
                 self.fetches.get(&id).filter(|fetch| fetch.for_stripe.is_none()).cloned()
             else {
                 continue;
             };
+
             if let Some(rival) = fetch.rival {
+                // The original fetch loses as soon as its hedge is ahead. The hedge loses only if
+                // it proves slow too; the better of the two then goes on, and can be hedged again.
                 let other = &self.fetches[&rival];
-                // of two slow ones the better goes on, and can be hedged again
-                let is_decided = rival > id
-                    || (self.is_slow(fetch.node) && self.remaining_s(now, &fetch).is_some());
-                if is_decided && other.received_bytes > fetch.received_bytes {
+                let is_original = rival > id;
+                let has_proved_slow =
+                    self.is_slow(fetch.node) && self.remaining_s(now, &fetch).is_some();
+                let may_lose = is_original || has_proved_slow;
+                if may_lose && other.received_bytes > fetch.received_bytes {
                     self.cancel(id, effects);
                 }
                 continue;
             }
-            let Some(remaining_s) =
-                self.remaining_s(now, &fetch).filter(|takes_s| self.is_late(fetch.at, *takes_s))
-            else {
+
+            let Some(remaining_s) = self.remaining_s(now, &fetch) else { continue };
+            if !self.is_late(fetch.at, remaining_s) {
                 continue;
-            };
-            if !self.ask_other_replica(now, id, &fetch, remaining_s, effects)
-                && let Some(attempts) =
-                    self.bind_late(now, fetch.at, remaining_s, fetch.received_bytes)
+            }
+
+            if self.ask_other_replica(now, id, &fetch, remaining_s, effects) {
+                continue;
+            }
+            if let Some(attempts) = self.bind_late(now, fetch.at, remaining_s, fetch.received_bytes)
             {
                 self.cancel(id, effects);
                 self.tracks[fetch.at.track]
@@ -67,6 +89,8 @@ impl Player {
         takes_s > self.slack_s(at) * LATE_PART
     }
 
+    /// Fetches the chunk from a much faster replica, beside the slow fetch or in its place. False
+    /// if there is no such replica, or the limits allow neither.
     fn ask_other_replica(
         &mut self,
         now: Duration,
@@ -79,14 +103,14 @@ impl Player {
         let can_race = self.fetches.len() < self.settings.concurrency
             && self.can_afford(total_bytes)
             && self.fits_in_memory(total_bytes);
-        // a hedge that takes the place of the slow fetch costs only what that has received
+        // A hedge that replaces the slow fetch costs only the bytes which that fetch has received.
         let can_replace = self.is_slow(slow.node) && self.can_afford(slow.received_bytes);
         if !can_race && !can_replace {
             return false;
         }
-        let (Some(plan), Some((&chunk, _))) =
-            (self.read_plan(at), self.tracks[at.track].timeline.chunk(at.cursor()))
-        else {
+
+        let Some(plan) = self.read_plan(at) else { return false };
+        let Some((&chunk, _)) = self.tracks[at.track].timeline.chunk(at.cursor()) else {
             return false;
         };
         let tried = [self.attempts(at).tried_nodes, vec![slow.node]].concat();
@@ -96,6 +120,7 @@ impl Player {
         else {
             return false;
         };
+
         let request = FetchRequest { at, piece, chunk, node, for_stripe: None };
         if can_race {
             let hedge = self.start_fetch(now, request, effects);
@@ -105,10 +130,11 @@ impl Player {
         } else {
             self.cancel(id, effects);
             self.counters.hedge_bytes += slow.received_bytes;
-            let slot =
-                BufferSlot::Fetching(self.start_fetch(now, request, effects), self.attempts(at));
+            let hedge = self.start_fetch(now, request, effects);
+            let slot = BufferSlot::Fetching(hedge, self.attempts(at));
             self.tracks[at.track].slots.insert(at.cursor(), slot);
         }
+
         self.counters.hedges += 1;
         effects.push(Effect::Log(LogMessage::Hedge { slow: slow.node, other: Some(node) }));
         true
@@ -125,8 +151,8 @@ impl Player {
         true
     }
 
-    /// Decides to rebuild a chunk that its own node needs `takes_s` for. In the attempts that are returned, the nodes to do
-    /// without count as tried.
+    /// Decides whether to rebuild a chunk for which its own node needs `takes_s`. If so, it returns
+    /// the chunk's attempts, in which the nodes to avoid are marked as tried.
     pub(crate) fn bind_late(
         &mut self,
         now: Duration,
@@ -138,51 +164,79 @@ impl Player {
         if !self.settings.hedges() || attempts.is_bound_late || !self.is_late(at, takes_s) {
             return None;
         }
+
         let GroupMember { group, member, stripe } = self.group(at)?;
-        let (buffer, cursors) = (&self.tracks[at.track], self.stripe_cursors(stripe?, &group));
-        let (_, part) = buffer.timeline.chunk(at.cursor())?;
-        let plan = |member| self.placement.read_plan(&group, member, part);
-        let own = plan(member);
+        let cursors = self.stripe_cursors(stripe?, &group);
+        let (_, part) = self.tracks[at.track].timeline.chunk(at.cursor())?;
+        let own = self.placement.read_plan(&group, member, part);
         if !own.nodes[..own.likely_count].iter().any(|node| self.is_slow(*node)) {
             return None;
         }
-        // of each other member: when it would be here, the bytes fetched only for the rebuild, and from where
-        let way = |other: usize| -> Option<(f64, u64, Option<NodeId>)> {
-            let bytes = group.members[other].bytes.into();
-            match cursors.get(other).and_then(|cursor| buffer.slots.get(cursor)) {
-                Some(BufferSlot::Buffered(_)) => Some((0.0, 0, None)),
-                Some(BufferSlot::Fetching(id, _)) => {
-                    Some((self.remaining_s(now, self.fetches.get(id)?)?, 0, None))
-                }
-                Some(_) => None,
-                None => {
-                    let node = fastest(self.candidates(now, &plan(other), bytes, &[]))?;
-                    let is_played = cursors
-                        .get(other)
-                        .is_some_and(|cursor| self.is_upcoming(ChunkIndex::new(at.track, *cursor)));
-                    Some((node.completion_s, if is_played { 0 } else { bytes }, Some(node.id)))
-                }
-            }
-        };
-        let mut ways: Vec<_> =
-            (0..group.members.len()).filter(|other| *other != member).filter_map(way).collect();
-        ways.sort_by(|a, b| a.0.total_cmp(&b.0));
-        // members that are played anyway cost nothing, so they go first if they are fast enough
-        ways.sort_by_key(|&(way_s, bytes, _)| {
-            bytes > 0 || way_s * GAIN_MIN >= takes_s || self.is_late(at, way_s)
+
+        // The fastest members are used, but those that are played anyway cost nothing, so they go
+        // first if they are fast enough. The second sort is stable.
+        let mut sources: Vec<_> = (0..group.members.len())
+            .filter(|other| *other != member)
+            .filter_map(|other| self.member_source(now, at, &group, &cursors, other))
+            .collect();
+        sources.sort_by(|a, b| a.takes_s.total_cmp(&b.takes_s));
+        sources.sort_by_key(|source| {
+            source.extra_bytes > 0
+                || source.takes_s * GAIN_MIN >= takes_s
+                || self.is_late(at, source.takes_s)
         });
-        let (used, unused) = ways.split_at_checked(group.data_count)?;
-        let fetched = received_bytes + used.iter().map(|(_, bytes, _)| bytes).sum::<u64>();
+        let (used, unused) = sources.split_at_checked(group.data_count)?;
+
+        // The chunk itself would have been fetched anyway, so its size is not an extra cost.
+        let fetched = received_bytes + used.iter().map(|source| source.extra_bytes).sum::<u64>();
         let extra = fetched.saturating_sub(group.members[member].bytes.into());
-        if used.last()?.0 * GAIN_MIN >= takes_s || !self.can_afford(extra) {
+        if used.last()?.takes_s * GAIN_MIN >= takes_s || !self.can_afford(extra) {
             return None;
         }
+
         attempts.tried_nodes.extend(&own.nodes[..own.likely_count]);
-        attempts.tried_nodes.extend(unused.iter().filter_map(|(_, _, node)| *node));
+        attempts.tried_nodes.extend(unused.iter().filter_map(|source| source.node));
         attempts.is_bound_late = true;
         self.counters.hedges += 1;
         self.counters.hedge_bytes += extra;
         Some(attempts)
+    }
+
+    /// How `member` of the stripe of the chunk `at` could be obtained, if that can be estimated.
+    /// `cursors` are the positions of the stripe's data chunks.
+    fn member_source(
+        &self,
+        now: Duration,
+        at: ChunkIndex,
+        group: &ChunkGroup,
+        cursors: &[Cursor],
+        member: usize,
+    ) -> Option<MemberSource> {
+        let buffer = &self.tracks[at.track];
+        let cursor = cursors.get(member);
+        match cursor.and_then(|cursor| buffer.slots.get(cursor)) {
+            Some(BufferSlot::Buffered(_)) => {
+                Some(MemberSource { takes_s: 0.0, extra_bytes: 0, node: None })
+            }
+            Some(BufferSlot::Fetching(id, _)) => {
+                let takes_s = self.remaining_s(now, self.fetches.get(id)?)?;
+                Some(MemberSource { takes_s, extra_bytes: 0, node: None })
+            }
+            Some(BufferSlot::Pending(_) | BufferSlot::Rebuilding(_)) => None,
+            None => {
+                let bytes = u64::from(group.members[member].bytes);
+                let (_, part) = buffer.timeline.chunk(at.cursor())?;
+                let plan = self.placement.read_plan(group, member, part);
+                let node = fastest(self.candidates(now, &plan, bytes, &[]))?;
+                let is_played = cursor
+                    .is_some_and(|cursor| self.is_upcoming(ChunkIndex::new(at.track, *cursor)));
+                Some(MemberSource {
+                    takes_s: node.completion_s,
+                    extra_bytes: if is_played { 0 } else { bytes },
+                    node: Some(node.id),
+                })
+            }
+        }
     }
 
     /// Whether a node was measured to be much slower than another, and is not only busy.
@@ -198,15 +252,19 @@ impl Player {
             .is_some_and(|bps| bps * GAIN_MIN < best_bps)
     }
 
+    /// Whether a hedge that costs `bytes` stays within [`EXTRA_PERCENT_MAX`].
     fn can_afford(&self, bytes: u64) -> bool {
+        // A race has two fetches, of which at worst one is wasted completely.
         let racing = self.fetches.values().filter(|fetch| fetch.rival.is_some());
         let extra = self.counters.hedge_bytes
             + racing.map(|fetch| fetch.total_bytes).sum::<u64>() / 2
             + bytes;
+
         let bitrate_bps: f64 =
             self.selected().map(|track| self.tracks[track].timeline.bitrate_bps()).sum();
         let credit = (self.end().saturating_sub(self.horizon()).as_secs_f64() * bitrate_bps / 8.0)
             .min(CREDIT_BYTES_MAX);
+
         let useful = self
             .counters
             .bytes_fetched

@@ -1,12 +1,14 @@
-//! The player as a pure state machine: [`Player::step`](player::Player::step) takes the time and one event, and returns
-//! the effects that the caller carries out.
+//! The player as a pure state machine: [`Player::step`](player::Player::step) takes the time and
+//! one event, and returns the effects that the caller carries out.
 //!
-//! There is no clock, network or thread here, and the caller keeps the bytes of each chunk. So every
-//! rule is tested in simulated time.
+//! There is no clock, network or thread here, and the caller keeps the bytes of each chunk. So
+//! every rule is tested in simulated time.
 //!
 //! Invariants:
-//! - Fetches in flight never exceed `concurrency`; bytes buffered and requested never exceed the memory limit.
-//! - Each track is fed in play order, every chunk once per restart of the outputs, and only after verification (INT-1).
+//! - Fetches in flight never exceed `concurrency`; bytes buffered and requested never exceed the
+//!   memory limit.
+//! - Each track is fed in play order, every chunk once per restart of the outputs, and only after
+//!   verification (INT-1).
 //! - After a seek nothing from the old position is fed.
 //! - A failing node delays a chunk, but does not end the playback (AVL-2).
 

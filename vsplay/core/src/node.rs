@@ -1,7 +1,7 @@
 //! What the player knows about each node: its score, its load, and whether it is excluded.
 //!
-//! A bandwidth sample counts all bytes that the node sent during a transfer, also for others. So it measures the node,
-//! and the effective score divides by the fetches in flight once.
+//! A bandwidth sample counts all bytes that the node sent during a transfer, also for others. So it
+//! measures the node, and the effective score divides by the fetches in flight once.
 
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -33,17 +33,19 @@ pub struct NodeStats {
     last_busy: Duration,
     /// Which of the latest fetches and lost pings were failures.
     outcomes: VecDeque<bool>,
-    /// Its latest failure was an answer, so a ping proves nothing.
+    /// Its latest failure was a missing or corrupt chunk. It does answer, so a ping proves nothing.
     answers_wrongly: bool,
     /// When the oldest ping without an answer was sent.
     silent_since: Option<Duration>,
     pub(crate) is_excluded_by_user: bool,
     excluded_until: Option<Duration>,
     next_ping: Duration,
+    /// A ping is in flight.
     ping_open: bool,
 }
 
 impl NodeStats {
+    /// Whether the node is avoided: by the user's choice, for silence, or for repeated failures.
     #[must_use]
     pub fn is_excluded(&self, now: Duration) -> bool {
         self.is_excluded_by_user
@@ -51,6 +53,7 @@ impl NodeStats {
             || self.excluded_until.is_some_and(|until| now < until)
     }
 
+    /// Whether the node has been idle for so long that its throughput may have changed.
     pub(crate) fn is_measurement_old(&self, now: Duration) -> bool {
         self.in_flight == 0 && now > self.last_busy + MEASUREMENT_AGE_MAX
     }
@@ -98,14 +101,15 @@ impl NodeTable {
         self.0.get(&id)
     }
 
-    /// The node to ask when none is left that should hold the chunk: in the order of the plan, excluded nodes last.
+    /// The node to ask when none is left that should hold the chunk: in the order of the plan,
+    /// excluded nodes last.
     #[must_use]
     pub fn last_resort(&self, now: Duration, plan: &ReadPlan, tried: &[NodeId]) -> Option<NodeId> {
         let open = plan.nodes.iter().filter(|id| !tried.contains(id) && self.0.contains_key(id));
         open.copied().min_by_key(|id| !self.is_usable(now, *id))
     }
 
-    /// Time passes.
+    /// Brings the throughput of every node up to `now`.
     pub fn advance(&mut self, now: Duration) {
         for node in self.0.values_mut() {
             node.throughput.advance(now, node.in_flight > 0);
@@ -138,6 +142,7 @@ impl NodeTable {
         });
     }
 
+    /// Counts chunk bytes that have arrived from a node.
     pub fn received(&mut self, id: NodeId, bytes: u64) {
         self.update(id, |node| {
             node.received_bytes += bytes;
@@ -145,6 +150,7 @@ impl NodeTable {
         });
     }
 
+    /// Records the time to the first byte of a fetch as a latency sample.
     pub fn first_byte(&mut self, id: NodeId, latency: Duration) {
         self.update(id, |node| node.score.record_latency(latency.as_secs_f64() * 1e3));
     }
@@ -181,13 +187,15 @@ impl NodeTable {
         let was_excluded = node.is_excluded(now);
         node.score.record_failure();
         node.record_outcome(true);
-        if node.outcomes.iter().filter(|has_failed| **has_failed).count() * 2 >= RECENT_REQUESTS {
+
+        let failures = node.outcomes.iter().filter(|has_failed| **has_failed).count();
+        if failures * 2 >= RECENT_REQUESTS {
             node.excluded_until = Some(now + EXCLUSION_TIME);
         }
         node.is_excluded(now) && !was_excluded
     }
 
-    /// Nodes to ping now.
+    /// Returns the nodes to ping now, and records that they have been pinged.
     pub fn due_pings(&mut self, now: Duration, interval: Duration) -> Vec<NodeId> {
         let due = |node: &NodeStats| !node.ping_open && now >= node.next_ping;
         let ids: Vec<_> = self.0.iter().filter(|(_, node)| due(node)).map(|(id, _)| *id).collect();
@@ -201,18 +209,25 @@ impl NodeTable {
         ids
     }
 
+    /// A ping was answered. That ends an exclusion, unless the node's last failure was a wrong
+    /// answer.
     pub fn pong(&mut self, id: NodeId, latency: Duration) {
         self.update(id, |node| {
             node.ping_open = false;
             node.silent_since = None;
-            node.excluded_until.take_if(|_| !node.answers_wrongly);
+            if !node.answers_wrongly {
+                node.excluded_until = None;
+            }
             node.score.record_latency(latency.as_secs_f64() * 1e3);
         });
     }
 
-    /// True when the node is excluded from now on.
+    /// A ping failed. True when the node is excluded from now on.
     pub fn ping_failed(&mut self, id: NodeId, now: Duration) -> bool {
-        self.update(id, |node| (node.ping_open, node.answers_wrongly) = (false, false));
+        self.update(id, |node| {
+            node.ping_open = false;
+            node.answers_wrongly = false;
+        });
         self.record_failure(id, now)
     }
 

@@ -24,6 +24,7 @@ pub struct Placement {
 }
 
 impl Placement {
+    /// The zone of a node in the latest layout that has it; empty if none has.
     pub(crate) fn zone(&self, id: NodeId) -> &str {
         self.layouts
             .iter()
@@ -33,7 +34,8 @@ impl Placement {
             .map_or("", |node| &node.zone)
     }
 
-    /// The group of a chunk and its member number there. `nth` is its position among the chunks of the part.
+    /// The group of a chunk and its member number there. `nth` is its position among the chunks of
+    /// the part.
     #[must_use]
     pub fn group(&self, part: &Part, nth: usize, chunk: &ChunkRef) -> (ChunkGroup, usize) {
         match self.scheme {
@@ -45,6 +47,7 @@ impl Placement {
         }
     }
 
+    /// The nodes to ask for a member of a group, in order.
     #[must_use]
     pub fn read_plan(&self, group: &ChunkGroup, member: usize, part: &Part) -> ReadPlan {
         let Self { layouts, nodes, unavailable, .. } = self;

@@ -1,8 +1,9 @@
 //! One step of the player for every event.
 //!
-//! A step lets time pass, applies its event, and then always does the same work in the same order: find the position on
-//! each track, feed, release, cancel stalled fetches, begin new ones, start or end the playback. That is cheap with a
-//! few tracks and fetches, and no event can leave work behind.
+//! A step lets time pass, applies its event, and then always does the same work in the same order:
+//! find the position on each track, feed, release, cancel stalled fetches, begin new ones, start or
+//! end the playback. That is cheap with a few tracks and fetches, and no event can leave work
+//! behind.
 
 use std::time::Duration;
 
@@ -20,10 +21,12 @@ use crate::{
 
 pub use crate::state::Player;
 
+/// This much memory is freed for the chunks at the new position after a seek.
 const SEEK_ROOM_BYTES: u64 = MEMORY_BYTES_MIN / 2;
 
 impl Player {
-    /// Handles one event at `now`, the time since the process began, and adds what the caller has to do to `effects`.
+    /// Handles one event at `now`, the time since the process began, and adds what the caller has
+    /// to do to `effects`.
     pub fn step(&mut self, now: Duration, event: Event, effects: &mut Vec<Effect>) {
         if self.phase() == Phase::Ended {
             return;
@@ -46,8 +49,9 @@ impl Player {
         }
     }
 
-    /// While this process is suspended or gets no processor time, the answers of nodes wait unread in its sockets. That
-    /// time must not count against the nodes, or a busy machine would cancel every fetch just before it reads it.
+    /// While this process is suspended or gets no processor time, the answers of nodes wait unread
+    /// in its sockets. That time must not count against the nodes, or a busy machine would cancel
+    /// every fetch just before it reads it.
     fn discount_own_pause(&mut self, now: Duration) {
         let Some(last_step) = self.last_step.replace(now) else { return };
         let pause = now.saturating_sub(last_step).saturating_sub(STEP_WAIT_MAX);
@@ -63,6 +67,7 @@ impl Player {
         }
     }
 
+    /// Records one event. What follows from it is left to [`Self::update`].
     fn apply(&mut self, now: Duration, event: Event, effects: &mut Vec<Effect>) {
         match event {
             Event::Tick => {}
@@ -115,7 +120,8 @@ impl Player {
         }
     }
 
-    /// Applies a new placement. Manifest parts of an older version are fetched again and stay in use until then.
+    /// Applies a new placement. Manifest parts of an older version are fetched again and stay in
+    /// use until then.
     pub(crate) fn set_placement(&mut self, placement: Placement) {
         self.nodes.set_nodes(&placement.nodes, self.connect);
         if placement.version != self.placement.version {
@@ -124,6 +130,7 @@ impl Player {
         self.placement = placement;
     }
 
+    /// The work of every step, whatever its event was.
     fn update(&mut self, now: Duration, effects: &mut Vec<Effect>) {
         self.fetch_parts(now, effects);
         self.set_positions(effects);
@@ -131,29 +138,37 @@ impl Player {
             self.feed(effects);
         }
         self.release(effects);
+
+        // Give up what is too slow before scheduling, so that its replacement begins in this step.
         self.cancel_stalled_fetches(now, effects);
         self.abandon_late_segment(effects);
         self.hedge(now, effects);
         self.advance_stripe_reads(now, effects);
+
         self.schedule(now, effects);
+
+        // With full memory, `release` also drops single chunks, which may make room.
         if self.is_memory_full {
             self.release(effects);
             self.schedule(now, effects);
         }
+
         for node in self.nodes.due_pings(now, self.settings.ping_interval) {
             effects.push(Effect::Ping { node });
         }
+
+        // A prefetched video neither counts as viewed nor starts.
         if self.is_prefetching {
             return;
         }
-        if self.counters.first_chunk.is_some()
-            && !std::mem::replace(&mut self.is_view_counted, true)
-        {
+        if self.counters.first_chunk.is_some() && !self.is_view_counted {
+            self.is_view_counted = true;
             effects.push(Effect::CountView);
         }
         self.start_or_end(now, effects);
     }
 
+    /// Begins a new generation of the outputs, at the start and after each seek.
     fn restart(&mut self, effects: &mut Vec<Effect>) {
         self.choose_first_quality();
         self.generation += 1;
@@ -164,6 +179,7 @@ impl Player {
                 self.close_track(track, 0, effects);
             }
         }
+
         effects.push(Effect::Restart {
             generation: self.generation,
             position: self.position(),
@@ -179,7 +195,8 @@ impl Player {
         self.make_room(effects);
     }
 
-    /// Drops the latest chunks from a full memory: after a seek, earlier ones may be missing.
+    /// If memory is full, drops the chunks that are played last: after a seek, earlier ones may be
+    /// missing and need the room.
     fn make_room(&mut self, effects: &mut Vec<Effect>) {
         let last = |(track, buffer): (usize, &TrackBuffer)| {
             buffer
@@ -194,9 +211,12 @@ impl Player {
         }
     }
 
-    /// Finds the position on each track that has none, and drops chunks that are not needed from there.
+    /// Finds the position on each track that has none, and drops chunks that are not needed from
+    /// there.
     fn set_positions(&mut self, effects: &mut Vec<Effect>) {
-        let (position, horizon) = (self.position(), self.horizon());
+        let position = self.position();
+        let horizon = self.horizon();
+
         for track in 0..self.tracks.len() {
             let buffer = &mut self.tracks[track];
             if buffer.is_positioned() {
@@ -206,6 +226,7 @@ impl Player {
             if !buffer.is_positioned() {
                 continue;
             }
+
             let start = buffer.feed_cursor();
             let is_outside = |at: &Cursor| {
                 *at < start || buffer.timeline.start_time(*at).is_none_or(|time| time >= horizon)
@@ -224,12 +245,13 @@ impl Player {
         dropped.into_iter().for_each(|at| self.drop_chunk(track, at, effects));
     }
 
+    /// Forgets a chunk in any state, and frees the memory that was reserved for it.
     fn drop_chunk(&mut self, track: usize, at: Cursor, effects: &mut Vec<Effect>) {
         let buffer = &mut self.tracks[track];
         let bytes = buffer.chunk_bytes(at);
         let piece = BufferKey::Media(ChunkIndex::new(track, at));
         match buffer.slots.remove(&at) {
-            Some(BufferSlot::Buffered(_)) => effects.push(Effect::Release { piece }),
+            Some(BufferSlot::Buffered(_)) => effects.push(Effect::Release { key: piece }),
             Some(BufferSlot::Fetching(..) | BufferSlot::Rebuilding(_)) => {
                 self.cancel_all(|fetch| fetch.piece == piece, effects)
             }
@@ -257,6 +279,8 @@ impl Player {
         if let Some(buffer) = self.tracks.get_mut(at.track) {
             buffer.mark_consumed(at.cursor());
         }
+
+        // Without real time, the position is how far the slowest output has come.
         if !self.settings.real_time {
             let taken_to =
                 self.tracks.iter().map(TrackBuffer::consumed_to).min().unwrap_or_default();
@@ -269,12 +293,12 @@ impl Player {
         for (track, buffer) in self.tracks.iter_mut().enumerate() {
             for at in buffer.release(position, self.is_memory_full) {
                 self.reserved_bytes -= buffer.chunk_bytes(at);
-                effects
-                    .push(Effect::Release { piece: BufferKey::Media(ChunkIndex::new(track, at)) });
+                effects.push(Effect::Release { key: BufferKey::Media(ChunkIndex::new(track, at)) });
             }
         }
     }
 
+    /// Cancels all fetches and ends the playback.
     pub(crate) fn finish(&mut self, ending: EndReason, effects: &mut Vec<Effect>) {
         for (id, fetch) in std::mem::take(&mut self.fetches) {
             self.counters.bytes_wasted += fetch.received_bytes;

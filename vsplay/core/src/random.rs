@@ -1,15 +1,24 @@
 //! Seeded random numbers (`SplitMix64`), the same on every machine and in every release.
 
+use vs_core::random::SplitMix64;
+
+/// A generator, created from its seed.
 #[derive(Clone, Debug)]
-pub(crate) struct Random(pub(crate) u64);
+pub(crate) struct Random(SplitMix64);
 
 impl Random {
-    fn next(&mut self) -> u32 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ self.0 >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        ((mixed ^ mixed >> 27).wrapping_mul(0x94d0_49bb_1331_11eb) >> 32) as u32
+    pub(crate) fn new(seed: u64) -> Self {
+        Self(SplitMix64::new(seed))
     }
 
+    /// The upper half of a number, as it was before the generator's last xor-shift. The runs of
+    /// existing seeds depend on that step being undone.
+    fn next(&mut self) -> u32 {
+        let upper = (self.0.next_u64() >> 32) as u32;
+        upper ^ (upper >> 31)
+    }
+
+    /// A number in `0..bound`, or 0 if `bound` is 0.
     pub(crate) fn below(&mut self, bound: usize) -> usize {
         self.next() as usize % bound.max(1)
     }

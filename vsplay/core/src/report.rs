@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use crate::{player::Player, snapshot::NodeView};
 
+/// The figures of a whole playback. The field names are the keys of the JSON.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Report {
     /// From process start to the first verified chunk; null if there was none.
@@ -27,6 +28,7 @@ pub struct Report {
     pub tracks: Vec<TrackReport>,
 }
 
+/// What was measured of one node.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct NodeReport {
     pub id: String,
@@ -74,6 +76,7 @@ impl From<NodeView> for NodeReport {
 }
 
 impl Player {
+    /// The report so far. The caller supplies `tracks`, because only it sees the bytes.
     #[must_use]
     pub fn report(&self, now: Duration, tracks: Vec<TrackReport>) -> Report {
         let stats = self.clock.stats();

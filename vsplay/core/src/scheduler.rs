@@ -1,8 +1,9 @@
 //! Which chunk to fetch next, and from which node.
 //!
-//! The chunk that is due first on any track is fetched first, so that tracks stay in step. It comes from the node that
-//! `picker` prefers of those that should hold it and were not tried in this round. After a round in which every node
-//! failed, all are tried again after a wait: a node may be back, or a corrupt copy repaired.
+//! The chunk that is due first on any track is fetched first, so that tracks stay in step. It comes
+//! from the node that `picker` prefers of those that should hold it and were not tried in this
+//! round. After a round in which every node failed, all are tried again after a wait: a node may be
+//! back, or a corrupt copy repaired.
 
 use std::time::Duration;
 
@@ -53,8 +54,8 @@ pub(crate) struct GroupMember {
 }
 
 impl FetchAttempts {
-    /// Records a failed node. When no node is left, the round ends; the chunk is lost if every node lacks an intact
-    /// copy.
+    /// Records a failed node. When no node is left, the round ends. The chunk is lost if its copy
+    /// is missing or corrupt on every node.
     pub(crate) fn record_failure(
         &mut self,
         now: Duration,
@@ -68,6 +69,7 @@ impl FetchAttempts {
         if matches!(why, FetchFailure::Absent | FetchFailure::Corrupt) {
             self.refused_by.push(node);
         }
+
         if plan.iter().all(|node| self.tried_nodes.contains(node)) {
             let is_lost = plan.iter().all(|node| self.refused_by.contains(node));
             self.end_round(now, is_lost);
@@ -91,50 +93,52 @@ impl FetchAttempts {
 }
 
 impl Player {
-    /// Begins fetches until enough are in flight, nothing is due, or the next chunk does not fit into memory.
+    /// Begins fetches until enough are in flight, nothing is due, or the next chunk does not fit
+    /// into memory.
     pub(crate) fn schedule(&mut self, now: Duration, effects: &mut Vec<Effect>) {
         self.is_memory_full = false;
-        // One fetch is kept free for each track without a position: its first chunk is due as soon as that of the
-        // others.
+        // One fetch is kept free for each track without a position: its first chunk is due as soon
+        // as that of the others.
         let without_position = self.tracks.iter().filter(|buffer| !buffer.is_positioned()).count();
         let slots = self.settings.concurrency.saturating_sub(without_position).max(1);
+
         while self.fetches.len() < slots {
-            let has_begun = match (self.most_urgent_stripe(), self.most_urgent_chunk(now)) {
-                (Some((due, stripe)), chunk)
-                    if chunk.as_ref().is_none_or(|chunk| due <= chunk.due) =>
-                {
-                    self.send_next_request(now, stripe, effects);
-                    true
-                }
-                (_, Some(DueChunk { is_new: true, at, .. })) if self.adapt_quality(at, effects) => {
-                    true
-                }
-                (_, Some(DueChunk { is_new: true, due, bytes, .. }))
-                    if !self.fits_in_memory(bytes + self.kept_free_from(due)) =>
-                {
-                    self.is_memory_full = true;
-                    false
-                }
-                (_, Some(DueChunk { at, is_new, .. })) => {
-                    self.fetch_from_best_node(now, at, is_new, effects)
-                }
-                (_, None) => false,
-            };
-            if !has_begun {
+            let stripe = self.most_urgent_stripe();
+            let chunk = self.most_urgent_chunk(now);
+
+            // A request for a rebuild goes first unless a chunk is due earlier.
+            if let Some((due, stripe)) = stripe
+                && chunk.as_ref().is_none_or(|chunk| due <= chunk.due)
+            {
+                self.send_next_request(now, stripe, effects);
+                continue;
+            }
+
+            let Some(DueChunk { due, at, bytes, is_new }) = chunk else { return };
+            if is_new && self.adapt_quality(at, effects) {
+                continue;
+            }
+            // Memory is reserved with the first request, so a retry needs no more.
+            if is_new && !self.fits_in_memory(bytes + self.kept_free_from(due)) {
+                self.is_memory_full = true;
+                return;
+            }
+            if !self.fetch_from_best_node(now, at, is_new, effects) {
                 return;
             }
         }
     }
 
-    /// Whether so many more bytes fit into memory. With erasure coding the size of one stripe is kept free: otherwise
-    /// chunks that wait behind a missing one could fill the memory that its rebuild needs.
+    /// Whether so many more bytes fit into memory. With erasure coding the size of one stripe is
+    /// kept free: otherwise chunks that wait behind a missing one could fill the memory that its
+    /// rebuild needs.
     pub(crate) fn fits_in_memory(&self, bytes: u64) -> bool {
         let kept_free = if self.placement.scheme.is_erasure_coded() { STRIPE_BYTES_MAX } else { 0 };
         self.reserved_bytes + bytes + kept_free <= self.settings.memory_bytes_max
     }
 
-    /// A chunk for later leaves room for one that is due now, or a track could fill the memory while another waits for
-    /// its manifest.
+    /// The memory that a chunk must leave free. One that is due later leaves room for one that is
+    /// due now; otherwise a track could fill the memory while another waits for its manifest.
     fn kept_free_from(&self, due: Duration) -> u64 {
         if due > self.position() { CHUNK_BYTES_MAX as u64 } else { 0 }
     }
@@ -151,6 +155,7 @@ impl Player {
                 .flatten()
                 .min_by_key(|(due, track, _, _)| (*due, *track));
         }
+
         let (due, track, at, is_new) = best?;
         Some(DueChunk {
             due,
@@ -160,7 +165,8 @@ impl Player {
         })
     }
 
-    /// Fetches a chunk from the best node, or rebuilds it from its stripe. False when no node is left.
+    /// Fetches a chunk from the best node, or rebuilds it from its stripe. False when no node is
+    /// left.
     fn fetch_from_best_node(
         &mut self,
         now: Duration,
@@ -171,17 +177,23 @@ impl Player {
         let Some(GroupMember { group, member, stripe }) = self.group(at) else { return false };
         let Some(plan) = self.read_plan(at) else { return false };
         let mut attempts = self.attempts(at);
+
         let candidates =
             self.candidates(now, &plan, group.members[member].bytes.into(), &attempts.tried_nodes);
         let slack_s = self.slack_s(at);
         let mut node = self.picker.pick(&candidates, slack_s);
+
+        // A replicated chunk falls back to any other node. One in a stripe can be rebuilt instead,
+        // which is also done if its own node is too slow.
         if stripe.is_none() {
             node = node.or_else(|| self.nodes.last_resort(now, &plan, &attempts.tried_nodes));
         } else if let Some(bound) =
             fastest(candidates).and_then(|own| self.bind_late(now, at, own.completion_s, 0))
         {
-            (node, attempts) = (None, bound);
+            node = None;
+            attempts = bound;
         }
+
         match (node, stripe) {
             (Some(node), _) => self.fetch_from_node(now, at, node, is_new, effects),
             (None, Some(stripe)) => {
@@ -207,6 +219,7 @@ impl Player {
         else {
             return;
         };
+
         if attempts.last_node.is_some_and(|last| last != node) {
             self.counters.failovers += 1;
         }
@@ -221,6 +234,8 @@ impl Player {
         }
     }
 
+    /// Registers a fetch and emits its effect. The caller updates the buffer slot and reserves
+    /// memory.
     pub(crate) fn start_fetch(
         &mut self,
         now: Duration,
@@ -241,12 +256,14 @@ impl Player {
             last_progress: now,
             node_bytes_before: self.nodes.get(node).map_or(0, |node| node.received_bytes),
         };
+
         self.fetches.insert(fetch, started);
         self.nodes.fetch_started(node, now);
-        effects.push(Effect::FetchChunk { fetch, at, piece, hash: chunk.hash, node });
+        effects.push(Effect::FetchChunk { fetch, at, key: piece, hash: chunk.hash, node });
         fetch
     }
 
+    /// The attempts for a chunk so far. They are empty if it is buffered or was never requested.
     pub(crate) fn attempts(&self, at: ChunkIndex) -> FetchAttempts {
         self.tracks[at.track]
             .slots
@@ -256,12 +273,13 @@ impl Player {
             .unwrap_or_default()
     }
 
-    /// Whether a fetch has received nothing for too long: sooner when another node is left, and sooner still when the
-    /// buffer is low.
+    /// Whether a fetch has received nothing for too long: sooner when another node is left, and
+    /// sooner still when the buffer is low.
     pub(crate) fn is_stalled(&self, now: Duration, fetch: &Fetch, is_low: bool) -> bool {
         if now.saturating_sub(fetch.last_progress) < STALL_TIMEOUT_LOW_BUFFER {
             return false;
         }
+
         let tried_nodes = match self.tracks[fetch.at.track].slots.get(&fetch.at.cursor()) {
             Some(BufferSlot::Fetching(_, attempts)) => attempts.tried_nodes.as_slice(),
             _ => &[],
@@ -279,18 +297,21 @@ impl Player {
             (false, false) => STALL_TIMEOUT,
         };
 
-        // When every node has failed, all of them or the network may be slow, and the same timeout would fail again.
+        // When every node has failed, all of them or the network may be slow, and the same timeout
+        // would fail again.
         let rounds = self.attempts(fetch.at).rounds;
         let timeout = timeout.saturating_mul(1 << rounds.min(8)).min(STALL_TIMEOUT_LAST_NODE);
         now.saturating_sub(fetch.last_progress) >= timeout
     }
 
+    /// The nodes to ask for a chunk. None while its part of the manifest is not loaded.
     pub(crate) fn read_plan(&self, at: ChunkIndex) -> Option<ReadPlan> {
         let GroupMember { group, member, .. } = self.group(at)?;
         let (_, part) = self.tracks.get(at.track)?.timeline.chunk(at.cursor())?;
         Some(self.placement.read_plan(&group, member, part))
     }
 
+    /// The group of a chunk. None while its part of the manifest is not loaded.
     pub(crate) fn group(&self, at: ChunkIndex) -> Option<GroupMember> {
         let timeline = &self.tracks.get(at.track)?.timeline;
         let (chunk, part) = timeline.chunk(at.cursor())?;

@@ -6,6 +6,7 @@ use vs_core::limit::{CHUNK_BYTES_MAX, STRIPE_DATA};
 
 use crate::picker::Scheduler;
 
+/// What the user can set for a playback.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlayerSettings {
     /// Most chunk fetches in flight.
@@ -40,7 +41,7 @@ pub struct PlayerSettings {
 }
 
 impl PlayerSettings {
-    /// Without real time there are no deadlines.
+    /// Whether hedging is in effect. It needs real time, because otherwise there are no deadlines.
     pub(crate) fn hedges(&self) -> bool {
         self.hedge && self.real_time && self.scheduler == Scheduler::Smart
     }
@@ -74,28 +75,34 @@ impl Default for PlayerSettings {
 pub const MEMORY_BYTES_MIN: u64 = 32 << 20;
 /// Most bytes fetched to rebuild chunks of one stripe.
 pub const STRIPE_BYTES_MAX: u64 = (STRIPE_DATA * CHUNK_BYTES_MAX) as u64;
+/// The playback speeds that are allowed.
 pub const SPEEDS: std::ops::RangeInclusive<f64> = 0.25..=4.0;
 /// Highest `concurrency`.
 pub const CONCURRENCY_MAX: usize = 64;
-/// A fetch that receives nothing for this long is cancelled and another node tried; sooner when the buffer is low.
+/// A fetch that receives nothing for this long is cancelled and another node tried; sooner when the
+/// buffer is low.
 pub const STALL_TIMEOUT: Duration = Duration::from_secs(2);
 pub const STALL_TIMEOUT_LOW_BUFFER: Duration = Duration::from_millis(600);
-/// The same when no other node is left. The shorter timeouts double up to this with each round in which all nodes fail.
+/// The same when no other node is left. The shorter timeouts double up to this with each round in
+/// which all nodes fail.
 pub const STALL_TIMEOUT_LAST_NODE: Duration = Duration::from_secs(5);
 pub const PING_TIMEOUT: Duration = Duration::from_secs(2);
-/// A node is excluded when half of this many latest requests failed, or when it answers no ping for this long.
+/// A node is excluded when half of this many latest requests have failed.
 pub const RECENT_REQUESTS: usize = 6;
+/// A node is also excluded when it answers no ping for this long.
 pub const SILENCE_MAX: Duration = Duration::from_secs(10);
-/// A node that failed is excluded for this long, or until it answers a ping if it had not answered at all.
+/// How long a node is excluded for failures. If its last failure was not a wrong answer, a
+/// successful ping ends the exclusion early.
 pub const EXCLUSION_TIME: Duration = Duration::from_secs(30);
-/// Wait before all nodes are tried again for a chunk; it doubles with every round up to the maximum.
+/// Wait before all nodes are tried again for a chunk; it doubles with every round up to the
+/// maximum.
 pub const RETRY_BACKOFF: Duration = Duration::from_millis(250);
 pub const RETRY_BACKOFF_MAX: Duration = Duration::from_secs(2);
 /// Manifest parts fetched at a time, and the wait before a failed one is tried again.
 pub const PARTS_IN_FLIGHT_MAX: usize = 4;
 pub const PART_RETRY_WAIT: Duration = Duration::from_secs(1);
-/// Longest time between two steps that counts as waiting for nodes. Steps come several times as often while the process
-/// runs.
+/// Longest time between two steps that counts as waiting for nodes. Steps come several times as
+/// often while the process runs.
 pub const STEP_WAIT_MAX: Duration = Duration::from_millis(250);
 /// Longest time that one step plays: while the process itself was stopped, nothing was played.
 pub const STEP_MAX: Duration = Duration::from_secs(1);

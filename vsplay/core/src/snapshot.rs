@@ -18,6 +18,7 @@ use crate::{
 const MAP_BEHIND_MAX: usize = 16;
 const MAP_AHEAD_MAX: usize = 240;
 
+/// The state that the user sees: the phase of the clock, or paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PlaybackState {
@@ -52,6 +53,7 @@ pub enum MapCell {
     Ahead,
 }
 
+/// What is measured of one node.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NodeView {
     pub id: NodeId,
@@ -81,6 +83,7 @@ pub struct Download {
     pub done: bool,
 }
 
+/// Everything that dashboards and the status show of a playback.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlaybackSnapshot {
     pub state: PlaybackState,
@@ -174,6 +177,7 @@ impl Player {
         views
     }
 
+    /// The chunks around the position, of the video track or else of the first selected track.
     fn map(&self) -> Vec<MapCell> {
         let track = self.selected_of(TrackKind::Video).or(self.selected().next());
         let Some(buffer) =
@@ -181,13 +185,16 @@ impl Player {
         else {
             return Vec::new();
         };
+
         let position = self.position();
         let current = match buffer.timeline.segment_at(position) {
             SegmentLookup::Segment(no) => no,
             _ => buffer.feed_cursor().segment,
         };
         let mut at = Cursor { segment: current.saturating_sub(4), chunk: 0 };
-        let (mut behind, mut ahead) = (Vec::new(), Vec::new());
+
+        let mut behind = Vec::new();
+        let mut ahead = Vec::new();
         while ahead.len() < MAP_AHEAD_MAX
             && !buffer.timeline.is_past_end(at)
             && buffer.timeline.chunk(at).is_some()
@@ -204,6 +211,7 @@ impl Player {
             }
             at = next;
         }
+
         behind.drain(..behind.len().saturating_sub(MAP_BEHIND_MAX));
         behind.extend(ahead);
         behind

@@ -1,4 +1,5 @@
-//! Everything the player remembers. [`Player::step`] is its only writer; the other files hold the rules it applies.
+//! Everything the player remembers. [`Player::step`] is its only writer; the other files hold the
+//! rules it applies.
 
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
@@ -32,6 +33,7 @@ pub struct Player {
     pub(crate) tracks: Vec<TrackBuffer>,
     pub(crate) nodes: NodeTable,
     pub(crate) picker: Box<dyn NodePicker>,
+    /// The height of the picture on the screen in pixels; `u32::MAX` while unknown.
     pub(crate) screen_lines: u32,
     pub(crate) is_prefetching: bool,
     pub(crate) fetches: BTreeMap<FetchId, Fetch>,
@@ -42,6 +44,7 @@ pub struct Player {
     pub(crate) clock: PlayClock,
     pub(crate) throughput: Throughput,
     pub(crate) counters: Counters,
+    /// Bytes that are buffered or requested, or set aside for stripe reads.
     pub(crate) reserved_bytes: u64,
     /// The next chunk does not fit into the memory limit.
     pub(crate) is_memory_full: bool,
@@ -55,11 +58,11 @@ pub struct Player {
     /// None before the first step.
     pub(crate) last_step: Option<Duration>,
     pub(crate) placement_reload: PlacementReload,
-
     pub(crate) is_view_counted: bool,
 }
 
 impl Player {
+    /// Creates a player. It does nothing until its first step.
     #[must_use]
     pub fn new(settings: PlayerSettings, source: MediaSource) -> Self {
         let selected = source.tracks.len();
@@ -69,6 +72,7 @@ impl Player {
         clock.speed = settings.speed;
         let mut nodes = NodeTable::default();
         nodes.set_nodes(&source.placement.nodes, source.connect);
+
         Self {
             clock,
             picker: settings.scheduler.picker(settings.seed),
@@ -98,7 +102,6 @@ impl Player {
             last_progress: Duration::ZERO,
             last_step: None,
             placement_reload: PlacementReload::default(),
-
             is_view_counted: false,
             settings,
         }
@@ -133,6 +136,7 @@ impl Player {
             .unwrap_or_default()
     }
 
+    /// How often the outputs have been started; 0 before the first step.
     #[must_use]
     pub fn generation(&self) -> Generation {
         self.generation
@@ -148,11 +152,13 @@ impl Player {
         self.settings.adapts_quality
     }
 
+    /// A track by its index in the [`MediaSource`]. Panics if there is none.
     #[must_use]
     pub fn track(&self, track: usize) -> &Track {
         self.tracks[track].timeline.track()
     }
 
+    /// The indexes of all tracks of a kind, whether selected or not.
     pub fn tracks_of(&self, kind: TrackKind) -> impl Iterator<Item = usize> {
         (0..self.tracks.len()).filter(move |track| self.track(*track).kind == kind)
     }
@@ -173,8 +179,8 @@ impl Player {
         self.tracks[track].buffered_to() == Duration::MAX
     }
 
-    /// What a fetch or rebuild in progress is for: the caller keeps its bytes under this key. None if they are not
-    /// needed.
+    /// What a fetch or rebuild in progress is for: the caller keeps its bytes under this key. None
+    /// if they are not needed.
     #[must_use]
     pub fn fetch_target(&self, fetch: FetchId) -> Option<BufferKey> {
         let rebuilding = || self.rebuilding(fetch).map(BufferKey::Media);
@@ -238,12 +244,12 @@ impl Player {
     /// Chunks that start before this are fetched.
     #[must_use]
     pub fn horizon(&self) -> Duration {
-        self.position()
-            + if self.is_prefetching {
-                self.settings.start_buffer
-            } else {
-                self.settings.target_buffer
-            }
+        let ahead = if self.is_prefetching {
+            self.settings.start_buffer
+        } else {
+            self.settings.target_buffer
+        };
+        self.position() + ahead
     }
 
     pub(crate) fn slot_mut(&mut self, at: ChunkIndex) -> Option<&mut BufferSlot> {
@@ -297,6 +303,7 @@ impl PartQueue {
     }
 }
 
+/// Totals of the playback, for the report and for the budget of hedges.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Counters {
     pub(crate) bytes_fetched: u64,
@@ -307,6 +314,7 @@ pub(crate) struct Counters {
     /// Bytes that only hedges have cost.
     pub(crate) hedge_bytes: u64,
     pub(crate) switches: u64,
+    /// When the first chunk was buffered.
     pub(crate) first_chunk: Option<Duration>,
 }
 
@@ -333,6 +341,7 @@ pub(crate) struct StripeRead {
 }
 
 impl StripeRead {
+    /// The position of a member on its track. None for parity.
     pub(crate) fn chunk_index(&self, at: StripeIndex, member: usize) -> Option<ChunkIndex> {
         Some(ChunkIndex::new(at.track, *self.cursors.get(member)?))
     }

@@ -1,14 +1,16 @@
 //! Rebuilds chunks that their nodes do not return, from other members of their stripe.
 //!
-//! [`GroupRead`](vs_core::read::GroupRead) decides which members to request from which nodes; here it meets the buffer.
-//! Buffered neighbours are used, and those in flight are awaited. Neighbours that are played soon go into their own
-//! buffer slots; only parity and chunks before the position are fetched for the rebuild alone. Chunks of one stripe
-//! that are lost together are rebuilt together.
+//! [`GroupRead`](vs_core::read::GroupRead) decides which members to request from which nodes; here
+//! it meets the buffer. Buffered neighbours are used, and those in flight are awaited. Neighbours
+//! that are played soon go into their own buffer slots; only parity and chunks before the position
+//! are fetched for the rebuild alone. Chunks of one stripe that are lost together are rebuilt
+//! together.
 //!
 //! Invariants:
-//! - Memory for a whole stripe read is reserved before it begins, so that no two wait for each other.
-//! - A read ends when none of its wanted chunks is missing any more, or when no node is left. Nothing of it is in
-//!   flight or held afterwards.
+//! - Memory for a whole stripe read is reserved before it begins, so that no two wait for each
+//!   other.
+//! - A read ends when none of its wanted chunks is missing any more, or when no node is left.
+//!   Nothing of it is in flight or held afterwards.
 
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -47,11 +49,14 @@ impl Player {
         if is_new {
             self.reserved_bytes += u64::from(group.members[member].bytes);
         }
+
+        // If the stripe does not fit into memory now, the chunk is tried again later.
         if !self.stripes.contains_key(&stripe) && !self.open_stripe(now, stripe, group, slow) {
             attempts.not_before = now + RETRY_BACKOFF;
             self.tracks[at.track].slots.insert(at.cursor(), BufferSlot::Pending(attempts));
             return;
         }
+
         self.counters.failovers += u64::from(!attempts.is_bound_late);
         if let Some(read) = self.stripes.get_mut(&stripe) {
             read.wanted.push(member);
@@ -61,10 +66,12 @@ impl Player {
                 read.has_unanswered |= !attempts.refused_by.contains(node);
             }
         }
+
         self.tracks[at.track].slots.insert(at.cursor(), BufferSlot::Rebuilding(attempts));
         self.advance_stripe_read(now, stripe, effects);
     }
 
+    /// The positions of a stripe's data chunks on their track.
     pub(crate) fn stripe_cursors(&self, at: StripeIndex, group: &ChunkGroup) -> Vec<Cursor> {
         self.tracks[at.track].timeline.cursors_in_part(
             at.part,
@@ -73,7 +80,8 @@ impl Player {
         )
     }
 
-    /// False when there is not enough memory now. The `slow` nodes are asked last.
+    /// Begins the read of a stripe and reserves its memory. False when there is not enough memory
+    /// now. The `slow` nodes are asked last.
     fn open_stripe(
         &mut self,
         now: Duration,
@@ -86,12 +94,14 @@ impl Player {
         if self.reserved_bytes + reserved_bytes > self.settings.memory_bytes_max {
             return false;
         }
+
         let timeline = &self.tracks[at.track].timeline;
         let cursors = self.stripe_cursors(at, &group);
         let Some((_, part)) = cursors.first().and_then(|cursor| timeline.segment(cursor.segment))
         else {
             return false;
         };
+
         let excluded: Vec<_> = self.nodes.excluded(now).chain(slow.iter().copied()).collect();
         let read = StripeRead {
             group_read: self.placement.start_group_read(&group, part, &excluded),
@@ -105,6 +115,7 @@ impl Player {
             reserved_bytes,
             has_unanswered: false,
         };
+
         self.reserved_bytes += reserved_bytes;
         self.stripes.insert(at, read);
         true
@@ -115,9 +126,13 @@ impl Player {
         stripes.into_iter().for_each(|stripe| self.advance_stripe_read(now, stripe, effects));
     }
 
+    /// Takes the next steps of one read: queues requests, begins the rebuild, or ends the read.
     fn advance_stripe_read(&mut self, now: Duration, at: StripeIndex, effects: &mut Vec<Effect>) {
+        // The read is taken out of the map, and is put back at the end only if it goes on.
         let Some(mut read) = self.stripes.remove(&at) else { return };
         let buffer = &self.tracks[at.track];
+
+        // A wanted chunk may have been rebuilt or dropped since the last step.
         let StripeRead { wanted, cursors, .. } = &mut read;
         wanted.retain(|member| {
             matches!(slot(buffer, cursors, *member), Some(BufferSlot::Rebuilding(_)))
@@ -125,14 +140,15 @@ impl Player {
         if read.wanted.is_empty() {
             return self.end_stripe_read(at, read, effects);
         }
+
         collect_awaited(&mut read, buffer);
         while read.rebuilding.is_empty() {
             match read.group_read.next_step() {
                 ReadStep::Request(requests) if requests.is_empty() => break,
                 ReadStep::Request(requests) => {
-                    requests
-                        .into_iter()
-                        .for_each(|request| queue_request(&mut read, buffer, request));
+                    for request in requests {
+                        queue_request(&mut read, buffer, request);
+                    }
                 }
                 // Complete: an identical chunk elsewhere in the stripe is buffered and is copied.
                 ReadStep::Rebuild | ReadStep::Complete
@@ -154,15 +170,42 @@ impl Player {
         self.stripes.insert(at, read);
     }
 
-    /// Rebuilds or copies the wanted members from those that are held. False when these are not enough any more.
+    /// Rebuilds or copies the wanted members from those that are held. False when these are not
+    /// enough any more.
     fn begin_rebuild(
         &mut self,
         at: StripeIndex,
         read: &mut StripeRead,
         effects: &mut Vec<Effect>,
     ) -> bool {
+        let inputs = self.held_members(at, read);
+
+        // A member is copied if an identical chunk is held, and is otherwise decoded from others.
+        // Nothing begins unless that is possible for every wanted member.
+        let mut rebuilds = Vec::new();
+        for &member in &read.wanted {
+            let copy =
+                inputs.iter().position(|(held, _, _)| *held == member).map(|i| &inputs[i..=i]);
+            let Some(from) = copy.or(inputs.get(..read.group.data_count)) else { return false };
+            let Some(chunk) = read.chunk_index(at, member) else { return false };
+            rebuilds.push((member, chunk, from.to_vec()));
+        }
+
+        for (member, chunk, from) in rebuilds {
+            let fetch = self.next_fetch_id();
+            read.rebuilding.insert(fetch, (member, from[0].2));
+            let group = Box::new(read.group.clone());
+            let from = from.into_iter().map(|(member, key, _)| (member, key)).collect();
+            effects.push(Effect::Rebuild { fetch, at: chunk, group, member, from });
+        }
+        true
+    }
+
+    /// The members whose bytes the caller holds, each with the key of those bytes and the node that
+    /// they came from. An identical chunk elsewhere in the stripe counts too.
+    fn held_members(&self, at: StripeIndex, read: &StripeRead) -> Vec<(usize, BufferKey, NodeId)> {
         let buffer = &self.tracks[at.track];
-        let held_piece = |member: usize| match slot(buffer, &read.cursors, member) {
+        let held_as = |member: usize| match slot(buffer, &read.cursors, member) {
             Some(BufferSlot::Buffered(node)) => {
                 Some((BufferKey::Media(read.chunk_index(at, member)?), *node))
             }
@@ -171,28 +214,14 @@ impl Player {
                 Some((BufferKey::Recovery(StripeMember { stripe: at, member }), *node))
             }
         };
-        let input = |member: usize| {
-            let (piece, node) = read.group_read.identical_members(member).find_map(held_piece)?;
-            Some((member, piece, node))
-        };
-        let inputs: Vec<_> = (0..read.group.members.len()).filter_map(input).collect();
-        let rebuild = |member: &usize| {
-            let copy =
-                inputs.iter().position(|(held, _, _)| held == member).map(|i| &inputs[i..=i]);
-            let from = copy.or(inputs.get(..read.group.data_count))?;
-            Some((*member, read.chunk_index(at, *member)?, from.to_vec()))
-        };
-        let Some(rebuilds) = read.wanted.iter().map(rebuild).collect::<Option<Vec<_>>>() else {
-            return false;
-        };
-        for (member, chunk, from) in rebuilds {
-            let fetch = self.next_fetch_id();
-            read.rebuilding.insert(fetch, (member, from[0].2));
-            let group = Box::new(read.group.clone());
-            let from = from.into_iter().map(|(member, piece, _)| (member, piece)).collect();
-            effects.push(Effect::Rebuild { fetch, at: chunk, group, member, from });
+
+        let mut held = Vec::new();
+        for member in 0..read.group.members.len() {
+            if let Some((key, node)) = read.group_read.identical_members(member).find_map(held_as) {
+                held.push((member, key, node));
+            }
         }
-        true
+        held
     }
 
     /// The chunk that is being rebuilt, if it is still missing.
@@ -205,6 +234,7 @@ impl Player {
         matches!(slot, Some(BufferSlot::Rebuilding(_))).then_some(chunk)
     }
 
+    /// Handles a successful rebuild. The chunk becomes buffered if it is still needed.
     pub(crate) fn rebuilt(&mut self, now: Duration, fetch: FetchId) {
         let chunk = self.rebuilding(fetch);
         let node = self
@@ -218,6 +248,7 @@ impl Player {
         }
     }
 
+    /// Handles a rebuild that did not give the right chunk: the read is marked as inconsistent.
     pub(crate) fn rebuild_failed(&mut self, fetch: FetchId) {
         if let Some(read) =
             self.stripes.values_mut().find(|read| read.rebuilding.contains_key(&fetch))
@@ -227,6 +258,7 @@ impl Player {
         }
     }
 
+    /// Passes the result of a request to its stripe read, if that is still going on.
     pub(crate) fn handle_stripe_response(
         &mut self,
         at: StripeIndex,
@@ -238,6 +270,7 @@ impl Player {
         read.group_read.handle_response(request, response);
     }
 
+    /// Records that a member which was fetched only for a rebuild has arrived.
     pub(crate) fn add_recovery_member(
         &mut self,
         StripeMember { stripe, member }: StripeMember,
@@ -275,6 +308,9 @@ impl Player {
         else {
             return;
         };
+
+        // A neighbour that is played anyway is fetched into its own slot, and the read waits for
+        // it.
         let slot = slot(&self.tracks[at.track], &read.cursors, request.member);
         let is_new = slot.is_none();
         let played = match slot {
@@ -292,6 +328,8 @@ impl Player {
             self.stripes.entry(at).and_modify(|read| read.awaited.push(request));
             return self.fetch_from_node(now, played, request.node, is_new, effects);
         }
+
+        // Any other member is fetched on behalf of the read.
         let (chunk_at, piece) = match neighbour.filter(|_| !is_new) {
             Some(neighbour) => (neighbour, BufferKey::Media(neighbour)),
             None => {
@@ -306,6 +344,7 @@ impl Player {
         );
     }
 
+    /// Whether a chunk is still to be fed to the outputs.
     pub(crate) fn is_upcoming(&self, at: ChunkIndex) -> bool {
         let buffer = &self.tracks[at.track];
         buffer.is_positioned()
@@ -325,8 +364,8 @@ impl Player {
         held + in_flight.map(|fetch| fetch.received_bytes).sum::<u64>()
     }
 
-    /// Ends a read without success: its chunks are tried again after a wait. `is_lost` is none unless every node was
-    /// tried.
+    /// Ends a read without success: its chunks are tried again after a wait. `is_lost` is none
+    /// unless every node was tried.
     fn abort_stripe_read(
         &mut self,
         now: Duration,
@@ -351,11 +390,12 @@ impl Player {
         self.end_stripe_read(at, read, effects);
     }
 
+    /// Cancels the fetches of a read, and releases the members and the memory that it held.
     fn end_stripe_read(&mut self, at: StripeIndex, read: StripeRead, effects: &mut Vec<Effect>) {
         self.cancel_all(|fetch| fetch.is_for(at), effects);
         for member in read.recovery_members.into_keys() {
             effects.push(Effect::Release {
-                piece: BufferKey::Recovery(StripeMember { stripe: at, member }),
+                key: BufferKey::Recovery(StripeMember { stripe: at, member }),
             });
         }
         self.reserved_bytes -= read.reserved_bytes;

@@ -7,14 +7,16 @@ use vs_core::text::sanitize;
 const ENTITIES: [(&str, &str); 6] =
     [("&lt;", "<"), ("&gt;", ">"), ("&nbsp;", " "), ("&lrm;", ""), ("&rlm;", ""), ("&amp;", "&")];
 
+/// Each line of text with the time during which it is shown.
 #[derive(Debug, Default)]
 pub struct Subtitles(Vec<(Range<Duration>, String)>);
 
 impl Subtitles {
-    /// Skips what is not a cue.
+    /// Parses WebVTT. Whatever is not a cue is skipped.
     #[must_use]
     pub fn parse(webvtt: &str) -> Self {
-        let (mut lines, mut times) = (Vec::new(), None);
+        let mut lines = Vec::new();
+        let mut times = None;
         for line in webvtt.lines().map(str::trim) {
             if let Some((from, to)) = line.split_once("-->") {
                 times = timestamp(from).zip(timestamp(to));
@@ -38,14 +40,16 @@ impl Subtitles {
     }
 }
 
+/// Parses `mm:ss.ttt` or `hh:mm:ss.ttt`, and ignores any cue settings after it.
 fn timestamp(text: &str) -> Option<Duration> {
-    let mut fields = text.split_whitespace().next()?.split(':');
-    Duration::try_from_secs_f64(
-        fields.try_fold(0.0, |sum, field| Some(sum * 60.0 + field.parse::<f64>().ok()?))?,
-    )
-    .ok()
+    let mut seconds = 0.0;
+    for field in text.split_whitespace().next()?.split(':') {
+        seconds = seconds * 60.0 + field.parse::<f64>().ok()?;
+    }
+    Duration::try_from_secs_f64(seconds).ok()
 }
 
+/// Removes tags, decodes entities, and makes the text safe for a terminal.
 fn plain(mut line: &str) -> String {
     let mut text = String::new();
     while let Some((before, tag)) = line.split_once('<')
@@ -54,8 +58,15 @@ fn plain(mut line: &str) -> String {
         text.push_str(before);
         line = after;
     }
-    // marks of the writing direction and tabs would be shown as escapes
-    let is_mark = |char| matches!(char, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    let text = (text + line).replace(is_mark, "").replace('\t', " ");
+
+    // `sanitize` would show direction marks and tabs as escapes.
+    let text = (text + line).replace(is_direction_mark, "").replace('\t', " ");
     sanitize(&ENTITIES.iter().fold(text, |text, (entity, plain)| text.replace(entity, plain)))
+}
+
+fn is_direction_mark(c: char) -> bool {
+    matches!(
+        c,
+        '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}'
+    )
 }

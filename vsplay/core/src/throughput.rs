@@ -9,7 +9,7 @@ const BUCKET: Duration = Duration::from_millis(250);
 const BUCKETS_MAX: usize = 20;
 /// With fewer bytes the rate is unknown.
 const SAMPLE_BYTES_MIN: u64 = 32 << 10;
-/// A rate tells more about bandwidth than about latency after this time, or these bytes.
+/// After this much time or this many bytes, the rate says more about bandwidth than about latency.
 const SETTLED: Bucket = Bucket { busy: Duration::from_secs(1), bytes: 4 << 20 };
 /// Fetches are assumed to take this much longer than measured, because rates fluctuate.
 const SAFETY_FACTOR: f64 = 1.3;
@@ -29,7 +29,7 @@ pub struct Throughput {
 }
 
 impl Throughput {
-    /// Time passes; `busy` with fetches in flight.
+    /// Moves on to `now`. `busy` says whether fetches were in flight since the last call.
     pub fn advance(&mut self, now: Duration, busy: bool) {
         let elapsed = now.saturating_sub(self.last);
         self.last = now;
@@ -39,11 +39,13 @@ impl Throughput {
         }
     }
 
+    /// Counts bytes that have just arrived.
     pub fn received(&mut self, bytes: u64) {
         self.total.bytes += bytes;
         self.bucket().bytes += bytes;
     }
 
+    /// The current bucket. A new one is begun when the last is full.
     fn bucket(&mut self) -> &mut Bucket {
         if self.recent.back().is_none_or(|bucket| bucket.busy >= BUCKET) {
             self.recent.push_back(Bucket::default());
@@ -61,14 +63,15 @@ impl Throughput {
         Some(self.recent_sum()).filter(|sum| sum.bytes >= SAMPLE_BYTES_MIN).map(rate_bps)
     }
 
-    /// The same, but also known when next to nothing has arrived for a while.
+    /// Like [`Self::recent_bps`], but gives an upper bound when almost nothing has arrived for a
+    /// while.
     pub(crate) fn estimate_bps(&self) -> Option<f64> {
         let sum = self.recent_sum();
         self.recent_bps()
             .or((sum.busy >= BUCKET).then(|| rate_bps(Bucket { bytes: SAMPLE_BYTES_MIN, ..sum })))
     }
 
-    /// The same, but not from the first few bytes.
+    /// Like [`Self::recent_bps`], but none until [`SETTLED`] is reached.
     pub(crate) fn settled_bps(&self) -> Option<f64> {
         self.recent_bps()
             .filter(|_| self.total.busy >= SETTLED.busy || self.total.bytes >= SETTLED.bytes)
@@ -81,7 +84,7 @@ impl Throughput {
         }
     }
 
-    /// Makes the next samples stand alone.
+    /// Drops the recent samples, so that the rate is measured anew.
     pub(crate) fn forget_recent(&mut self) {
         self.recent.clear();
     }
@@ -109,7 +112,8 @@ pub struct UpcomingChunk {
 
 /// Whether all of `upcoming`, ordered by due time, would arrive in time at `rate_bps`.
 ///
-/// Fetches in flight share the rate, so a chunk may arrive as late as the last of `concurrency` chunks from it on.
+/// Fetches in flight share the rate, so a chunk may arrive as late as the last of `concurrency`
+/// chunks from it on.
 #[must_use]
 #[allow(clippy::cast_precision_loss, reason = "a buffer is far below 2^52 bytes")]
 pub fn can_play_through(upcoming: &[UpcomingChunk], rate_bps: f64, concurrency: usize) -> bool {
@@ -121,6 +125,7 @@ pub fn can_play_through(upcoming: &[UpcomingChunk], rate_bps: f64, concurrency: 
             sum
         })
         .collect();
+
     let sharing = concurrency.saturating_sub(1);
     let in_time = |(at, chunk): (usize, &UpcomingChunk)| {
         let bytes = cumulative[(at + sharing).min(cumulative.len() - 1)];

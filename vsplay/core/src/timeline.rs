@@ -8,7 +8,8 @@ use std::{collections::BTreeSet, time::Duration};
 
 use vs_core::manifest::{ChunkRef, Part, Segment, Track};
 
-/// A longer segment probably ends with a frame that stands still, so its chunks are all due within this time.
+/// A longer segment probably ends with a frame that stands still, so its chunks are all due within
+/// this time.
 const MOVING_SEGMENT_US_MAX: u64 = 20_000_000;
 /// A track with fewer frames is a slide show.
 const MOVING_FPS_MILLI_MIN: u32 = 2_000;
@@ -40,11 +41,13 @@ pub struct TrackTimeline {
     outdated: BTreeSet<u32>,
     /// Segments that start here or later are not played.
     end: Option<Duration>,
-    /// Nor are this segment and those after it: another track is.
+    /// This segment and those after it are not played either, because another track takes over.
     pub(crate) stop_segment: u32,
 }
 
 impl TrackTimeline {
+    /// A timeline with no part loaded. `end` is where playback stops, if before the end of the
+    /// track.
     #[must_use]
     pub fn new(track: Track, end: Option<Duration>) -> Self {
         let parts = vec![None; track.parts.len()];
@@ -56,6 +59,7 @@ impl TrackTimeline {
         &self.track
     }
 
+    /// The mean bitrate, or 0 for a track without a duration.
     pub(crate) fn bitrate_bps(&self) -> f64 {
         if self.track.duration_us == 0 {
             0.0
@@ -71,7 +75,9 @@ impl TrackTimeline {
         };
         let named = self.track.parts[no];
         self.outdated.remove(&part.index);
-        // Buffered chunks are named by their position, so another version must have the same segments.
+
+        // Buffered chunks are named by their position, so another version must have the same
+        // segments.
         let matches = part.first_segment == named.first_segment
             && u32::try_from(part.segments.len()) == Ok(named.segments)
             && self.parts[no].as_ref().is_none_or(|known| known.segments == part.segments);
@@ -105,6 +111,7 @@ impl TrackTimeline {
         Some((segment, part))
     }
 
+    /// A chunk and its part; none when past the end or not loaded.
     #[must_use]
     pub fn chunk(&self, at: Cursor) -> Option<(&ChunkRef, &Part)> {
         let (segment, part) = self.segment(at.segment)?;
@@ -115,12 +122,10 @@ impl TrackTimeline {
     #[must_use]
     pub fn chunk_index_in_part(&self, at: Cursor) -> Option<usize> {
         let (_, part) = self.segment(at.segment)?;
-        let before =
-            part.segments.iter().take(usize::try_from(at.segment - part.first_segment).ok()?);
-        Some(
-            before.map(|segment| segment.chunks.len()).sum::<usize>()
-                + usize::try_from(at.chunk).ok()?,
-        )
+        let segments_before = usize::try_from(at.segment - part.first_segment).ok()?;
+        let chunks_before: usize =
+            part.segments.iter().take(segments_before).map(|segment| segment.chunks.len()).sum();
+        Some(chunks_before + usize::try_from(at.chunk).ok()?)
     }
 
     /// The positions of `count` chunks of a part, from the `nth` on.
@@ -179,14 +184,16 @@ impl TrackTimeline {
         ))
     }
 
-    /// Whether the frames behind this chunk may come too late for a decoder, which holds back a few.
+    /// Whether this chunk ends a segment whose last frame stays for long. A decoder holds back a
+    /// few frames until later ones arrive, which would then be too late.
     #[must_use]
     pub fn ends_with_still(&self, at: Cursor) -> bool {
         let is_long = self
             .segment(at.segment)
             .is_some_and(|(segment, _)| segment.duration_us > MOVING_SEGMENT_US_MAX);
-        self.next(at).chunk == 0
-            && (is_long || (1..MOVING_FPS_MILLI_MIN).contains(&self.track.fps_milli))
+        let is_slide_show = (1..MOVING_FPS_MILLI_MIN).contains(&self.track.fps_milli);
+        let is_last_of_segment = self.next(at).chunk == 0;
+        is_last_of_segment && (is_long || is_slide_show)
     }
 
     /// The position after the chunk at `at`.
@@ -207,7 +214,7 @@ impl TrackTimeline {
         self.segment(no).map_or(Duration::ZERO, |(segment, _)| segment_end(segment))
     }
 
-    /// The same, but a segment without a duration ends when it starts.
+    /// Like [`Self::segment_end`], but a segment without a duration ends when it starts.
     #[must_use]
     pub fn finite_segment_end(&self, no: u32) -> Duration {
         let end_us = |segment: &Segment| segment.start_us.saturating_add(segment.duration_us);
@@ -215,8 +222,8 @@ impl TrackTimeline {
             .map_or(Duration::ZERO, |(segment, _)| Duration::from_micros(end_us(segment)))
     }
 
-    /// When the track ends: at the end of its last segment, or until that is loaded, after the duration in the
-    /// manifest.
+    /// When the track ends: at the end of its last segment, or until that is loaded, after the
+    /// duration in the manifest.
     #[must_use]
     pub fn end_time(&self) -> Duration {
         let last = self.track.segments.checked_sub(1).and_then(|last| self.segment(last));

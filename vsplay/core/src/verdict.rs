@@ -16,20 +16,21 @@ use crate::{
 };
 
 impl Player {
+    /// Starts the clock when enough is buffered, and ends the playback when it is over or cannot go
+    /// on.
     pub(crate) fn start_or_end(&mut self, now: Duration, effects: &mut Vec<Effect>) {
         if self.is_over() {
             return self.finish(EndReason::Completed, effects);
         }
-        if !matches!(self.phase(), Phase::Starting | Phase::Rebuffering) {
-            // Without real time nothing rebuffers: only a permanent failure can stop the outputs.
-            if let Some(ending) = self.permanent_failure().filter(|_| !self.settings.real_time) {
-                self.end_after_reload(ending, effects);
-            } else if !self.settings.real_time {
-                self.check_progress_timeout(now, effects);
-            }
+
+        let is_waiting = matches!(self.phase(), Phase::Starting | Phase::Rebuffering);
+        if !is_waiting && self.settings.real_time {
             return;
         }
-        if self.can_start() {
+
+        // Without real time nothing rebuffers, so failures and timeouts are also checked while
+        // playing.
+        if is_waiting && self.can_start() {
             let is_first = !self.clock.has_started();
             let stalled = self.clock.start();
             let message = if is_first {
@@ -55,6 +56,7 @@ impl Player {
         {
             return;
         }
+
         match self.blocked_on().filter(|_| self.clock.has_started()) {
             Some(ending) => self.end_after_reload(ending, effects),
             None => self.finish(EndReason::StartTimedOut, effects),
@@ -81,10 +83,12 @@ impl Player {
             self.placement_reload = PlacementReload::NothingNewer(now);
             return;
         };
+
         self.set_placement(placement);
         self.placement_reload = PlacementReload::Due;
         self.last_progress = now;
         self.parts.reset_failures();
+
         for slot in self.tracks.iter_mut().flat_map(|buffer| buffer.slots.values_mut()) {
             if let BufferSlot::Pending(attempts) | BufferSlot::Rebuilding(attempts) = slot {
                 attempts.reset();
@@ -107,10 +111,12 @@ impl Player {
         }
     }
 
+    /// Whether to start or resume: enough is buffered, or waiting longer would not help.
     fn can_start(&self) -> bool {
         if !self.tracks.iter().all(TrackBuffer::is_positioned) {
             return false;
         }
+
         let ahead = self.ahead();
         let is_complete = self.buffered_to() == Duration::MAX;
         let is_full = self.is_memory_full && self.fetches.is_empty();
@@ -124,20 +130,24 @@ impl Player {
             || self.can_play_through()
     }
 
+    /// Whether everything up to the horizon would arrive in time at the recent rate.
     fn can_play_through(&self) -> bool {
         let Some(rate_bps) = self.throughput.recent_bps() else { return false };
-        let (position, horizon) = (self.position(), self.horizon());
+        let position = self.position();
+        let horizon = self.horizon();
         if self
             .selected()
             .any(|track| self.tracks[track].timeline.segment_at(horizon) == SegmentLookup::Unknown)
         {
             return false;
         }
+
         let mut upcoming = Vec::new();
         for buffer in &self.tracks {
             upcoming.extend(buffer.missing_before(horizon).map(|(time, at)| UpcomingChunk {
                 due: time.max(buffer.from).saturating_sub(position).div_f64(self.speed()),
-                // a chunk that has arrived is still to be verified
+                // At least one byte counts, because a chunk that has arrived is still to be
+                // verified.
                 bytes: buffer.chunk_bytes(at).saturating_sub(self.received(buffer, at)).max(1),
             }));
         }
@@ -145,6 +155,7 @@ impl Player {
         can_play_through(&upcoming, rate_bps, self.settings.concurrency)
     }
 
+    /// The bytes that the fetch of a chunk has received so far; 0 if it is not being fetched.
     pub(crate) fn received(&self, buffer: &TrackBuffer, at: Cursor) -> u64 {
         match buffer.slots.get(&at) {
             Some(BufferSlot::Fetching(fetch, _)) => {

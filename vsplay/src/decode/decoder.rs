@@ -1,7 +1,9 @@
-//! One track, with one ffmpeg process at a time. It is restarted for another target, after a flush, and when it falls behind.
+//! Decodes one track, with one ffmpeg process at a time. The process is restarted when the target
+//! changes, after a flush, and when it falls behind.
 //!
 //! Invariants:
-//! - The child gets the init segment of the track and then chunks in play order, from the first chunk of a segment.
+//! - The child gets the init segment of the track and then chunks in play order, from the first
+//!   chunk of a segment.
 //! - Chunks are kept from the current segment on; the player holds them anyway.
 
 use std::{
@@ -15,8 +17,9 @@ use vs_core::manifest::Track;
 use super::{ffmpeg::FfmpegProcess, target::Target};
 use crate::chunk_store::Chunk;
 
-/// A decoder this far behind the position is restarted there, at most this often.
+/// A decoder that is this far behind the position is restarted at the position.
 const BEHIND_MAX: Duration = Duration::from_secs(3);
+/// A process must have run this long before it is restarted for being behind.
 const RESTART_INTERVAL: Duration = Duration::from_secs(6);
 
 #[derive(Debug)]
@@ -27,6 +30,7 @@ struct BufferedChunk {
     is_flushed: bool,
 }
 
+/// Turns the chunks of one track into frames or blocks of audio.
 #[derive(Debug)]
 pub(crate) struct Decoder {
     /// The index of the track in the player.
@@ -39,6 +43,7 @@ pub(crate) struct Decoder {
     reapers: TaskTracker,
 }
 
+/// One ffmpeg process, and how far it has come.
 #[derive(Debug)]
 struct DecodeRun {
     child: FfmpegProcess,
@@ -70,7 +75,8 @@ impl Decoder {
         self.buffered.push_back(BufferedChunk { segment_start, chunk, is_flushed: false });
     }
 
-    /// Makes all that was fed come out. The next segment gets a new child.
+    /// Ends the input, so that ffmpeg outputs everything that was fed. The next segment gets a new
+    /// child.
     pub(crate) fn flush(&mut self) {
         let Some(last) = self.buffered.back_mut() else { return };
         last.is_flushed = true;
@@ -79,17 +85,20 @@ impl Decoder {
         }
     }
 
-    /// Drops what is played, and has a child at work for this target; none without one.
+    /// Drops the chunks that have been played, and makes sure that a child decodes for `target`.
+    /// Without a target the child is stopped.
     pub(crate) fn advance_to(&mut self, position: Duration, target: Option<Target>) {
+        // The current segment is the last one that has begun, or else the first that is buffered.
         let mut starts = self.buffered.iter().map(|chunk| chunk.segment_start);
         let Some(start) = starts.clone().rfind(|start| *start <= position).or(starts.next()) else {
             return;
         };
         self.buffered.retain(|chunk| chunk.segment_start >= start);
+
         if let Some(run) = &mut self.run {
             self.error = run.child.error();
             let has_ended = run.last_segment.is_some_and(|last| start > last);
-            // a restart helps only from a later segment
+            // A restart helps only if it can begin at a later segment.
             let is_behind = position > run.next + BEHIND_MAX
                 && start > run.next
                 && run.began.elapsed() > RESTART_INTERVAL;
@@ -97,7 +106,11 @@ impl Decoder {
                 self.run = None;
             }
         }
-        if let (None, None, Some(target)) = (&self.run, &self.error, target) {
+
+        if let Some(target) = target
+            && self.run.is_none()
+            && self.error.is_none()
+        {
             self.error = self.start(target, start, position).err();
         }
     }
@@ -110,10 +123,12 @@ impl Decoder {
         Some(block)
     }
 
+    /// Starts a child for the segment that begins at `start`, and feeds it all buffered chunks.
     fn start(&mut self, target: Target, start: Duration, position: Duration) -> Result<(), String> {
         let (next, options) = target.options(&self.track, start, position);
         let child = FfmpegProcess::spawn(&options, target.block_bytes(), next, &self.reapers)?;
         child.feed(Chunk::Memory(self.track.init.clone().into()));
+
         let run = self.run.insert(DecodeRun {
             child,
             target,

@@ -14,7 +14,8 @@ use crate::chunk_store::Chunk;
 /// A decoder that was fed one segment, which ffmpeg makes with these arguments.
 fn decoder_of(args: &str) -> Decoder {
     let args = format!(
-        "-v error -f lavfi -i {args} -c:v libx264 -crf 5 -movflags +delay_moov+frag_keyframe -f mp4 -"
+        "-v error -f lavfi -i {args} -c:v libx264 -crf 5 -movflags +delay_moov+frag_keyframe -f \
+         mp4 -"
     );
     let mut track =
         Command::new("ffmpeg").args(args.split_whitespace()).output().expect("ffmpeg runs").stdout;
@@ -70,8 +71,9 @@ async fn fields_are_not_shown_as_combs() {
 async fn hdr_has_the_colours_of_its_source() {
     for transfer in ["smpte2084", "arib-std-b67"] {
         let decoder = decoder_of(&format!(
-            "color=0xc06040:32x32,format=gbrp,zscale=tin=709:pin=709:t={transfer}:p=2020:m=2020_ncl:r=tv,format=yuv420p10le \
-    -frames 3 -color_trc {transfer} -color_primaries bt2020 -colorspace bt2020nc"
+            "color=0xc06040:32x32,format=gbrp,zscale=tin=709:pin=709:t={transfer}:p=2020:\
+             m=2020_ncl:r=tv,format=yuv420p10le -frames 3 -color_trc {transfer} -color_primaries \
+             bt2020 -colorspace bt2020nc"
         ));
         assert_close(pixels_at(decoder, Duration::ZERO).await[0], [0xc0, 0x60, 0x40]);
     }

@@ -1,4 +1,5 @@
-//! The picture across changes of quality: the next rendition is decoded before it is due, so that no frame is missing.
+//! Keeps the picture going across changes of quality: the next rendition is decoded before it is
+//! due, so that no frame is missing.
 
 use std::{collections::VecDeque, time::Duration};
 
@@ -6,8 +7,9 @@ use vsplay_core::picture::Frame;
 
 use super::{decoder::Decoder, target::Target};
 
+/// How long before it is shown a rendition starts to be decoded.
 const HEAD_START: Duration = Duration::from_secs(3);
-/// About what a frame takes from here to the screen.
+/// Roughly how long a frame takes from here to the screen.
 const DISPLAY_DELAY: Duration = Duration::from_millis(10);
 
 /// Each decoder with the time from which it is shown.
@@ -15,11 +17,13 @@ const DISPLAY_DELAY: Duration = Duration::from_millis(10);
 pub(crate) struct VideoDecoders(VecDeque<(Duration, Decoder)>);
 
 impl VideoDecoders {
+    /// Adds a decoder, in place of those that were to be shown from that time or later.
     pub(crate) fn show_from(&mut self, from: Duration, decoder: Decoder) {
         self.0.retain(|(other, _)| *other < from);
         self.0.push_back((from, decoder));
     }
 
+    /// The decoder whose frames are shown now.
     pub(crate) fn current(&self) -> Option<&Decoder> {
         self.0.front().map(|(_, decoder)| decoder)
     }
@@ -38,14 +42,15 @@ impl VideoDecoders {
         while self.0.get(1).is_some_and(|(from, _)| *from <= due) {
             self.0.pop_front();
         }
+
+        let target = pixels.map(|(width, height)| Target::Picture { width, height });
         for (from, decoder) in
             self.0.iter_mut().take_while(|(from, _)| *from <= position + HEAD_START)
         {
-            decoder.advance_to(
-                position.max(*from),
-                pixels.map(|(width, height)| Target::Picture { width, height }),
-            );
+            decoder.advance_to(position.max(*from), target);
         }
+
+        // If several frames are due, only the latest is shown.
         let (_, decoder) = self.0.front_mut()?;
         let (_, rgb) = std::iter::from_fn(|| decoder.next_block(due)).last()?;
         Some(Frame { width: pixels?.0, pixels: rgb.as_chunks().0.to_vec() })

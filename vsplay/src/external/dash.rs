@@ -1,7 +1,8 @@
-//! The selected tracks as DASH on loopback, under a path that nobody can guess. Not as HLS: with MP4 segments, ffmpeg 5.1
-//! reads garbage after a seek.
+//! Serves the selected tracks as DASH on the loopback address, under a path that nobody can guess.
+//! HLS is not used because ffmpeg 5.1 reads garbage after a seek in HLS with MP4 segments.
 //!
-//! Chunks come from the player's buffer. What is asked for outside of it, as programs do to probe, is fetched on the spot.
+//! Chunks come from the player's buffer. Programs also probe outside of it; such chunks are fetched
+//! on demand.
 
 use std::{
     io,
@@ -26,31 +27,32 @@ use vs_client::{connect::chunk::ChunkClient, read::reader::VideoReader};
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{Segment, TrackKind},
+    sync::lock,
 };
 use vsplay_core::{
     event::{BufferKey, ChunkIndex},
     timeline::TrackTimeline,
 };
 
-use crate::{
-    chunk_store::{ChunkStore, lock},
-    playback::engine::Engine,
-};
+use crate::{chunk_store::ChunkStore, playback::engine::Engine};
 
-/// A request waits so long for the buffer to follow a seek, and at most so long for its chunk there.
+/// How long a request outside the buffer waits for the buffer to follow a seek.
 const SEEK_WAIT: Duration = Duration::from_millis(50);
+/// How long a request waits for a chunk that the player is going to fetch.
 const BUFFER_WAIT_MAX: Duration = Duration::from_secs(20);
 const BUFFER_POLL: Duration = Duration::from_millis(10);
 
+/// The HTTP server that the external player reads from. Dropping it stops the server.
 #[derive(Debug)]
 pub(super) struct DashServer {
     pub(super) url: String,
     pub(super) subtitles_url: Option<String>,
-    /// The times that the player fetches.
+    /// The range of the video that the player is fetching.
     pub(super) window: watch::Sender<Range<Duration>>,
     _task: AbortOnDropHandle<io::Result<()>>,
 }
 
+/// The state that requests share.
 struct Source {
     timelines: Vec<TrackTimeline>,
     buffered: Arc<Mutex<ChunkStore>>,
@@ -60,6 +62,7 @@ struct Source {
 }
 
 impl DashServer {
+    /// Loads all parts of the manifest, then listens on a free port.
     pub(super) async fn start(engine: &Engine) -> Result<Self, Failure> {
         let mut timelines = Vec::new();
         for track in engine.tracks.iter() {
@@ -69,11 +72,13 @@ impl DashServer {
             }
             timelines.push(timeline);
         }
+
         let failed =
             |error| Failure::new(ErrorCode::LocalFile, "cannot listen on 127.0.0.1").because(error);
         let listener = TcpListener::bind("127.0.0.1:0").await.map_err(failed)?;
         let secret = format!("/{:032x}", rand::random::<u128>());
         let base = format!("http://{}{secret}", listener.local_addr().map_err(failed)?);
+
         let window = watch::Sender::default();
         let manifest = manifest(&timelines);
         let source = Source {
@@ -86,6 +91,7 @@ impl DashServer {
         let routes =
             Router::new().route("/video.mpd", get(manifest)).route("/{track}/{file}", get(file));
         let app = Router::new().nest(&secret, routes).with_state(Arc::new(source));
+
         Ok(Self {
             url: format!("{base}/video.mpd"),
             subtitles_url: engine
@@ -98,39 +104,48 @@ impl DashServer {
     }
 }
 
+/// The MPD of the video and audio tracks. Subtitles are passed to the program as a URL of their
+/// own.
 fn manifest(timelines: &[TrackTimeline]) -> String {
     let media = timelines
         .iter()
         .enumerate()
         .filter(|(_, timeline)| timeline.track().kind != TrackKind::Subtitle);
-    // ffmpeg would cut a fraction off
+
+    // The duration is rounded up, because ffmpeg would cut off a fraction of a second.
     let seconds = media
         .clone()
         .map(|(_, timeline)| timeline.track().duration_us.div_ceil(1_000_000))
         .max()
         .unwrap_or(0);
+
     let sets: String = media.map(|(index, timeline)| adaptation_set(index, timeline)).collect();
     format!(
-        "<MPD xmlns='urn:mpeg:dash:schema:mpd:2011' profiles='urn:mpeg:dash:profile:isoff-live:2011' type='static' \
-         minBufferTime='PT2S' mediaPresentationDuration='PT{seconds}S'><Period>{sets}</Period></MPD>"
+        "<MPD xmlns='urn:mpeg:dash:schema:mpd:2011' \
+         profiles='urn:mpeg:dash:profile:isoff-live:2011' type='static' minBufferTime='PT2S' \
+         mediaPresentationDuration='PT{seconds}S'><Period>{sets}</Period></MPD>"
     )
 }
 
 fn adaptation_set(index: usize, timeline: &TrackTimeline) -> String {
     let track = timeline.track();
-    let (kind, bps) =
-        (track.kind.as_str(), track.bytes * 8 / (track.duration_us / 1_000_000).max(1));
+    let kind = track.kind.as_str();
+    let bps = track.bytes * 8 / (track.duration_us / 1_000_000).max(1);
     let segments = (0..).map_while(|no| timeline.segment(no));
     let times: String = segments
         .map(|(segment, _)| format!("<S t='{}' d='{}'/>", segment.start_us, segment.duration_us))
         .collect();
+
     format!(
-        "<AdaptationSet mimeType='{kind}/mp4'><Representation id='{index}' bandwidth='{bps}'>\
-         <SegmentTemplate timescale='1000000' startNumber='0' initialization='{index}/init.mp4' media='{index}/$Number$.m4s'>\
-         <SegmentTimeline>{times}</SegmentTimeline></SegmentTemplate></Representation></AdaptationSet>"
+        "<AdaptationSet mimeType='{kind}/mp4'><Representation id='{index}' \
+         bandwidth='{bps}'><SegmentTemplate timescale='1000000' startNumber='0' \
+         initialization='{index}/init.mp4' \
+         media='{index}/$Number$.m4s'><SegmentTimeline>{times}</SegmentTimeline></\
+         SegmentTemplate></Representation></AdaptationSet>"
     )
 }
 
+/// Serves the init segment of a track, or one of its segments by number.
 async fn file(
     State(source): State<Arc<Source>>,
     Path((track, name)): Path<(usize, String)>,
@@ -140,26 +155,33 @@ async fn file(
         "init" => return Ok(timeline.track().init.clone().into_response()),
         no => no.parse().map_err(|_| StatusCode::NOT_FOUND)?,
     };
+
     let (segment, _): (&Segment, _) = timeline.segment(no).ok_or(StatusCode::NOT_FOUND)?;
-    let (bytes, chunks) = (segment.bytes(), stream::iter((0..).take(segment.chunks.len())));
+    let bytes = segment.bytes();
+    let chunks = stream::iter((0..).take(segment.chunks.len()));
     let body =
         chunks.then(move |chunk| source.clone().chunk(ChunkIndex { track, segment: no, chunk }));
     Ok(([(CONTENT_LENGTH, bytes)], Body::from_stream(body)).into_response())
 }
 
 impl Source {
+    /// Waits for a chunk to appear in the player's buffer, and fetches it directly if it does not.
     async fn chunk(self: Arc<Self>, at: ChunkIndex) -> io::Result<Bytes> {
-        let (timeline, began) = (&self.timelines[at.track], Instant::now());
+        let timeline = &self.timelines[at.track];
+        let began = Instant::now();
         let (chunk, part) = timeline.chunk(at.cursor()).ok_or(io::ErrorKind::NotFound)?;
+
         loop {
             let buffered = lock(&self.buffered).get(BufferKey::Media(at));
             if let Some(chunk) = buffered {
                 return chunk.read();
             }
+
             let window = self.window.borrow().clone();
             let is_coming = timeline.start_time(at.cursor()) < Some(window.end)
                 && timeline.segment_end(at.segment) > window.start;
-            if began.elapsed() > if is_coming { BUFFER_WAIT_MAX } else { SEEK_WAIT } {
+            let wait_max = if is_coming { BUFFER_WAIT_MAX } else { SEEK_WAIT };
+            if began.elapsed() > wait_max {
                 return self
                     .reader
                     .chunk(&self.chunks, part, chunk)

@@ -1,4 +1,5 @@
-//! `--player mpv|ffplay`: another program plays what this one fetches, and its position is the clock.
+//! `--player mpv|ffplay`: another program plays what this one fetches, and its position is the
+//! clock.
 
 mod dash;
 mod mpv;

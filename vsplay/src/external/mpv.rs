@@ -12,7 +12,7 @@ use vsplay_core::event::Event;
 
 const CONNECT_POLL: Duration = Duration::from_millis(20);
 
-/// The command that does the same in mpv.
+/// The mpv command that has the same effect as an event, if there is one.
 pub(super) fn command(event: &Event) -> Option<Value> {
     Some(match event {
         Event::Pause | Event::Resume => {
@@ -24,11 +24,13 @@ pub(super) fn command(event: &Event) -> Option<Value> {
     })
 }
 
+/// The event that a line from mpv stands for. Lines of no interest give none.
 fn event(line: &str) -> Option<Event> {
     let change: Value = serde_json::from_str(line).ok()?;
     if change["event"] == "end-file" && change["reason"] == "eof" {
         return Some(Event::Heard(Duration::MAX));
     }
+
     let data = &change["data"];
     Some(match change["name"].as_str()? {
         "time-pos" => Event::Heard(Duration::try_from_secs_f64(data.as_f64()?).ok()?),
@@ -51,22 +53,23 @@ pub(super) async fn talk(
             Err(_) => tokio::time::sleep(CONNECT_POLL).await,
         }
     };
+
     let line = |command: Value| format!("{}\n", json!({ "command": command }));
-    to_mpv
-        .write_all(
-            ["time-pos", "pause", "speed"]
-                .map(|name| line(json!(["observe_property", 1, name])))
-                .concat()
-                .as_bytes(),
-        )
-        .await?;
+    let subscriptions = ["time-pos", "pause", "speed"]
+        .map(|name| line(json!(["observe_property", 1, name])))
+        .concat();
+    to_mpv.write_all(subscriptions.as_bytes()).await?;
+
     let mut changes = BufReader::new(from_mpv).lines();
     loop {
         tokio::select! {
             Some(command) = commands.recv() => to_mpv.write_all(line(command).as_bytes()).await?,
             change = changes.next_line() => {
                 let Some(change) = change? else { return Ok(()) };
-                let _ = event(&change).map(|event| events.send(event));
+                if let Some(event) = event(&change) {
+                    // The receiver is gone once the playback has ended.
+                    let _ = events.send(event);
+                }
             }
         }
     }

@@ -23,12 +23,15 @@ use crate::{
     playback::engine::Engine,
 };
 
-/// A greater difference of positions is a seek. A program that exits closer to the end has played the video.
+/// If the program's position differs from ours by more than this, that is a seek. A program that
+/// exits closer to the end than this has played the whole video.
 const JUMP: Duration = Duration::from_secs(2);
-/// The buffer is ours: mpv reads only a little ahead.
-const MPV_ARGS: &str = "--quiet --no-input-terminal --msg-level=all=error --no-ytdl --no-resume-playback --cache-secs=5";
+/// vsplay holds the buffer, so mpv reads only a little ahead.
+const MPV_ARGS: &str = "--quiet --no-input-terminal --msg-level=all=error --no-ytdl \
+                        --no-resume-playback --cache-secs=5";
 const FFPLAY_ARGS: &str = "-v error -stats -autoexit";
 
+/// A running mpv or ffplay, and the server that it reads from.
 #[derive(Debug)]
 pub(crate) struct ExternalPlayer {
     program: &'static str,
@@ -37,7 +40,7 @@ pub(crate) struct ExternalPlayer {
     events: mpsc::UnboundedReceiver<Event>,
     /// None for ffplay, which takes no commands.
     ipc: Option<(mpsc::UnboundedSender<Value>, AbortOnDropHandle<std::io::Result<()>>)>,
-    /// Ends with the program, and with its error message.
+    /// Finishes when the program closes its output, and returns its error message.
     message: AbortOnDropHandle<String>,
     position: Duration,
     has_played: bool,
@@ -45,7 +48,7 @@ pub(crate) struct ExternalPlayer {
 }
 
 impl ExternalPlayer {
-    /// None if the options name no program.
+    /// Starts the server and the program. Returns none if the options name no external program.
     pub(crate) async fn start(engine: &Engine, options: &Options) -> Result<Option<Self>, Failure> {
         let Some(program) = options.player.program() else { return Ok(None) };
         let package = if options.player == PlayerKind::Mpv { "mpv" } else { "ffmpeg" };
@@ -54,11 +57,13 @@ impl ExternalPlayer {
                 .because(error)
                 .hint(format!("install it: `sudo apt install {package}`"))
         };
+
         let server = DashServer::start(engine).await?;
         let socket_dir = tempfile::tempdir().map_err(|error| {
             Failure::new(ErrorCode::LocalFile, "no temporary folder").because(error)
         })?;
         let socket = socket_dir.path().join("mpv");
+
         let mut command = Command::new(program);
         command
             .args(arguments(engine, options, &server, &socket))
@@ -76,21 +81,25 @@ impl ExternalPlayer {
             .take()
             .zip(child.stderr.take())
             .ok_or_else(|| failed(std::io::ErrorKind::BrokenPipe.into()))?;
+
+        // mpv reports its position over IPC, and ffplay on standard error.
         let (report, events) = mpsc::unbounded_channel();
         let ipc = (options.player == PlayerKind::Mpv).then(|| {
             let (commands, queue) = mpsc::unbounded_channel();
-            (
-                commands,
-                AbortOnDropHandle::new(tokio::spawn(mpv::talk(socket, queue, report.clone()))),
-            )
+            let talking = tokio::spawn(mpv::talk(socket, queue, report.clone()));
+            (commands, AbortOnDropHandle::new(talking))
         });
         let on_clock = move |seconds| {
-            drop(Duration::try_from_secs_f64(seconds).map(|at| report.send(Event::Heard(at))))
+            if let Ok(at) = Duration::try_from_secs_f64(seconds) {
+                // The receiver is gone once the playback has ended.
+                let _ = report.send(Event::Heard(at));
+            }
         };
         let message = AbortOnDropHandle::new(tokio::spawn(async move {
             let (out, err) = tokio::join!(read_stderr(stdout), read_clock(stderr, on_clock));
             if out.is_empty() { err } else { sanitize(&out) }
         }));
+
         Ok(Some(Self {
             program,
             child,
@@ -116,31 +125,39 @@ impl ExternalPlayer {
         }
     }
 
-    /// Makes the engine follow the program, also when that exits.
+    /// Makes the engine follow the program's position, and ends the playback when the program
+    /// exits.
     pub(crate) async fn lead(&mut self, engine: &mut Engine) -> Result<(), Failure> {
-        let (end, exited) = (engine.player.end(), self.child.try_wait());
-        // its last reports say how it ended
-        if let Some((_, reports)) = self.ipc.take_if(|_| !matches!(exited, Ok(None))) {
+        let end = engine.player.end();
+        let exited = self.child.try_wait();
+
+        // If mpv has exited, wait for its last reports: they say how it ended.
+        let is_running = matches!(exited, Ok(None));
+        if !is_running && let Some((_, reports)) = self.ipc.take() {
             let _ = tokio::time::timeout(JUMP, reports).await;
         }
+
         while let Ok(event) = self.events.try_recv() {
             match event {
                 Event::Heard(position) => {
-                    (self.position, self.has_played) = (position.min(end), true)
+                    self.position = position.min(end);
+                    self.has_played = true;
                 }
                 event => engine.dispatch(event),
             }
         }
+
         let event = match exited {
             Ok(None) if self.position.abs_diff(engine.player.position()) > JUMP => {
                 Event::Seek(self.position)
             }
             Ok(None) => Event::Heard(self.position),
-            // ffplay exits with 0 after an error too
+            // ffplay also exits with 0 after an error, so the status alone is not enough.
             Ok(Some(status)) if status.success() && self.has_played => {
                 if self.position + JUMP < end { Event::Quit } else { Event::Seek(end) }
             }
             _ => {
+                // The failure is reported even if the program's message cannot be read.
                 let why = tokio::time::timeout(JUMP, &mut self.message)
                     .await
                     .ok()
@@ -151,16 +168,19 @@ impl ExternalPlayer {
                     .hint("play in the terminal: `--player builtin`"));
             }
         };
+
         engine.dispatch(event);
         self.server.window.send_replace(engine.player.position()..engine.player.horizon().min(end));
         Ok(())
     }
 
     pub(crate) async fn close(mut self) {
+        // The program may already have exited.
         let _ = self.child.kill().await;
     }
 }
 
+/// The program's command line, without the URL of the video.
 fn arguments(
     engine: &Engine,
     options: &Options,
@@ -170,8 +190,9 @@ fn arguments(
     let title = sanitize(&engine.manifest.video.title);
     let start_s = Some(engine.player.position().as_secs_f64()).filter(|start_s| *start_s > 0.0);
     let is_mpv = options.player == PlayerKind::Mpv;
-    let mut args: Vec<_> =
-        if is_mpv { MPV_ARGS } else { FFPLAY_ARGS }.split(' ').map(str::to_owned).collect();
+
+    let fixed_args = if is_mpv { MPV_ARGS } else { FFPLAY_ARGS };
+    let mut args: Vec<_> = fixed_args.split(' ').map(str::to_owned).collect();
     if is_mpv {
         args.extend([
             format!("--input-ipc-server={}", socket.display()),

@@ -6,12 +6,14 @@ use serde::Deserialize;
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::TrackKind,
+    media::menu::{forced_subtitles, labels},
 };
 use vsplay_core::{event::Event, settings::SPEEDS};
 
 use super::engine::Engine;
 use crate::tracks::find_track;
 
+/// A command of the user. Its serde form is the body of `POST /api/control`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(tag = "action", rename_all = "snake_case", deny_unknown_fields)]
 pub(crate) enum Control {
@@ -46,6 +48,7 @@ pub(crate) enum Control {
 }
 
 impl Control {
+    /// Checks the command against the playback, and translates it into an event for the core.
     pub(crate) fn event(&self, engine: &Engine) -> Result<Event, Failure> {
         Ok(match self {
             Self::Pause => Event::Pause,
@@ -71,6 +74,22 @@ impl Control {
             Self::Next | Self::Quit => Event::Quit,
         })
     }
+
+    /// To be called once the command is carried out. Forced subtitles follow the audio until the
+    /// user chooses subtitles.
+    pub(crate) fn update_forced_subtitles(&self, engine: &mut Engine) {
+        match self {
+            Self::Subs { .. } => engine.subtitles_follow_audio = false,
+            Self::Audio { track } if engine.subtitles_follow_audio => {
+                let audio = find_track(&engine.tracks, TrackKind::Audio, track).ok();
+                let forced = forced_subtitles(&engine.tracks, audio.map(|at| &engine.tracks[at]));
+                if forced != engine.player.selected_of(TrackKind::Subtitle) {
+                    engine.dispatch(Event::Select(TrackKind::Subtitle, forced));
+                }
+            }
+            _ => {}
+        }
+    }
 }
 
 fn select(engine: &Engine, kind: TrackKind, name: &str) -> Result<Event, Failure> {
@@ -78,28 +97,46 @@ fn select(engine: &Engine, kind: TrackKind, name: &str) -> Result<Event, Failure
         return Ok(Event::Select(kind, Some(find_track(&engine.tracks, kind, name)?)));
     }
     if kind == TrackKind::Audio && engine.player.selected_of(TrackKind::Video).is_none() {
-        return Err(Failure::new(ErrorCode::Invalid, "without sound there is nothing to play"));
+        return Err(Failure::new(ErrorCode::Invalid, "without audio there is nothing to play"));
     }
     Ok(Event::Select(kind, None))
 }
 
+/// The name that stands for choosing no particular track of a kind.
 fn no_track(kind: TrackKind) -> &'static str {
     if kind == TrackKind::Video { "auto" } else { "off" }
 }
 
-/// The names that can be chosen for a kind of track, and which of them is.
-pub(crate) fn choices(engine: &Engine, kind: TrackKind) -> (Vec<String>, usize) {
+/// What can be chosen for a kind of track.
+#[derive(Debug)]
+pub(crate) struct Choices {
+    pub(crate) names: Vec<String>,
+    /// What people are shown for each name.
+    pub(crate) labels: Vec<String>,
+    pub(crate) chosen: usize,
+}
+
+pub(crate) fn choices(engine: &Engine, kind: TrackKind) -> Choices {
     let player = &engine.player;
+
+    // Without a picture, the audio cannot be turned off.
     let is_needed = kind == TrackKind::Audio && player.selected_of(TrackKind::Video).is_none();
-    let tracks: Vec<_> =
-        (!is_needed).then_some(None).into_iter().chain(player.tracks_of(kind).map(Some)).collect();
-    let chosen =
-        player.selected_of(kind).filter(|_| kind != TrackKind::Video || !player.adapts_quality());
+    let mut tracks: Vec<Option<usize>> = if is_needed { Vec::new() } else { vec![None] };
+    tracks.extend(player.tracks_of(kind).map(Some));
+
+    let is_automatic = kind == TrackKind::Video && player.adapts_quality();
+    let chosen = if is_automatic { None } else { player.selected_of(kind) };
+    let chosen_index = tracks.iter().position(|track| *track == chosen).unwrap_or(0);
+
     let name = |track: &Option<usize>| {
         track.map_or(no_track(kind), |track| &player.track(track).name).to_owned()
     };
-    (
-        tracks.iter().map(name).collect(),
-        tracks.iter().position(|track| *track == chosen).unwrap_or(0),
-    )
+    let names: Vec<_> = tracks.iter().map(name).collect();
+
+    let mut shown = names.clone();
+    if kind != TrackKind::Video {
+        let of_tracks = labels(tracks.iter().flatten().map(|track| player.track(*track)));
+        shown.splice(names.len() - of_tracks.len().., of_tracks);
+    }
+    Choices { names, labels: shown, chosen: chosen_index }
 }

@@ -29,6 +29,7 @@ use vs_core::{
     id::NodeId,
     limit::CHUNK_BYTES_MAX,
     manifest::Track,
+    sync::lock,
     text::sanitize,
     unit::human_duration,
 };
@@ -50,7 +51,7 @@ use super::{
     transfer::{self, ChunkFetch, EngineEvent, EventSender, WriteError},
 };
 use crate::{
-    chunk_store::{ChunkStore, SPILL_BYTES_MAX, lock},
+    chunk_store::{ChunkStore, SPILL_BYTES_MAX},
     options::{Options, PlayerKind},
     tracks::Tracks,
 };
@@ -65,6 +66,7 @@ const ERRORS_MAX: usize = 64;
 /// Time since the process began, and text.
 pub(crate) type LogLine = (Duration, String);
 
+/// The playback of one video: the core's [`Player`], and the tasks and data that its effects need.
 pub(crate) struct Engine {
     pub(crate) player: Player,
     pub(crate) manifest: Arc<VideoManifest>,
@@ -72,8 +74,11 @@ pub(crate) struct Engine {
     pub(crate) cluster: FailoverClient,
     outputs: Outputs,
     pub(crate) presenter: Option<Presenter>,
-    /// What the user has not been told yet.
+    /// The user has chosen no subtitles, so the forced ones of the audio are shown.
+    pub(crate) subtitles_follow_audio: bool,
+    /// Messages that the user has not seen yet.
     pub(crate) notices: VecDeque<String>,
+    /// The limit of `--mem`. The core's limit is higher while chunks can be spilled to disk.
     memory_bytes_max: u64,
     pub(crate) log: VecDeque<LogLine>,
     pub(crate) reader: Arc<VideoReader>,
@@ -106,18 +111,22 @@ impl Engine {
         let (events, queue) = mpsc::channel(QUEUED_EVENTS_MAX);
         let tracks = [&selected[..], &alternatives].concat();
         let outputs = Outputs::open(&tracks, options.output.as_deref(), &events).await?;
+
         let reader = Arc::new(reader);
         let manifest = reader.manifest();
         let placement = placement(&manifest);
+
+        // Chunks are not spilled with `--output`, whose writer keeps them in memory anyway, nor
+        // without real time, when a long buffer is of no use.
         let mut settings = options.settings.clone();
         let memory_bytes_max = settings.memory_bytes_max;
-        // a file's writer keeps its chunks in memory, and without real time a long buffer is of no use
         let spills = settings.real_time && options.output.is_none();
         let in_flight_bytes = (settings.concurrency * CHUNK_BYTES_MAX) as u64;
         let buffered =
             ChunkStore::new(spills.then_some(memory_bytes_max.saturating_sub(in_flight_bytes)));
         settings.memory_bytes_max =
             memory_bytes_max.saturating_add(if spills { SPILL_BYTES_MAX } else { 0 });
+
         let player = Player::new(
             settings,
             MediaSource {
@@ -128,11 +137,13 @@ impl Engine {
                 connect,
             },
         );
+
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let timeout = options.settings.progress_timeout;
         let refreshing =
             transfer::spawn_refresh(reader.clone(), cluster.clone(), timeout, events.clone());
+
         Ok(Self {
             player,
             nodes: manifest.nodes.clone(),
@@ -148,6 +159,7 @@ impl Engine {
             events,
             buffered: Arc::new(Mutex::new(buffered)),
             presenter: (options.player == PlayerKind::Builtin).then(Presenter::default),
+            subtitles_follow_audio: options.tracks.subs.is_none() && options.tracks.shows_forced,
             notices: VecDeque::new(),
             memory_bytes_max,
             transfers: HashMap::new(),
@@ -156,7 +168,6 @@ impl Engine {
             write_error: None,
             ticks,
             refreshing,
-
             ending: None,
             timeout,
         })
@@ -176,12 +187,14 @@ impl Engine {
         &self.nodes
     }
 
+    /// The report of the playback so far.
     pub(crate) fn report(&self) -> Report {
-        self.player
-            .report(self.now(), self.outputs.reports(&self.player.selected().collect::<Vec<_>>()))
+        let now = self.now();
+        let selected: Vec<_> = self.player.selected().collect();
+        self.player.report(now, self.outputs.reports(&selected))
     }
 
-    /// Its bytes are those in memory.
+    /// The core's snapshot, corrected to count only the bytes that are in memory.
     pub(crate) fn snapshot(&self) -> PlaybackSnapshot {
         let snapshot = self.player.snapshot(self.now());
         let held_bytes = snapshot.held_bytes.saturating_sub(self.spilled_bytes());
@@ -192,23 +205,24 @@ impl Engine {
         lock(&self.buffered).bytes().1
     }
 
+    /// Whether the video was played to its end.
     pub(crate) fn is_completed(&self) -> bool {
         self.ending == Some(EndReason::Completed)
     }
 
-    /// Keeps the sound going, and sets the clock by it.
-    pub(crate) fn play_sound(&mut self) {
-        match self
-            .presenter
-            .as_mut()
-            .map_or(Ok(None), |presenter| presenter.play_sound(&self.player))
-        {
+    /// Keeps the audio going, and sets the clock by it.
+    pub(crate) fn play_audio(&mut self) {
+        let heard = match &mut self.presenter {
+            Some(presenter) => presenter.play_audio(&self.player),
+            None => Ok(None),
+        };
+        match heard {
             Ok(heard) => self.dispatch(heard.map_or(Event::Tick, Event::Heard)),
-            Err(why) => self.notify(&format!("no sound: {why}")),
+            Err(why) => self.notify(&format!("no audio: {why}")),
         }
     }
 
-    /// Tells the user the first line, and logs all.
+    /// Shows the first line of a text to the user, and logs all of its lines.
     pub(crate) fn notify(&mut self, text: &str) {
         self.notices.extend(text.lines().next().map(sanitize));
         text.lines().for_each(|line| self.add_log_line(line));
@@ -224,6 +238,7 @@ impl Engine {
         self.handle(event);
     }
 
+    /// Keeps the bytes or the error that a task reports, then tells the core what happened.
     fn handle(&mut self, event: EngineEvent) {
         match event {
             EngineEvent::Event(event) => self.dispatch(event),
@@ -242,9 +257,11 @@ impl Engine {
             EngineEvent::ChunkFailed { fetch, error } => {
                 let why = transfer::fetch_failure(&error);
                 tracing::debug!(%error, "transfer failed");
+
                 if let ChunkError::Corrupt { addr, hash } = &error {
                     report_corrupt(addr.clone(), self.player.asset(), *hash);
                 }
+
                 if let Some((at, _)) = self.transfers.remove(&fetch) {
                     self.record_error(at, error);
                 }
@@ -276,10 +293,11 @@ impl Engine {
         }
     }
 
+    /// Keeps the bytes of a fetch if the core still needs them.
     fn store_chunk(&mut self, fetch: FetchId, bytes: &Bytes) {
-        let stored =
-            self.player.fetch_target(fetch).map(|piece| lock(&self.buffered).insert(piece, bytes));
-        if let Some(Err(error)) = stored {
+        let Some(key) = self.player.fetch_target(fetch) else { return };
+        let stored = lock(&self.buffered).insert(key, bytes);
+        if let Err(error) = stored {
             self.notify(&format!(
                 "the buffer stays within --mem: cannot write to TMPDIR or /var/tmp: {error}"
             ));
@@ -294,7 +312,8 @@ impl Engine {
         self.errors.push_back((at, error));
     }
 
-    /// Passes an event to the core and runs its effects, and those of the events that follow at once.
+    /// Passes an event to the core and runs its effects, and those of the events that follow at
+    /// once.
     pub(crate) fn dispatch(&mut self, event: Event) {
         let mut events = VecDeque::from([event]);
         let mut effects = Vec::new();
@@ -328,11 +347,16 @@ impl Engine {
                     chunk = at.chunk,
                     "rebuild"
                 );
+
+                // A member that cannot be read back counts as missing, and the rebuild then fails.
                 let mut members = vec![None; group.members.len()];
-                from.iter().for_each(|(member, piece)| {
-                    members[*member] =
-                        lock(&self.buffered).get(*piece).and_then(|chunk| chunk.read().ok())
-                });
+                for (input, key) in from {
+                    let Some(chunk) = lock(&self.buffered).get(key) else { continue };
+                    match chunk.read() {
+                        Ok(bytes) => members[input] = Some(bytes),
+                        Err(error) => tracing::warn!(%error, "cannot read a chunk for a rebuild"),
+                    }
+                }
                 transfer::rebuild(fetch, group, members, member, self.events.clone());
             }
             Effect::CancelFetch { fetch } => {
@@ -347,7 +371,7 @@ impl Engine {
                 self.presenter.as_mut()?.switch(&self.player, track, from)
             }
             Effect::Feed { at, generation } => return self.feed(at, generation),
-            Effect::Release { piece } => lock(&self.buffered).remove(piece),
+            Effect::Release { key } => lock(&self.buffered).remove(key),
             Effect::Ping { node } => {
                 if let Some(info) = self.nodes.get(&node) {
                     transfer::ping(
@@ -382,6 +406,7 @@ impl Engine {
         let Some(info) = self.nodes.get(&node) else {
             return Some(Event::ChunkFailed { fetch, why: FetchFailure::Unavailable });
         };
+
         tracing::debug!(%node, track = at.track, segment = at.segment, chunk = at.chunk, "fetch");
         let request =
             ChunkFetch { fetch, addr: info.addr.clone(), asset: self.player.asset(), hash };
@@ -390,6 +415,8 @@ impl Engine {
         None
     }
 
+    /// Passes a chunk to the presenter and the outputs. Returns `Consumed` unless a file still has
+    /// to write it.
     fn feed(&mut self, at: ChunkIndex, generation: Generation) -> Option<Event> {
         let chunk = lock(&self.buffered).get(BufferKey::Media(at))?;
         let bytes = match chunk.read() {
@@ -403,12 +430,14 @@ impl Engine {
                 return Some(Event::Quit);
             }
         };
+
         if let Some(presenter) = &mut self.presenter {
             presenter.feed(&self.player, at, chunk, &bytes);
         }
         self.outputs.feed(at, generation, &bytes).then_some(Event::Consumed { at, generation })
     }
 
+    /// Adds a line to the log that dashboards show, and to the log on stderr.
     pub(crate) fn add_log_line(&mut self, text: &str) {
         let text = sanitize(text);
         tracing::info!("{text}");
@@ -424,6 +453,7 @@ impl Engine {
         for (_, (_, transfer)) in self.transfers.drain() {
             transfer.abort();
         }
+
         // Writers must not wait for a full queue that is no longer read.
         self.queue.close();
         if let Some(presenter) = &mut self.presenter {
@@ -431,11 +461,14 @@ impl Engine {
         }
         let written = self.outputs.close().await;
         let error = self.write_error.take().or(written.err());
+
+        // A failed output makes the core quit, so it is the real reason for the end.
         match error {
             Some(WriteError::Closed) => return Ok(()),
             Some(WriteError::Failed(failure)) => return Err(failure),
             None => {}
         }
+
         match self.ending.clone() {
             None | Some(EndReason::Quit) => Ok(()),
             Some(EndReason::Completed) if self.player.plays_whole_video() => {
@@ -494,6 +527,7 @@ impl Engine {
     }
 }
 
+/// What the core needs of a manifest to find chunks.
 fn placement(manifest: &VideoManifest) -> Placement {
     let mut nodes: Vec<_> = manifest.nodes.keys().copied().collect();
     nodes.sort_unstable();

@@ -1,5 +1,5 @@
-//! The playback of one video: `open` finds it, `engine` runs it, `transfer` does the network I/O, `presenter` shows it,
-//! `outputs` and `report` write the results.
+//! The playback of one video: `open` finds it, `engine` runs it, `transfer` does the network I/O,
+//! `presenter` shows it, `outputs` and `report` write the results.
 
 pub(crate) mod control;
 pub(crate) mod engine;

@@ -1,4 +1,5 @@
-//! What dashboards show beside the playback: the state of the cluster, and the last minutes. Playback does not depend on it.
+//! What dashboards show beside the playback: the state of the cluster, and the last minutes.
+//! Playback does not depend on it.
 
 use std::{
     collections::{HashMap, VecDeque},
@@ -24,6 +25,7 @@ pub(crate) struct NodeFacts {
     pub(crate) state: String,
 }
 
+/// The latest known state of the cluster. Both fields are none until the first one arrives.
 #[derive(Clone, Debug)]
 pub(crate) struct Consensus {
     pub(crate) state: Option<ClusterState>,
@@ -40,7 +42,7 @@ impl Consensus {
     }
 }
 
-/// One second.
+/// The playback during one second.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub(crate) struct Sample {
     at_ms: u64,
@@ -50,6 +52,7 @@ pub(crate) struct Sample {
     throughput_mbps: f64,
 }
 
+/// Watches the cluster and keeps the latest samples.
 #[derive(Debug)]
 pub(crate) struct Monitor {
     cluster: watch::Receiver<LatestStatus>,
@@ -68,10 +71,12 @@ impl Monitor {
         }
     }
 
+    /// Adds a sample to the history. Called once a second.
     pub(crate) fn sample(&mut self, engine: &Engine) {
         let now = engine.snapshot();
-        let fetched_bytes =
-            now.bytes_fetched - std::mem::replace(&mut self.counted_bytes, now.bytes_fetched);
+        let fetched_bytes = now.bytes_fetched - self.counted_bytes;
+        self.counted_bytes = now.bytes_fetched;
+
         if self.history.len() == SAMPLES_MAX {
             self.history.pop_front();
         }
@@ -84,6 +89,7 @@ impl Monitor {
         });
     }
 
+    /// The state of the cluster, and the zone and state of each node.
     pub(crate) fn cluster(&self, engine: &Engine) -> (Consensus, HashMap<NodeId, NodeFacts>) {
         let cluster = self.cluster.borrow().clone();
         let consensus = match cluster {
@@ -94,17 +100,23 @@ impl Monitor {
             }
             None => Consensus { age: None, state: None },
         };
+
         let facts = |info: &NodeInfo| NodeFacts {
             zone: sanitize(&info.zone),
             state: sanitize(&info.state),
         };
         let mut nodes: HashMap<_, _> =
             engine.node_infos().iter().map(|(id, info)| (*id, facts(info))).collect();
-        // The cluster status is newer than the node states in the manifest.
-        for info in
-            consensus.state.iter().filter(|_| consensus.is_fresh()).flat_map(|state| &state.nodes)
+
+        // A fresh cluster status is newer than the node states in the manifest.
+        if let Some(state) = &consensus.state
+            && consensus.is_fresh()
         {
-            nodes.entry(NodeId(info.id)).and_modify(|known| known.state = sanitize(&info.state));
+            for info in &state.nodes {
+                nodes
+                    .entry(NodeId(info.id))
+                    .and_modify(|known| known.state = sanitize(&info.state));
+            }
         }
         (consensus, nodes)
     }
@@ -118,6 +130,7 @@ fn watch_status(cluster: FailoverClient) -> watch::Receiver<LatestStatus> {
     let (latest, receiver) = watch::channel(None);
     tokio::spawn(async move {
         watch_cluster(&cluster, |update| {
+            // After an error the old state stays, and is shown with its age.
             if let Ok(state) = update {
                 latest.send_replace(Some((Instant::now(), state)));
             }

@@ -1,4 +1,5 @@
-//! `--netem`: real connections through the links of a network profile, for `vsctl lab smart-vs-naive --real`.
+//! `--netem`: slows real connections down according to a network profile, for `vsctl lab
+//! smart-vs-naive --real`.
 
 use std::{
     collections::HashMap,
@@ -18,22 +19,24 @@ use vs_client::{
     connect::connection::{LinkProxy, inject_link_faults},
     read::video::VideoManifest,
 };
+use vs_core::sync::lock;
 use vsplay_core::lab::network::Link;
-
-use crate::chunk_store::lock;
 
 const BLOCK_BYTES: usize = 16 << 10;
 /// Timers fire late. A link makes up for this much.
 const TIMER_SLACK: Duration = Duration::from_millis(5);
 
-/// Each link, and when it has sent what it was given.
+/// The link to each node, and the time at which it will have sent everything it was given.
 #[derive(Debug)]
 struct Links(HashMap<SocketAddr, Mutex<(Link, Instant)>>);
 
-/// Applies to connections that are made from now on: those for chunks and pings.
+/// Assigns the links to the nodes in the order of their ids. This affects only connections that are
+/// made from now on, which are those for chunks and pings.
 pub(super) fn install(links: &[Link], manifest: &VideoManifest) {
     let mut nodes: Vec<_> = manifest.nodes.values().collect();
     nodes.sort_by_key(|node| node.id);
+
+    // A node whose address does not resolve gets no link.
     let links = nodes.iter().zip(links.iter().cycle()).flat_map(|(node, link)| {
         node.addr
             .to_socket_addrs()
@@ -60,15 +63,18 @@ impl LinkProxy for Links {
     }
 }
 
-/// A request takes the whole round trip, and its answer the time that the bandwidth allows.
+/// Forwards one connection. A request is delayed by the whole round trip, and its answer by the
+/// time that the bandwidth requires.
 async fn shape(
     link: &Mutex<(Link, Instant)>,
     mut player: DuplexStream,
     mut node: TcpStream,
 ) -> io::Result<()> {
     let profile = lock(link).0.profile;
-    let (mut request, mut answer, mut connection_free) =
-        (vec![0; BLOCK_BYTES], vec![0; BLOCK_BYTES], Instant::now());
+    let mut request = vec![0; BLOCK_BYTES];
+    let mut answer = vec![0; BLOCK_BYTES];
+    let mut connection_free = Instant::now();
+
     loop {
         tokio::select! {
             read = player.read(&mut request) => {
@@ -80,13 +86,15 @@ async fn shape(
             read = node.read(&mut answer), if profile.bandwidth_mbps > 0.0 => {
                 let bytes @ 1.. = read? else { return Ok(()) };
                 let sent = occupy(&mut lock(link).1, bytes, profile.bandwidth_mbps * 1e6);
-                sleep_until(sent.max(occupy(&mut connection_free, bytes, profile.connection_bps()))).await;
+                let carried = occupy(&mut connection_free, bytes, profile.connection_bps());
+                sleep_until(sent.max(carried)).await;
                 player.write_all(&answer[..bytes]).await?;
             }
         }
     }
 }
 
+/// Queues `bytes` on a line that is busy until `free`, and returns when they will have been sent.
 fn occupy(free: &mut Instant, bytes: usize, rate_bps: f64) -> Instant {
     *free = (Instant::now() - TIMER_SLACK).max(*free)
         + Duration::from_secs_f64(bytes as f64 * 8.0 / rate_bps);

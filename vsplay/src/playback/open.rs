@@ -1,4 +1,4 @@
-//! From the name of a video to its engine.
+//! Finds a video by its name, and creates the engine that plays it.
 
 use std::{
     sync::Arc,
@@ -18,7 +18,7 @@ use vs_core::{
 use super::{engine::Engine, netem, positions};
 use crate::{options::Options, tracks};
 
-/// A cluster that has answered.
+/// A cluster that has answered, and the options with which its videos are opened.
 #[derive(Clone, Debug)]
 pub(crate) struct Library {
     pub(crate) cluster: FailoverClient,
@@ -29,17 +29,20 @@ pub(crate) struct Library {
 }
 
 impl Library {
-    /// The times of the report count from `began`.
+    /// Loads the manifest of a video and prepares its playback. The times of the report count from
+    /// `began`.
     pub(crate) async fn open(&self, video: &str, began: Instant) -> Result<Engine, Failure> {
         let Self { cluster, options, stale, connect } = self.clone();
         let mut options = Options::clone(&options);
         let timeout = options.settings.progress_timeout;
+
         let id = cli::resolve_video(&cluster, video, stale, timeout).await?;
         let manifest = VideoManifest::load_from(&cluster, &id, stale, timeout).await?;
         cluster.add_endpoints(manifest.nodes.values().map(|node| node.addr.clone()));
         if let Some(age) = manifest.age.filter(|_| stale && options.headless) {
             eprintln!("note: stale read, {} old", unit::human_duration(age));
         }
+
         let tracks = tracks::select_tracks(&manifest.tracks, &options.tracks)
             .map_err(|failure| explain_missing_tracks(failure, &manifest))?;
         let end = tracks
@@ -49,7 +52,8 @@ impl Library {
             .max()
             .unwrap_or_default();
         if options.settings.start >= end && !end.is_zero() {
-            let (start, end) = (unit::format_hms(options.settings.start), unit::format_hms(end));
+            let start = unit::format_hms(options.settings.start);
+            let end = unit::format_hms(end);
             return Err(Failure::new(
                 ErrorCode::Invalid,
                 format!("--start {start} is past the end of the video ({end})"),
@@ -63,6 +67,7 @@ impl Library {
             None
         };
         options.settings.start = resumed.unwrap_or(options.settings.start);
+
         if let Some(links) = &options.netem {
             netem::install(links, &manifest);
         }
@@ -85,29 +90,33 @@ impl Library {
     }
 }
 
-/// Says why a video has nothing to play, if that is so.
+/// Replaces the failure by a more helpful one if the video has no track but its original.
 fn explain_missing_tracks(failure: Failure, manifest: &VideoManifest) -> Failure {
     use vs_wire::v1::VideoStatus;
     if manifest.tracks.iter().any(|track| track.kind != vs_core::manifest::TrackKind::Original) {
         return failure;
     }
+
     let is_processing =
         matches!(manifest.video.status(), VideoStatus::Uploading | VideoStatus::Processing);
     let id = manifest.id.short();
-    let what = if is_processing {
-        "the video is still being processed"
+    let (code, what, hint) = if is_processing {
+        (
+            ErrorCode::Conflict,
+            "the video is still being processed",
+            format!("`vsctl show {id}` shows when it is ready"),
+        )
     } else {
-        "the video has no tracks to play"
+        (
+            ErrorCode::NotSupported,
+            "the video has no tracks to play",
+            format!("download the original: `vsctl download {id}`"),
+        )
     };
-    let code = if is_processing { ErrorCode::Conflict } else { ErrorCode::NotSupported };
-    let failure = Failure::new(code, what);
-    let failure = if manifest.video.note.is_empty() {
-        failure
-    } else {
-        failure.because(&manifest.video.note)
-    };
-    match is_processing {
-        true => failure.hint(format!("`vsctl show {id}` shows when it is ready")),
-        false => failure.hint(format!("download the original: `vsctl download {id}`")),
+
+    let mut failure = Failure::new(code, what);
+    if !manifest.video.note.is_empty() {
+        failure = failure.because(&manifest.video.note);
     }
+    failure.hint(hint)
 }

@@ -1,7 +1,8 @@
 //! The outputs of verified data: every track is hashed, and some are written to files.
 //!
-//! The output of a track is its init segment, then its chunks as they are fed; after a seek it continues from the new
-//! position. A slow file throttles fetching, because a chunk is consumed only when it is written.
+//! The output of a track is its init segment, then its chunks as they are fed; after a seek it
+//! continues from the new position. A slow file throttles fetching, because a chunk is consumed
+//! only when it is written.
 
 use std::{
     io,
@@ -40,12 +41,14 @@ struct TrackOutput {
     is_fed: bool,
 }
 
+/// The task that writes one file, and its queue.
 #[derive(Debug)]
 struct Writer {
     chunks: mpsc::UnboundedSender<QueuedWrite>,
     done: JoinHandle<Result<(), WriteError>>,
 }
 
+/// One output for each track, in the order of the player's tracks.
 #[derive(Debug)]
 pub(crate) struct Outputs {
     tracks: Vec<TrackOutput>,
@@ -65,6 +68,7 @@ impl Outputs {
                 Some(path) => Some(open_writer(&path, track, events.clone()).await?),
                 None => None,
             };
+
             let mut hasher = Hasher::default();
             hasher.update(&track.init);
             let bytes = u64::try_from(track.init.len()).unwrap_or(u64::MAX);
@@ -79,16 +83,17 @@ impl Outputs {
         Ok(Self { tracks: outputs })
     }
 
-    /// Takes the next chunk of a track. True if it is consumed at once; otherwise the file's writer reports it.
+    /// Takes the next chunk of a track. True if it is consumed at once; otherwise the file's writer
+    /// reports it.
     pub(crate) fn feed(&mut self, at: ChunkIndex, generation: Generation, bytes: &Bytes) -> bool {
         let Some(track) = self.tracks.get_mut(at.track) else { return true };
         track.hasher.update(bytes);
         track.is_fed = true;
         track.bytes += u64::try_from(bytes.len()).unwrap_or(u64::MAX);
-        track
-            .file
-            .as_ref()
-            .is_none_or(|file| file.chunks.send((at, generation, bytes.clone())).is_err())
+
+        // A writer that has failed takes no more chunks, and has reported its error itself.
+        let Some(file) = &track.file else { return true };
+        file.chunks.send((at, generation, bytes.clone())).is_err()
     }
 
     /// Waits until everything is written.
@@ -97,7 +102,11 @@ impl Outputs {
         for track in &mut self.tracks {
             if let Some(Writer { chunks, done }) = track.file.take() {
                 drop(chunks);
-                result = result.and(done.await.unwrap_or(Ok(())));
+                let written = done.await.unwrap_or_else(|error| {
+                    let what = format!("the writer of track {} failed", track.name);
+                    Err(WriteError::Failed(Failure::new(ErrorCode::Internal, what).because(error)))
+                });
+                result = result.and(written);
             }
         }
 
@@ -134,7 +143,8 @@ impl Outputs {
     }
 }
 
-/// The file of a track: in a directory each track has one, otherwise only the first track is written.
+/// The file of a track: in a directory each track has one, otherwise only the first track is
+/// written.
 fn path_for(output: &Path, track: &Track, is_first: bool) -> Option<PathBuf> {
     if output.is_dir() {
         // A track name from the network must not lead out of the directory.
@@ -150,7 +160,7 @@ fn extension(kind: TrackKind) -> &'static str {
         TrackKind::Video => "mp4",
         TrackKind::Audio => "m4a",
         TrackKind::Subtitle => "vtt",
-        TrackKind::Original | TrackKind::Poster => "bin",
+        TrackKind::Original | TrackKind::Poster | TrackKind::Hidden => "bin",
     }
 }
 
@@ -160,6 +170,7 @@ async fn open_writer(path: &Path, track: &Track, events: EventSender) -> Result<
         false => Box::new(File::create(path).await.map_err(|error| write_failure(path, &error))?),
     };
     target.write_all(&track.init).await.map_err(|error| write_failure(path, &error))?;
+
     let (chunks, queue) = mpsc::unbounded_channel();
     let done = tokio::spawn(write_all(target, queue, events, path.to_owned()));
     Ok(Writer { chunks, done })
@@ -182,14 +193,18 @@ async fn write_all(
         target.flush().await
     };
     let Err(error) = write.await else { return Ok(()) };
+
     let error = match error.kind() {
         io::ErrorKind::BrokenPipe => WriteError::Closed,
         _ => WriteError::Failed(write_failure(&path, &error)),
     };
+
+    // If the engine no longer listens, it gets the error from `Outputs::close`.
     let _ = events.send(EngineEvent::OutputFailed(error.clone())).await;
     Err(error)
 }
 
+/// The failure for a file that cannot be written. A full disk has its own error code.
 pub(crate) fn write_failure(path: &Path, error: &io::Error) -> Failure {
     let code = match error.kind() {
         io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {

@@ -1,4 +1,5 @@
-//! The report at the end of a playback, the state that `--status-json` writes every second, and a summary for people.
+//! The report at the end of a playback, the state that `--status-json` writes every second, and a
+//! summary for people.
 
 use std::{
     fs::File,
@@ -22,12 +23,16 @@ use crate::options::is_stdout;
 
 /// Writes the report as JSON.
 pub(crate) fn write_report(path: &Path, report: &Report) -> Result<(), Failure> {
+    // A report holds only numbers and strings, so serializing it cannot fail.
     let mut text = serde_json::to_string_pretty(report).unwrap_or_default();
     text.push('\n');
+
     let written = match is_stdout(path) {
         true => io::stdout().lock().write_all(text.as_bytes()),
         false => std::fs::write(path, text),
     };
+
+    // A reader that has closed the pipe does not want the report.
     match written {
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
         written => written.map_err(|error| write_failure(path, &error)),
@@ -75,6 +80,7 @@ impl From<&Engine> for Status {
             in_flight: node.in_flight,
             chunks: node.chunks,
         };
+
         Self {
             state: snapshot.state,
             position_ms: ms(snapshot.position),
@@ -106,10 +112,12 @@ impl From<&Engine> for Status {
 #[derive(Debug)]
 pub(crate) struct StatusFile {
     path: PathBuf,
+    /// None for standard output.
     file: Option<File>,
 }
 
 impl StatusFile {
+    /// Creates the file, unless the path stands for standard output.
     pub(crate) fn open(path: &Path) -> Result<Self, Failure> {
         let file = match is_stdout(path) {
             true => None,
@@ -120,8 +128,10 @@ impl StatusFile {
 
     /// Writes one line. False when the reader is gone.
     pub(crate) fn write(&mut self, engine: &Engine) -> Result<bool, Failure> {
+        // A status holds only numbers and strings, so serializing it cannot fail.
         let mut line = serde_json::to_vec(&Status::from(engine)).unwrap_or_default();
         line.push(b'\n');
+
         let written = match &mut self.file {
             Some(file) => file.write_all(&line),
             None => {
@@ -129,6 +139,7 @@ impl StatusFile {
                 stdout.write_all(&line).and_then(|()| stdout.flush())
             }
         };
+
         match written {
             Ok(()) => Ok(true),
             Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(false),
@@ -147,10 +158,11 @@ pub(crate) fn summary(report: &Report) -> String {
         n => format!("{n} stalls of {} ms", report.rebuffer_ms),
     };
     let tracks: Vec<_> = report.tracks.iter().map(|track| track.name.as_str()).collect();
+
     format!(
-        "played {played} of {} · started in {startup} · {stalls} · {} chunks verified, {} at {:.1} Mbit/s",
+        "played {played} of {} · started in {startup} · {stalls} · {} verified, {} at {:.1} Mbit/s",
         tracks.join(", "),
-        report.chunks_verified,
+        vs_core::text::counted(report.chunks_verified, "chunk"),
         human_bytes(report.bytes_fetched),
         report.throughput_mbps
     )

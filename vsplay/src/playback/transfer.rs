@@ -1,4 +1,6 @@
-//! Network I/O for the effects of the core. Each function spawns a task that sends its result to the engine.
+//! Network I/O for the effects of the core. Each function spawns a task that sends its result to
+//! the engine. That send fails only after the playback has ended, when the result no longer
+//! matters.
 
 use std::{
     sync::Arc,
@@ -74,6 +76,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(20);
 /// How often the placement and the addresses of nodes are refreshed.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(30);
 
+/// Which chunk to fetch, and from which address.
 pub(crate) struct ChunkFetch {
     pub(crate) fetch: FetchId,
     pub(crate) addr: String,
@@ -81,6 +84,7 @@ pub(crate) struct ChunkFetch {
     pub(crate) hash: ChunkHash,
 }
 
+/// Fetches and verifies a chunk, and reports its progress. The handle cancels the transfer.
 pub(crate) fn fetch_chunk(
     chunks: ChunkClient,
     request: ChunkFetch,
@@ -97,6 +101,7 @@ pub(crate) fn fetch_chunk(
                 let _ = events.try_send(EngineEvent::Event(Event::ChunkProgress { fetch, bytes }));
             }
         };
+
         let event = match chunks.get(&addr, asset, hash, STALL_TIMEOUT, progress).await {
             Ok(bytes) => EngineEvent::Chunk { fetch, bytes },
             Err(error) => EngineEvent::ChunkFailed { fetch, error },
@@ -116,12 +121,22 @@ pub(crate) fn rebuild(
 ) {
     tokio::spawn(async move {
         let rebuilt = tokio::task::spawn_blocking(move || group.rebuild(&members, &[member]));
-        let bytes =
-            rebuilt.await.ok().and_then(Result::ok).and_then(|members| members.into_iter().next());
+        let bytes = match rebuilt.await {
+            Ok(Ok(members)) => members.into_iter().next(),
+            Ok(Err(error)) => {
+                tracing::debug!(?error, "rebuild failed");
+                None
+            }
+            Err(error) => {
+                tracing::warn!(%error, "the task of a rebuild failed");
+                None
+            }
+        };
         let _ = events.send(EngineEvent::Rebuilt { fetch, bytes: bytes.map(Bytes::from) }).await;
     });
 }
 
+/// Reduces the error of a transfer to what the core distinguishes.
 pub(crate) fn fetch_failure(error: &ChunkError) -> FetchFailure {
     match error {
         ChunkError::Absent { .. } => FetchFailure::Absent,
@@ -130,6 +145,7 @@ pub(crate) fn fetch_failure(error: &ChunkError) -> FetchFailure {
     }
 }
 
+/// Loads a part of a track's manifest.
 pub(crate) fn fetch_part(
     reader: Arc<VideoReader>,
     tracks: Arc<[Track]>,
@@ -145,6 +161,7 @@ pub(crate) fn fetch_part(
             // The part may be of a newer version: the player must know that version first.
             let _ = events.send(EngineEvent::Refreshed(manifest)).await;
         }
+
         let event = match read {
             Ok(part) => EngineEvent::Event(Event::PartLoaded { track, part: Box::new(part) }),
             Err(failure) => EngineEvent::PartFailed { track, no, failure },
@@ -165,6 +182,7 @@ pub(crate) fn is_permanent(failure: &Failure) -> bool {
     )
 }
 
+/// Measures the latency of a node.
 pub(crate) fn ping(chunks: ChunkClient, node: NodeId, addr: String, events: EventSender) {
     tokio::spawn(async move {
         let event = match chunks.ping(&addr, PING_TIMEOUT).await {
@@ -178,14 +196,20 @@ pub(crate) fn ping(chunks: ChunkClient, node: NodeId, addr: String, events: Even
 /// Counts a view. There is no retry, because it could count twice.
 pub(crate) fn count_view(cluster: FailoverClient, video: String, timeout: Duration) {
     tokio::spawn(async move {
-        let Ok(client) = cluster.client(timeout).await else { return };
+        let client = match cluster.client(timeout).await {
+            Ok(client) => client,
+            Err(failure) => {
+                tracing::debug!(%failure, "cannot connect to count the view");
+                return;
+            }
+        };
         let counted = call(timeout, client.meta().count_view(v1::CountViewRequest { video })).await;
         tracing::debug!(?counted, "view");
     });
 }
 
-/// Refreshes the placement and the addresses of nodes regularly. While metadata is unavailable the old ones stay in
-/// use.
+/// Refreshes the placement and the addresses of nodes regularly. While metadata is unavailable the
+/// old ones stay in use.
 pub(crate) fn spawn_refresh(
     reader: Arc<VideoReader>,
     cluster: FailoverClient,

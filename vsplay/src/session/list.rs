@@ -7,7 +7,7 @@ use std::{
 };
 
 use tokio::{sync::oneshot, task::JoinHandle};
-use vs_client::connect::Client;
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     limit::PAGE_ITEMS_MAX,
@@ -18,12 +18,14 @@ use vsplay_core::event::Event;
 
 use crate::playback::{engine::Engine, open::Library};
 
+/// The videos that are still to be played.
 pub(super) struct PlayList {
     library: Library,
     videos: VecDeque<String>,
     /// The last video that could not be opened. It decides the exit code.
     skipped: Option<Failure>,
-    /// The engine of the first of them, which fetches until the sender is dropped.
+    /// The task that prefetches the first of `videos`. It returns its engine when the sender is
+    /// dropped.
     prefetch: Option<(oneshot::Sender<()>, JoinHandle<Option<Engine>>)>,
 }
 
@@ -40,13 +42,19 @@ impl PlayList {
     pub(super) fn prefetch(&mut self, current: &Engine, screen_lines: u32) {
         let is_due = self.prefetch.is_none()
             && current.player.selected().all(|track| current.player.is_fed(track));
-        let Some(video) = self.videos.front().filter(|_| is_due).cloned() else { return };
-        let (library, (take, mut taken)) = (self.library.clone(), oneshot::channel());
+        if !is_due {
+            return;
+        }
+        let Some(video) = self.videos.front().cloned() else { return };
+
+        let library = self.library.clone();
+        let (take, mut taken) = oneshot::channel();
         let task = tokio::spawn(async move {
+            // If this fails, the video is opened again in its turn, and the error is reported then.
             let mut engine = library.open(&video, Instant::now()).await.ok()?;
-            [Event::ScreenLines(screen_lines), Event::Prefetch]
-                .into_iter()
-                .for_each(|event| engine.dispatch(event));
+            engine.dispatch(Event::ScreenLines(screen_lines));
+            engine.dispatch(Event::Prefetch);
+
             loop {
                 tokio::select! {
                     () = engine.process_next_event() => {}
@@ -57,12 +65,15 @@ impl PlayList {
         self.prefetch = Some((take, task));
     }
 
+    /// Opens the next video, skipping those that cannot be opened. At the end of the list it
+    /// returns none, or the failure of the last video that was skipped.
     pub(super) async fn next(&mut self, began: Instant) -> Result<Option<Engine>, Failure> {
         let mut notices = Vec::new();
         while let Some(video) = self.videos.pop_front() {
             let opened = self.open(&video, began).await;
-            // --start is for the first video
+            // `--start` applies only to the first video.
             Arc::make_mut(&mut self.library.options).settings.start = Duration::ZERO;
+
             match opened {
                 Ok(mut engine) => {
                     notices.iter().for_each(|notice: &String| engine.notify(notice));
@@ -77,13 +88,17 @@ impl PlayList {
                 }
             }
         }
+
+        // The last notice would only repeat the failure itself.
         notices.pop();
-        self.skipped
-            .take()
-            .map_or(Ok(None), |failure| Err(notices.into_iter().fold(failure, Failure::because)))
+        match self.skipped.take() {
+            Some(failure) => Err(notices.into_iter().fold(failure, Failure::because)),
+            None => Ok(None),
+        }
     }
 
     async fn open(&mut self, video: &str, began: Instant) -> Result<Engine, Failure> {
+        // The closure drops the sender before the task is awaited, which makes the task return.
         if let Some(task) = self.prefetch.take().map(|(_, task)| task)
             && let Ok(Some(mut engine)) = task.await
         {
@@ -104,29 +119,31 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
         statuses: vec![v1::VideoStatus::Ready.into()],
         ..Default::default()
     };
-    let (mut found, prefix) = (Vec::new(), fold(folder) + "/");
+
+    let prefix = fold(folder) + "/";
+    let mut found = Vec::new();
     loop {
-        let list =
-            |client: Client, request| async move { client.meta().list_videos(request).await };
+        let list = rpc!(meta.list_videos);
         let page = library
             .cluster
             .query(library.options.settings.progress_timeout, request.clone(), list)
             .await?
             .value;
+
         for video in page.items {
-            let path = video
-                .tags
-                .iter()
-                .find(|tag| tag.key == "folder")
-                .map(|tag| fold(&format!("{}/{}", tag.value, video.file_name)));
-            found
-                .extend(path.filter(|path| path.starts_with(&prefix)).map(|path| (path, video.id)));
+            let Some(tag) = video.tags.iter().find(|tag| tag.key == "folder") else { continue };
+            let path = fold(&format!("{}/{}", tag.value, video.file_name));
+            if path.starts_with(&prefix) {
+                found.push((path, video.id));
+            }
         }
+
         request.page_token = page.next_page_token;
         if request.page_token.is_empty() {
             break;
         }
     }
+
     if found.is_empty() {
         return Err(Failure::new(
             ErrorCode::NotFound,
@@ -138,7 +155,7 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
     Ok(found.into_iter().map(|(_, id)| id).collect())
 }
 
-/// Puts episode 2 before episode 10.
+/// A sort key in which numbers are padded with zeros, so that episode 2 comes before episode 10.
 fn with_padded_numbers(path: &str) -> Vec<u8> {
     let runs = path.as_bytes().chunk_by(|a, b| a.is_ascii_digit() && b.is_ascii_digit());
     let zeros =

@@ -1,4 +1,5 @@
-//! One run of the program: the loop around the engine of each video, with or without dashboard, web page and external player.
+//! One run of the program: the loop around the engine of each video, with or without dashboard, web
+//! page and external player.
 
 mod list;
 
@@ -39,7 +40,7 @@ use crate::{
 };
 use list::PlayList;
 
-/// How often sound, picture and clock are brought in step.
+/// How often audio, picture and clock are brought in step.
 const PRESENT_INTERVAL: Duration = Duration::from_millis(8);
 const STATUS_INTERVAL: Duration = Duration::from_secs(1);
 const SAVE_INTERVAL: Duration = Duration::from_secs(15);
@@ -58,10 +59,13 @@ pub(crate) async fn run(
         return Err(Failure::new(ErrorCode::Invalid, "the dashboard needs a terminal")
             .hint(format!("play without one: `vsplay --headless {video}`")));
     }
-    let (mut signal, options) =
-        (stop_signal(options.player.program().is_some()).boxed(), Arc::new(options));
+
+    let has_child = options.player.program().is_some();
+    let mut signal = stop_signal(has_child).boxed();
+    let options = Arc::new(options);
     let connect = async {
-        let (cluster, connecting) = (connection.failover_client(), Instant::now());
+        let cluster = connection.failover_client();
+        let connecting = Instant::now();
         cluster.client(connection.timeout.value).await?;
         PlayList::new(Library {
             cluster,
@@ -75,6 +79,7 @@ pub(crate) async fn run(
         list = connect => list?,
         exit = &mut signal => return Ok(exit),
     };
+
     let mut session = Session {
         list,
         signal,
@@ -93,6 +98,7 @@ pub(crate) async fn run(
     result
 }
 
+/// What lasts from one video of the list to the next.
 struct Session {
     options: Arc<Options>,
     color: ColorWhen,
@@ -102,8 +108,9 @@ struct Session {
     web: Option<WebServer>,
     dashboard: Option<Dashboard>,
     external: Option<ExternalPlayer>,
-    /// An earlier video has found no sound output, and said so.
+    /// An earlier video has found no audio output, and said so.
     is_silent: bool,
+    /// The user has asked for the next video.
     wants_next: bool,
     exit: Exit,
 }
@@ -123,17 +130,20 @@ impl Session {
             if !self.options.headless && self.dashboard.is_none() {
                 self.dashboard = Some(Dashboard::open(self.options.clone(), connection, &engine)?);
             }
+
             let played = self.play(&mut engine).await;
             self.finish(&mut engine, played).await?;
-            if self.exit != Exit::Ok
-                || !(std::mem::take(&mut self.wants_next) || engine.is_completed())
-            {
+
+            let wants_next = std::mem::take(&mut self.wants_next);
+            let goes_on = wants_next || engine.is_completed();
+            if self.exit != Exit::Ok || !goes_on {
                 return Ok(self.exit);
             }
             began = Instant::now();
         }
     }
 
+    /// Runs one video until its engine has ended.
     async fn play(&mut self, engine: &mut Engine) -> Result<(), Failure> {
         tracing::info!(title = sanitize(&engine.manifest.video.title), "playing");
         if let Some(presenter) = &mut engine.presenter {
@@ -145,33 +155,47 @@ impl Session {
         if let Some(web) = &self.web {
             engine.notify(&format!("dashboard at http://{}/", web.addr));
         }
+
         tokio::select! {
             biased;
             external = ExternalPlayer::start(engine, &self.options) => self.external = external?,
-            exit = interrupted(&mut self.signal, &mut self.dashboard) => self.react(engine, Reaction::Exit(exit)),
+            exit = interrupted(&mut self.signal, &mut self.dashboard) => {
+                self.react(engine, Reaction::Exit(exit));
+            }
         }
+
         let mut monitor = Monitor::new(self.is_watched().then(|| engine.cluster.clone()));
         let presents = self.dashboard.is_some() || self.options.player != PlayerKind::None;
-        let [mut presenting, mut seconds, mut saving] =
-            [PRESENT_INTERVAL, STATUS_INTERVAL, SAVE_INTERVAL].map(ticks);
+        let mut presenting = ticks(PRESENT_INTERVAL);
+        let mut seconds = ticks(STATUS_INTERVAL);
+        let mut saving = ticks(SAVE_INTERVAL);
+        // An interval ticks at once, but there is no new position to save yet.
         saving.reset();
+
         while !engine.has_ended() {
             tokio::select! {
                 () = engine.process_next_event() => {}
                 exit = &mut self.signal => self.react(engine, Reaction::Exit(exit)),
-                Some(input) = OptionFuture::from(self.dashboard.as_mut().map(Dashboard::next_input)) => {
-                    if let Some(reaction) = self.dashboard.as_mut().and_then(|dashboard| dashboard.handle(engine, input)) {
+                Some(input) = OptionFuture::from(
+                    self.dashboard.as_mut().map(Dashboard::next_input)
+                ) => {
+                    if let Some(dashboard) = &mut self.dashboard
+                        && let Some(reaction) = dashboard.handle(engine, input)
+                    {
                         self.react(engine, reaction);
                     }
                     presenting.reset_immediately();
                 }
-                Some(Some(request)) = OptionFuture::from(self.web.as_mut().map(WebServer::next_request)) => {
+                Some(Some(request)) = OptionFuture::from(
+                    self.web.as_mut().map(WebServer::next_request)
+                ) => {
                     self.answer(request, engine, &monitor);
                 }
                 _ = presenting.tick(), if presents => self.present(engine, &monitor).await?,
                 _ = seconds.tick() => self.each_second(engine, &mut monitor)?,
                 _ = saving.tick() => self.save_position(engine),
             }
+
             if self.dashboard.is_none() {
                 engine.notices.drain(..).for_each(|notice| eprintln!("note: {notice}"));
             }
@@ -184,13 +208,15 @@ impl Session {
         self.dashboard.is_some() || self.web.is_some()
     }
 
+    /// Sets the clock by the audio or the external player, then shows the frame for that position.
     async fn present(&mut self, engine: &mut Engine, monitor: &Monitor) -> Result<(), Failure> {
         match &mut self.external {
             Some(external) => external.lead(engine).await?,
-            None => engine.play_sound(),
+            None => engine.play_audio(),
         }
-        let (position, pixels) =
-            (engine.player.position(), self.dashboard.as_ref().and_then(Dashboard::picture_pixels));
+
+        let position = engine.player.position();
+        let pixels = self.dashboard.as_ref().and_then(Dashboard::picture_pixels);
         let frame =
             engine.presenter.as_mut().and_then(|presenter| presenter.next_frame(position, pixels));
         if let Some(dashboard) = &mut self.dashboard {
@@ -203,13 +229,15 @@ impl Session {
         if self.is_watched() {
             monitor.sample(engine);
         }
-        self.list
-            .prefetch(engine, self.dashboard.as_ref().map_or(u32::MAX, Dashboard::screen_lines));
-        if let Some(status) = &mut self.status
-            && !status.write(engine)?
-            && self.options.headless
-        {
-            engine.dispatch(Event::Quit);
+
+        let screen_lines = self.dashboard.as_ref().map_or(u32::MAX, Dashboard::screen_lines);
+        self.list.prefetch(engine, screen_lines);
+
+        if let Some(status) = &mut self.status {
+            let has_reader = status.write(engine)?;
+            if !has_reader && self.options.headless {
+                engine.dispatch(Event::Quit);
+            }
         }
         Ok(())
     }
@@ -234,22 +262,29 @@ impl Session {
     }
 
     fn control(&mut self, engine: &mut Engine, control: &Control) -> Result<(), Failure> {
-        if self.options.tracks.is_fixed
-            && matches!(
-                control,
-                Control::Quality { .. } | Control::Audio { .. } | Control::Subs { .. }
-            )
-        {
+        let changes_track = matches!(
+            control,
+            Control::Quality { .. } | Control::Audio { .. } | Control::Subs { .. }
+        );
+        if changes_track && self.options.tracks.is_fixed {
             return Err(Failure::new(
                 ErrorCode::NotSupported,
                 "tracks cannot change with --output, --no-clock, mpv or ffplay",
             ));
         }
+
         let event = control.event(engine)?;
         self.wants_next = *control == Control::Next;
-        if !self.external.as_ref().map_or(Ok(false), |external| external.command(&event))? {
+
+        // What an external player carries out comes back to the engine through its reports.
+        let is_passed_on = match &self.external {
+            Some(external) => external.command(&event)?,
+            None => false,
+        };
+        if !is_passed_on {
             engine.dispatch(event);
         }
+        control.update_forced_subtitles(engine);
         Ok(())
     }
 
@@ -265,6 +300,7 @@ impl Session {
         }
     }
 
+    /// Closes a playback and writes its results. The report is written even if the playback failed.
     async fn finish(
         &mut self,
         engine: &mut Engine,
@@ -274,18 +310,22 @@ impl Session {
         self.is_silent = engine.presenter.as_ref().is_some_and(|presenter| presenter.is_silent);
         OptionFuture::from(self.external.take().map(ExternalPlayer::close)).await;
         let ended = played.and(engine.close().await);
+
         let report = engine.report();
         if let (Ok(()), Some(status)) = (&ended, &mut self.status) {
             status.write(engine)?;
         }
         let written =
             self.options.report.as_ref().map_or(Ok(()), |path| write_report(path, &report));
-        // The error that ended the playback matters more than a failure to write the report.
+
+        // The error that ended the playback is the one to return, so a failure to write the report
+        // is printed here. Dropping the dashboard first restores the terminal.
         if let (Err(failure), Err(_)) = (&written, &ended) {
             self.dashboard = None;
             cli::print_failure(failure, self.color);
         }
         ended.and(written)?;
+
         if self.options.headless && self.exit == Exit::Ok {
             eprintln!("{}", summary(&report));
         }
@@ -293,7 +333,7 @@ impl Session {
     }
 }
 
-/// What can end a wait while nothing plays.
+/// Waits for a signal or a key that ends the program while nothing plays.
 async fn interrupted(
     signal: &mut BoxFuture<'static, Exit>,
     dashboard: &mut Option<Dashboard>,
@@ -304,12 +344,13 @@ async fn interrupted(
     }
 }
 
-/// A hang-up must not leave an external player behind.
+/// Waits for a signal that ends the program. With an external player that includes SIGHUP, which
+/// would otherwise leave that player running.
 async fn stop_signal(has_child: bool) -> Exit {
-    let mut hang_ups = has_child.then(|| signal(SignalKind::hangup()).ok()).flatten();
+    let mut hang_ups = if has_child { signal(SignalKind::hangup()).ok() } else { None };
     tokio::select! {
-            exit = cli::shutdown_signal() => exit,
-            Some(_) = OptionFuture::from(hang_ups.as_mut().map(Signal::recv)) => Exit::Terminated,
+        exit = cli::shutdown_signal() => exit,
+        Some(_) = OptionFuture::from(hang_ups.as_mut().map(Signal::recv)) => Exit::Terminated,
     }
 }
 

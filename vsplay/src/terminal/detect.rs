@@ -1,11 +1,12 @@
-//! How a terminal can show pictures.
+//! Detects how a terminal can show pictures.
 
 use vsplay_core::picture::Palette;
 
 use crate::options::VideoMode::{self, Ascii, Half, Kitty, Octant, Quadrant, Sixel};
 
-/// A variable and the start of its value; the best mode, and the best of characters. All of them have 24-bit colour.
-/// `TERM` comes first: other variables are inherited from the terminal in which this one was started.
+/// Known terminals: an environment variable, the start of its value, the best mode, and the best
+/// mode that uses characters. All of them have 24-bit colour. `TERM` comes first, because the other
+/// variables may be inherited from the terminal in which this one was started.
 const TERMINALS: [(&str, &str, VideoMode, VideoMode); 14] = [
     ("TERM", "xterm-kitty", Kitty, Octant),
     ("TERM", "xterm-ghostty", Kitty, Octant),
@@ -25,15 +26,17 @@ const TERMINALS: [(&str, &str, VideoMode, VideoMode); 14] = [
 /// VTE draws octants itself from this release on.
 const VTE_WITH_OCTANTS: u32 = 7800;
 
+/// What a terminal can draw.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Abilities {
     pub(crate) best: VideoMode,
-    /// For a line that is too slow for images.
+    /// The best mode without images, for a connection that is too slow for them.
     pub(crate) best_of_characters: VideoMode,
     pub(crate) palette: Palette,
 }
 
-/// `has_sixel`: the terminal says so, and tells the size of its cells.
+/// Judges a terminal by its environment variables. `has_sixel` means that it reports both sixel
+/// support and the size of its cells.
 pub(crate) fn detect(
     variable: impl Fn(&str) -> Option<String>,
     has_color: bool,
@@ -42,6 +45,7 @@ pub(crate) fn detect(
     if !has_color {
         return Abilities { best: Ascii, best_of_characters: Ascii, palette: Palette::None };
     }
+
     let is = |name: &str, start: &str| variable(name).is_some_and(|value| value.starts_with(start));
     let known = TERMINALS.into_iter().find(|(name, start, ..)| is(name, start));
     let (mut best, mut best_of_characters) = match known {
@@ -54,6 +58,8 @@ pub(crate) fn detect(
         Some((_, _, best, characters)) => (best, characters),
         None => (Half, Half),
     };
+
+    // Inside tmux or screen a lower mode is used, and never one with images.
     let is_multiplexed = is("TMUX", "") || is("TERM", "tmux") || is("TERM", "screen");
     if is_multiplexed {
         best = match best {
@@ -65,12 +71,13 @@ pub(crate) fn detect(
     } else if best != Kitty {
         best = if has_sixel { Sixel } else { best_of_characters };
     }
-    let is_true = is("COLORTERM", "truecolor")
-        || is("COLORTERM", "24bit")
-        || (known.is_some() && !is_multiplexed);
+
+    let is_known_and_direct = known.is_some() && !is_multiplexed;
+    let has_true_color =
+        is("COLORTERM", "truecolor") || is("COLORTERM", "24bit") || is_known_and_direct;
     Abilities {
         best,
         best_of_characters,
-        palette: if is_true { Palette::True } else { Palette::Indexed },
+        palette: if has_true_color { Palette::True } else { Palette::Indexed },
     }
 }

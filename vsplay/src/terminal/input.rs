@@ -1,7 +1,9 @@
-//! Keys, and the terminal's answers between them, which crossterm's reader would drop.
+//! Parses the input from the terminal: keys, and the terminal's answers to requests, which
+//! crossterm's reader would drop.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
+/// One unit of input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Token {
     Key(KeyEvent),
@@ -12,7 +14,7 @@ pub(super) enum Token {
     Unknown,
 }
 
-/// The first token and its length. None while it is incomplete, as a lone escape may be.
+/// The first token and its length. None while it is incomplete; a lone escape counts as incomplete.
 pub(super) fn parse(bytes: &[u8]) -> Option<(Token, usize)> {
     let key = |code: KeyCode| Token::Key(code.into());
     Some(match *bytes {
@@ -29,6 +31,7 @@ pub(super) fn parse(bytes: &[u8]) -> Option<(Token, usize)> {
     })
 }
 
+/// Interprets an escape sequence by its parameters and its final byte.
 fn sequence(parameters: &[u8], last: u8) -> Token {
     let code = match last {
         b'A' => KeyCode::Up,
@@ -42,8 +45,7 @@ fn sequence(parameters: &[u8], last: u8) -> Token {
         }
         _ => return Token::Unknown,
     };
-    Token::Key(KeyEvent::new(
-        code,
-        if parameters == b"1;2" { KeyModifiers::SHIFT } else { KeyModifiers::NONE },
-    ))
+
+    let modifiers = if parameters == b"1;2" { KeyModifiers::SHIFT } else { KeyModifiers::NONE };
+    Token::Key(KeyEvent::new(code, modifiers))
 }

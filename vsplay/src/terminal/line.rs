@@ -1,9 +1,11 @@
 //! The connection to the terminal.
 //!
-//! Buffers on the way, as those of ssh, take seconds of output, and the answer to a key would wait behind it. So each write
-//! ends with a status request, and the next waits for any answer that is overdue. That also measures the line.
+//! Buffers on the way, such as those of ssh, can hold seconds of output, and the response to a key
+//! would wait behind it. So each write ends with a status request, and the next write waits for any
+//! answer that is overdue. The answers also measure the speed of the connection.
 //!
-//! Invariant: the terminal is restored when its [`Terminal`] is dropped, and on a panic of any thread.
+//! Invariant: the terminal is restored when its [`Terminal`] is dropped, and on a panic of any
+//! thread.
 
 use std::{
     collections::VecDeque,
@@ -28,9 +30,9 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 use super::input::{Token, parse};
 
-/// The alternate screen without a cursor; and which attributes does the device have?
+/// Switches to the alternate screen, hides the cursor, and asks for the device attributes.
 const ENTER: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[c";
-/// It first ends an image that was cut off.
+/// Undoes [`ENTER`], after ending any image that was cut off.
 const LEAVE: &[u8] = b"\x1b\\\x1b[?2026l\x1b[m\x1b[?1049l\x1b[?25h";
 const STATUS_REQUEST: &[u8] = b"\x1b[5n";
 /// Between these the terminal shows nothing new, so no frame tears.
@@ -38,24 +40,28 @@ const BEGIN_UPDATE: &[u8] = b"\x1b[?2026h";
 const END_UPDATE: &[u8] = b"\x1b[?2026l";
 const FIRST_ANSWER_TIMEOUT: Duration = Duration::from_millis(150);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
-/// A shorter one is simply waited for.
+/// With a shorter round trip, each write simply waits for its answer.
 const ROUND_TRIP_MIN: Duration = Duration::from_millis(5);
 const RESTORE_TIMEOUT: Duration = Duration::from_millis(500);
 /// An escape that nothing follows for this long is the key.
 const ESCAPE_TIMEOUT_MS: u8 = 50;
-/// On a line below this rate a write is cut to this time, which is what a key waits at most.
+/// A connection above this rate is fast.
 const FAST_BYTES_PER_SECOND: f64 = 1e6;
+/// On a slower connection a write is limited to this time, which is the longest that the response
+/// to a key waits.
 const WRITE_TIME: Duration = Duration::from_millis(50);
-/// A shorter write tells little about the rate. It is also the least budget.
+/// The smallest budget for a write. A write of less than half of it says too little about the rate.
 const SAMPLE_BYTES_MIN: usize = 300;
 const SAMPLE_DECAY: f64 = 0.7;
-/// Images are too much for a line that was never fast, or on which so many writes in a row take this long.
+/// A write that takes longer than this is slow.
 const SLOW_WRITE: Duration = Duration::from_millis(150);
+/// A connection is too slow for images after this many slow writes in a row, or after one if it was
+/// never fast.
 const SLOW_WRITES: u32 = 3;
-/// Of these, one is enough.
+/// A single write that takes this long has the same effect.
 const VERY_SLOW_WRITE: Duration = Duration::from_secs(2);
-/// A write can be given up after each of these.
-const PIECE_BYTES: usize = 4096;
+/// Output is written in blocks of this size, and can be abandoned between them.
+const BLOCK_BYTES: usize = 4096;
 
 static IS_RESTORED: AtomicBool = AtomicBool::new(false);
 
@@ -67,6 +73,7 @@ pub(crate) struct Terminal {
     has_sixel: Arc<AtomicBool>,
 }
 
+/// The output to the terminal, paced by the terminal's answers.
 #[derive(Debug)]
 pub(crate) struct Line {
     output: File,
@@ -79,17 +86,18 @@ pub(crate) struct Line {
     round_trip: Duration,
     was_fast: bool,
     has_been_slow: bool,
-    /// Bytes and seconds of the latest writes.
+    /// Bytes and seconds of the latest writes, as decaying sums.
     recent: (f64, f64),
     slow_writes: u32,
 }
 
-/// Without the lock and the buffer of [`io::Stdout`].
+/// Opens a standard stream as a file, to bypass the lock and the buffer of [`io::Stdout`].
 fn duplicate(stream: &impl AsFd) -> io::Result<File> {
     Ok(stream.as_fd().try_clone_to_owned()?.into())
 }
 
 impl Terminal {
+    /// Enters raw mode and the alternate screen, and starts the thread that reads keys.
     pub(crate) fn open() -> io::Result<(Self, Line)> {
         let input = if io::stdin().is_terminal() {
             duplicate(&io::stdin())?
@@ -97,19 +105,27 @@ impl Terminal {
             File::open("/dev/tty")?
         };
         let mut output = duplicate(&io::stdout())?;
+
+        // `terminal` is created right after this, so that any later error restores the terminal.
         enable_raw_mode()?;
-        let ((pressed, keys), (answered, answers)) = (unbounded_channel(), mpsc::channel());
+        let (pressed, keys) = unbounded_channel();
+        let (answered, answers) = mpsc::channel();
         let terminal = Self { keys, has_sixel: Arc::default() };
+
+        // A panic message would be lost on the alternate screen.
         let report_panic = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| {
             restore();
             report_panic(panic);
             std::process::exit(101);
         }));
+
         let has_sixel = terminal.has_sixel.clone();
         thread::Builder::new()
             .name("keys".to_owned())
             .spawn(move || read(input, &pressed, &answered, &has_sixel))?;
+
+        // The first status request shows whether this terminal answers at all.
         let open = [(Instant::now(), 0)].into();
         output.write_all(&[ENTER, STATUS_REQUEST].concat())?;
         let mut line = Line {
@@ -138,7 +154,8 @@ impl Drop for Terminal {
     }
 }
 
-/// Returns also when the terminal takes no output.
+/// Leaves the alternate screen and raw mode. The write runs on another thread, so that this returns
+/// even if the terminal accepts no output. Errors are ignored: there is nowhere left to show them.
 fn restore() {
     IS_RESTORED.store(true, Ordering::Relaxed);
     let (done, written) = mpsc::channel();
@@ -149,13 +166,17 @@ fn restore() {
     let _ = disable_raw_mode();
 }
 
+/// Reads the terminal's input until it ends, and passes each token on. A send fails only while the
+/// dashboard is closing.
 fn read(
     mut input: File,
     keys: &UnboundedSender<KeyEvent>,
     answers: &Sender<Instant>,
     has_sixel: &AtomicBool,
 ) {
-    let (mut pending, mut block) = (Vec::new(), [0; 256]);
+    let mut pending = Vec::new();
+    let mut block = [0; 256];
+
     while let Ok(count @ 1..) = input.read(&mut block) {
         pending.extend_from_slice(&block[..count]);
         while let Some((token, length)) = parse(&pending) {
@@ -167,6 +188,8 @@ fn read(
                 Token::Unknown => {}
             }
         }
+
+        // An escape that nothing follows is the key, not the start of a sequence.
         if pending == [0x1b]
             && poll(&mut [PollFd::new(input.as_fd(), PollFlags::POLLIN)], ESCAPE_TIMEOUT_MS)
                 == Ok(0)
@@ -178,27 +201,36 @@ fn read(
 }
 
 impl Line {
-    /// Returns when the next write would not have to queue.
+    /// Writes one update of the screen, and returns when the next would not have to queue behind
+    /// it.
     pub(crate) fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
+        // Collect the answers that have arrived since the last write.
         while self.wait_for_answer(Duration::ZERO) {}
-        let (began, asks) = (Instant::now(), self.last_answer.is_some());
+
+        let began = Instant::now();
+        let asks = self.last_answer.is_some();
         let update =
             [BEGIN_UPDATE, bytes, END_UPDATE, if asks { STATUS_REQUEST } else { b"" }].concat();
-        for piece in update.chunks(PIECE_BYTES).take_while(|_| !IS_RESTORED.load(Ordering::Relaxed))
-        {
-            self.output.write_all(piece)?;
+        for block in update.chunks(BLOCK_BYTES) {
+            if IS_RESTORED.load(Ordering::Relaxed) {
+                break;
+            }
+            self.output.write_all(block)?;
         }
+
         if asks {
             self.open.push_back((began, bytes.len()));
         } else {
             self.measure(bytes.len(), began.elapsed());
         }
-        // a long and fast line has several frames on their way
-        self.wait_for_writes_older_than(if self.is_fast() {
+
+        // A fast connection with a long round trip may have several frames in flight.
+        let age_max = if self.is_fast() {
             self.round_trip.saturating_sub(ROUND_TRIP_MIN)
         } else {
             Duration::ZERO
-        });
+        };
+        self.wait_for_writes_older_than(age_max);
         Ok(())
     }
 
@@ -207,11 +239,13 @@ impl Line {
             && self.open.front().is_some_and(|(began, _)| began.elapsed() >= age)
         {
             if !self.wait_for_answer(ANSWER_TIMEOUT) {
-                (self.last_answer, self.slow_writes) = (None, SLOW_WRITES);
+                self.last_answer = None;
+                self.slow_writes = SLOW_WRITES;
             }
         }
     }
 
+    /// Takes one answer and measures the oldest open write by it. False if none came in time.
     fn wait_for_answer(&mut self, timeout: Duration) -> bool {
         let Ok(answered) = self.answers.recv_timeout(timeout) else { return false };
         if let Some((began, bytes)) = self.open.pop_front() {
@@ -226,11 +260,14 @@ impl Line {
         if bytes < SAMPLE_BYTES_MIN / 2 {
             return;
         }
+
         self.recent = (
             self.recent.0 * SAMPLE_DECAY + bytes as f64,
             self.recent.1 * SAMPLE_DECAY + took.as_secs_f64(),
         );
         self.was_fast |= self.is_fast();
+
+        // Once the count has reached its limit, it stays there.
         if took > VERY_SLOW_WRITE {
             self.slow_writes = SLOW_WRITES;
         } else if self.slow_writes < SLOW_WRITES {
@@ -243,7 +280,7 @@ impl Line {
         self.recent.0 > self.recent.1 * FAST_BYTES_PER_SECOND
     }
 
-    /// How long the next write may be.
+    /// How many bytes the next write may have.
     #[allow(clippy::cast_possible_truncation, reason = "below the rate of a fast line")]
     pub(crate) fn budget_bytes(&self) -> usize {
         let rate = self.recent.0 / self.recent.1;
@@ -259,7 +296,7 @@ impl Line {
     }
 }
 
-/// Or the shell would get the last answers as keys.
+/// Waits for the outstanding answers, which the shell would otherwise read as keys.
 impl Drop for Line {
     fn drop(&mut self) {
         self.wait_for_writes_older_than(Duration::ZERO);

@@ -16,7 +16,8 @@ const NODE_ROWS_MAX: u16 = 6;
 /// Rows of the bottom panes: room for 5 members of the consensus, or 3, and the frame.
 const BOTTOM_ROWS_FULL: u16 = 7;
 const BOTTOM_ROWS: u16 = 5;
-/// On a larger screen the rest of the width is for the picture, and the rest of the height beside it for the log.
+/// On a larger screen the rest of the width is for the picture, and the rest of the height beside
+/// it for the log.
 const SIDE_COLUMNS_MAX: u16 = 64;
 const THROUGHPUT_ROWS_MAX: u16 = 9;
 const LOG_ROWS_MIN: u16 = 5;
@@ -43,6 +44,7 @@ pub(crate) fn is_tiny(screen: Rect) -> bool {
     screen.width < COLUMNS_MIN || screen.height < ROWS_MIN
 }
 
+/// Divides the screen among the panes. `nodes` is the number of nodes to list.
 pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
     if is_tiny(screen) {
         return Areas {
@@ -50,6 +52,7 @@ pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
             ..Areas::default()
         };
     }
+
     let [header, body, footer] =
         Layout::vertical([Constraint::Length(1), Constraint::Fill(1), Constraint::Length(1)])
             .areas(screen);
@@ -78,6 +81,7 @@ fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas 
     let node_rows = u16::try_from(nodes).unwrap_or(u16::MAX).clamp(1, NODE_ROWS_MAX) + FRAME_ROWS;
     let node_rows = if full { node_rows } else { node_rows.min(body.height / 4) };
     let bottom_rows = if full { BOTTOM_ROWS_FULL } else { BOTTOM_ROWS };
+
     let [top, middle, bottom] = Layout::vertical([
         Constraint::Fill(1),
         Constraint::Length(node_rows),
@@ -89,19 +93,23 @@ fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas 
         Constraint::Length((top.width.saturating_mul(46) / 100).min(SIDE_COLUMNS_MAX)),
     ])
     .areas(top);
+
     areas.video = Some(left);
     areas.nodes = Some(middle);
     if full {
         let [buffer, throughput] =
             Layout::vertical([Constraint::Length(9), Constraint::Fill(1)]).areas(right);
-        let [downloads, consensus] =
-            Layout::horizontal([Constraint::Percentage(50), Constraint::Fill(1)]).areas(bottom);
         areas.buffer = Some(buffer);
+
+        // The log gets the rows below the throughput, if there are enough of them.
         let [upper, log] =
             Layout::vertical([Constraint::Length(THROUGHPUT_ROWS_MAX), Constraint::Fill(1)])
                 .areas(throughput);
         areas.log = Some(log).filter(|log| log.height >= LOG_ROWS_MIN);
         areas.throughput = Some(if areas.log.is_some() { upper } else { throughput });
+
+        let [downloads, consensus] =
+            Layout::horizontal([Constraint::Percentage(50), Constraint::Fill(1)]).areas(bottom);
         areas.downloads = Some(downloads);
         areas.consensus = Some(consensus);
     } else {
@@ -112,7 +120,7 @@ fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas 
     areas
 }
 
-/// The inside of the video pane: for the picture, and for subtitles.
+/// Splits the inside of the video pane into the area of the picture and that of the subtitles.
 pub(crate) fn split_video(pane: Rect, has_subtitles: bool) -> (Rect, Rect) {
     let rows = Constraint::Length(if has_subtitles { SUBTITLE_ROWS } else { 0 });
     Layout::vertical([Constraint::Fill(1), rows]).areas(pane.inner(Margin::new(1, 1))).into()

@@ -24,6 +24,7 @@ use vsplay_core::{
 
 use super::{
     arrange::{layout_panes, split_video},
+    chapters::{ChapterStep, Chapters},
     keys::{self, Command},
     painter::Painter,
     picture::{CELL_PIXELS, PictureArea, mode_name},
@@ -33,7 +34,7 @@ use crate::{
     decode::ffmpeg::find_ffmpeg,
     options::{Options, PlayerKind, VideoMode},
     playback::{
-        control::{Control, choices},
+        control::{Choices, Control, choices},
         engine::Engine,
         monitor::Monitor,
         report::write_report,
@@ -44,28 +45,32 @@ use crate::{
     },
 };
 
-/// How often all but the picture is drawn.
+/// How often everything except the picture is drawn.
 const REDRAW_INTERVAL: Duration = Duration::from_millis(200);
 /// How long a message replaces the keys in the footer.
 const MESSAGE_TIME: Duration = Duration::from_secs(4);
 const SPEED_STEPS: [f64; 9] = [0.25, 0.5, 0.75, 1.0, 1.25, 1.5, 2.0, 3.0, 4.0];
 
+/// What comes from the terminal.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Input {
     Key(KeyEvent),
     Resized,
+    /// The terminal has closed or failed, or SIGQUIT has arrived.
     Gone,
 }
 
+/// What the session has to do about an input.
 #[derive(Debug)]
 pub(crate) enum Reaction {
     Control(Control),
     Exit(Exit),
 }
 
+/// The terminal while it shows the player. Dropping it restores the terminal.
 #[derive(Debug)]
 pub(crate) struct Dashboard {
-    // dropped in this order: nothing is drawn on a restored terminal
+    // Fields are dropped in this order, so nothing is drawn on a terminal that is already restored.
     painter: Painter,
     terminal: Terminal,
     resized: Signal,
@@ -78,14 +83,14 @@ pub(crate) struct Dashboard {
     context: String,
     has_ffmpeg: bool,
     view: View,
-    /// In the order of ids.
+    /// The index of the marked node, with nodes in the order of their ids.
     marked_node: usize,
     screen: Rect,
     picture: Option<PictureArea>,
     has_frame: bool,
     subtitles: Option<Vec<String>>,
     message: Option<(Instant, String)>,
-    /// None after input.
+    /// When the last scene was drawn. None after an input, which makes the next scene urgent.
     drawn: Option<Instant>,
 }
 
@@ -97,12 +102,15 @@ impl Dashboard {
     ) -> Result<Self, Failure> {
         let failed = |error| Failure::new(ErrorCode::LocalFile, "no terminal").because(error);
         let has_color = connection.color.value.applies_to(&std::io::stdout());
-        // crossterm reads NO_COLOR by itself, and `--color always` overrules that
+
+        // crossterm reads `NO_COLOR` by itself, but `--color always` must override that.
         crossterm::style::force_color_output(has_color);
+
         let [resized, hung_up, aborted] =
             [SignalKind::window_change(), SignalKind::hangup(), SignalKind::quit()]
                 .map(|kind| signal(kind).map_err(failed));
         let (terminal, line) = Terminal::open().map_err(failed)?;
+
         Ok(Self {
             abilities: abilities(&terminal, has_color),
             painter: Painter::start(line).map_err(failed)?,
@@ -129,13 +137,16 @@ impl Dashboard {
         })
     }
 
-    /// Before the first event of a video, so that its first quality fits the screen.
+    /// Prepares for a new video. Call it before the first event, so that the first quality fits the
+    /// screen.
     pub(crate) fn begin(&mut self, engine: &mut Engine) {
-        (self.has_frame, self.drawn) = (false, Instant::now().checked_sub(REDRAW_INTERVAL));
+        self.has_frame = false;
+        // The next scene is due at once, but is not urgent.
+        self.drawn = Instant::now().checked_sub(REDRAW_INTERVAL);
         self.place_picture(engine);
     }
 
-    /// Cancel-safe.
+    /// Waits for a key or a signal. Cancel-safe.
     pub(crate) async fn next_input(&mut self) -> Input {
         if self.painter.has_failed() {
             return Input::Gone;
@@ -163,6 +174,7 @@ impl Dashboard {
         }
     }
 
+    /// Handles what concerns only the screen, and returns what the session has to do.
     pub(crate) fn handle(&mut self, engine: &mut Engine, input: Input) -> Option<Reaction> {
         self.drawn = None;
         match input {
@@ -177,79 +189,98 @@ impl Dashboard {
 
     fn run_command(&mut self, engine: &mut Engine, command: Command) -> Option<Reaction> {
         let player = &engine.player;
-        let control = |control| Some(Reaction::Control(control));
-        let speed = |step: Option<f64>| control(Control::Speed { speed: step? });
-        match command {
-            Command::TogglePause => {
-                return control(if player.is_paused() { Control::Resume } else { Control::Pause });
-            }
-            Command::SeekBy(seconds) => {
-                return control(Control::Seek {
-                    position_ms: ms(player.position()).saturating_add_signed(seconds * 1000),
-                });
-            }
+        let control = match command {
+            Command::TogglePause if player.is_paused() => Control::Resume,
+            Command::TogglePause => Control::Pause,
+            Command::SeekBy(seconds) => Control::Seek {
+                position_ms: ms(player.position()).saturating_add_signed(seconds * 1000),
+            },
             Command::SeekPercent(percent) => {
-                return control(Control::Seek {
-                    position_ms: ms(player.end()) * u64::from(percent) / 100,
-                });
+                Control::Seek { position_ms: ms(player.end()) * u64::from(percent) / 100 }
             }
+            Command::Chapter(step) => seek_chapter(engine, step)?,
             Command::Faster => {
-                return speed(SPEED_STEPS.into_iter().find(|step| *step > player.speed()));
+                let speed = SPEED_STEPS.into_iter().find(|step| *step > player.speed())?;
+                Control::Speed { speed }
             }
             Command::Slower => {
-                return speed(SPEED_STEPS.into_iter().rfind(|step| *step < player.speed()));
+                let speed = SPEED_STEPS.into_iter().rfind(|step| *step < player.speed())?;
+                Control::Speed { speed }
             }
-            Command::NextTrack(kind) => return control(next_track(engine, kind)?),
-            Command::ToggleNode => {
-                let mut nodes = player.node_views(engine.now());
-                nodes.sort_by_key(|node| node.id);
-                let (node, is_excluded) = nodes
-                    .get(self.marked_node)
-                    .map(|node| (node.id.to_string(), node.excluded_by_user))?;
-                return control(if is_excluded {
-                    Control::Include { node }
-                } else {
-                    Control::Exclude { node }
-                });
-            }
-            Command::NextVideo => return control(Control::Next),
-            Command::Quit => return control(Control::Quit),
+            Command::NextTrack(kind) => next_track(engine, kind)?,
+            Command::ToggleNode => self.toggle_marked_node(engine)?,
+            Command::NextVideo => Control::Next,
+            Command::Quit => Control::Quit,
             Command::Interrupt => return Some(Reaction::Exit(Exit::Interrupted)),
+
+            // The remaining commands do not affect the playback.
             Command::MarkNode(by) => {
-                self.marked_node = self
-                    .marked_node
-                    .saturating_add_signed(by)
-                    .min(engine.node_infos().len().saturating_sub(1))
+                let last = engine.node_infos().len().saturating_sub(1);
+                self.marked_node = self.marked_node.saturating_add_signed(by).min(last);
+                return None;
             }
             Command::NextMode => {
-                let lower =
-                    [VideoMode::Octant, VideoMode::Quadrant, VideoMode::Half, VideoMode::Ascii]
-                        .into_iter()
-                        .find(|mode| *mode > self.mode());
-                let asked = Some(self.options.mode).filter(|mode| *mode != VideoMode::Auto);
-                self.mode = lower.unwrap_or(
-                    asked
-                        .unwrap_or(self.abilities.best)
-                        .min(self.abilities.best)
-                        .min(VideoMode::Octant),
-                );
+                self.mode = self.next_mode();
                 engine.notify(&format!("picture: {}", mode_name(self.mode)));
+                return None;
             }
-            Command::SetView(view) => self.view = view,
+            Command::SetView(view) => {
+                self.view = view;
+                return None;
+            }
             Command::WriteReport => {
-                let path = self.options.report.clone().unwrap_or_else(|| {
-                    format!("vsplay-{}.json", engine.manifest.id.short()).into()
-                });
-                let written = write_report(&path, &engine.report());
-                engine.notify(&written.map_or_else(
-                    |failure| failure.to_string(),
-                    |()| format!("report written to {}", path.display()),
-                ));
+                self.write_report_now(engine);
+                return None;
             }
-        }
-        None
+        };
+        Some(Reaction::Control(control))
     }
 
+    /// The control that excludes the marked node, or includes it again.
+    fn toggle_marked_node(&self, engine: &Engine) -> Option<Control> {
+        let mut nodes = engine.player.node_views(engine.now());
+        nodes.sort_by_key(|node| node.id);
+        let marked = nodes.get(self.marked_node)?;
+        let node = marked.id.to_string();
+        Some(if marked.excluded_by_user {
+            Control::Include { node }
+        } else {
+            Control::Exclude { node }
+        })
+    }
+
+    /// The next coarser mode. After the coarsest comes the best one: what the user asked for, what
+    /// the terminal can draw, or octants, whichever is best.
+    fn next_mode(&self) -> VideoMode {
+        let coarser = [VideoMode::Octant, VideoMode::Quadrant, VideoMode::Half, VideoMode::Ascii]
+            .into_iter()
+            .find(|mode| *mode > self.mode());
+
+        // Modes are ordered best first.
+        let best = self.abilities.best.min(VideoMode::Octant);
+        let first = match self.options.mode {
+            VideoMode::Auto => best,
+            asked => asked.min(best),
+        };
+        coarser.unwrap_or(first)
+    }
+
+    /// Writes the report to the path of `--report` or into the working directory, and tells the
+    /// user.
+    fn write_report_now(&self, engine: &mut Engine) {
+        let path = self
+            .options
+            .report
+            .clone()
+            .unwrap_or_else(|| format!("vsplay-{}.json", engine.manifest.id.short()).into());
+        let notice = match write_report(&path, &engine.report()) {
+            Ok(()) => format!("report written to {}", path.display()),
+            Err(failure) => failure.to_string(),
+        };
+        engine.notify(&notice);
+    }
+
+    /// The mode in which the picture is drawn now. Never `Auto`.
     fn mode(&self) -> VideoMode {
         match self.mode {
             VideoMode::Auto if self.painter.is_too_slow_for_images() => {
@@ -260,24 +291,29 @@ impl Dashboard {
         }
     }
 
+    /// The width and height to decode frames to. None while there is no area for the picture.
     pub(crate) fn picture_pixels(&self) -> Option<(usize, usize)> {
         self.picture.map(|area| area.pixels)
     }
 
+    /// The height of the picture in pixels, or `u32::MAX` while there is no area for it.
     pub(crate) fn screen_lines(&self) -> u32 {
         self.picture.and_then(|area| area.pixels.1.try_into().ok()).unwrap_or(u32::MAX)
     }
 
+    /// Works out where the picture goes, and tells the core its height.
     fn place_picture(&mut self, engine: &mut Engine) {
-        // a distant terminal tells late what it can
+        // A distant terminal may report its abilities after the dashboard has opened.
         self.abilities = abilities(&self.terminal, self.abilities.palette != Palette::None);
+
         let pane = layout_panes(self.screen, self.view, engine.node_infos().len())
             .video
             .filter(|_| self.why_no_picture(engine).is_none());
         let has_subtitles = engine.player.selected_of(TrackKind::Subtitle).is_some();
         let room =
             pane.map(|pane| split_video(pane, has_subtitles).0).filter(|room| !room.is_empty());
-        // renditions have the shape of the first track, but for rounding
+
+        // Renditions have the shape of the first track, apart from rounding.
         let shape = engine
             .player
             .selected_of(TrackKind::Video)
@@ -287,6 +323,7 @@ impl Dashboard {
         self.picture = room.map(|room| {
             PictureArea::fit(self.mode(), picture, room, cell_pixels().unwrap_or(CELL_PIXELS))
         });
+
         if self.picture.is_some() {
             engine.dispatch(Event::ScreenLines(self.screen_lines()));
         }
@@ -296,7 +333,7 @@ impl Dashboard {
         let why = match self.options.player.program() {
             Some(program) => return Some(format!("playing in {program}")),
             None if self.options.player == PlayerKind::None => {
-                "no picture and no sound (--player none)"
+                "no picture and no audio (--player none)"
             }
             None if !self.options.tracks.video => "video is off (--video off)",
             None if engine.player.selected_of(TrackKind::Video).is_none() => "audio only",
@@ -313,25 +350,39 @@ impl Dashboard {
             .as_ref()
             .filter(|_| engine.player.selected_of(TrackKind::Subtitle).is_some());
         let subtitles = presenter.map(|presenter| presenter.subtitles.at(engine.player.position()));
-        let is_first_frame = frame.is_some() && !std::mem::replace(&mut self.has_frame, true);
+
+        let is_first_frame = frame.is_some() && !self.has_frame;
+        self.has_frame |= is_first_frame;
         let is_due = is_first_frame
             || subtitles != self.subtitles
             || self.drawn.is_none_or(|at| at.elapsed() >= REDRAW_INTERVAL);
         let is_urgent = self.drawn.is_none();
+
         if is_due {
-            self.message.take_if(|(at, _)| at.elapsed() > MESSAGE_TIME);
-            // the answer to a key comes at once, and other notices in turn
-            let notice = match self.message {
-                _ if is_urgent => engine.notices.drain(..).next_back(),
-                None => engine.notices.pop_front(),
-                Some(_) => None,
-            };
-            self.message = notice.map(|notice| (Instant::now(), notice)).or(self.message.take());
-            (self.subtitles, self.drawn) = (subtitles, Some(Instant::now()));
+            self.update_message(engine, is_urgent);
+            self.subtitles = subtitles;
+            self.drawn = Some(Instant::now());
             self.place_picture(engine);
         }
         if is_due || frame.is_some() {
             self.painter.show(is_due.then(|| self.scene(engine, monitor)), frame, is_urgent);
+        }
+    }
+
+    /// Puts the next notice into the footer. The response to a key replaces the current message at
+    /// once; other notices wait for their turn.
+    fn update_message(&mut self, engine: &mut Engine, is_urgent: bool) {
+        self.message.take_if(|(at, _)| at.elapsed() > MESSAGE_TIME);
+
+        let notice = if is_urgent {
+            engine.notices.drain(..).next_back()
+        } else if self.message.is_none() {
+            engine.notices.pop_front()
+        } else {
+            None
+        };
+        if let Some(notice) = notice {
+            self.message = Some((Instant::now(), notice));
         }
     }
 
@@ -342,11 +393,13 @@ impl Dashboard {
         let text = || {
             VideoContent::Text(self.why_no_picture(engine).unwrap_or_else(|| waiting.to_owned()))
         };
+
         Scene {
             screen: self.screen,
             title: sanitize(&engine.manifest.video.title),
             id: engine.manifest.id.short(),
             quality: quality(engine),
+            chapters: Chapters::of(&engine.manifest.chapters),
             context: self.context.clone(),
             snapshot: engine.snapshot(),
             spilled_bytes: engine.spilled_bytes(),
@@ -376,10 +429,12 @@ fn abilities(terminal: &Terminal, has_color: bool) -> Abilities {
 }
 
 fn screen() -> Rect {
+    // A terminal without a size is treated as empty, and nothing is drawn.
     let (columns, rows) = crossterm::terminal::size().unwrap_or_default();
     Rect::new(0, 0, columns, rows)
 }
 
+/// The width and height of one cell in pixels, if the terminal reports them.
 fn cell_pixels() -> Option<(u16, u16)> {
     let size = crossterm::terminal::window_size().ok()?;
     size.width
@@ -388,19 +443,38 @@ fn cell_pixels() -> Option<(u16, u16)> {
         .filter(|(width, height)| *width > 0 && *height > 0)
 }
 
+/// The control that selects the next track of a kind. Also tells the user what was chosen.
 fn next_track(engine: &mut Engine, kind: TrackKind) -> Option<Control> {
-    let (names, chosen) = choices(engine, kind);
+    let Choices { names, labels, chosen } = choices(engine, kind);
     if names.len() < 2 {
         engine.notify(&format!("no other {} track to choose", kind.as_str()));
         return None;
     }
-    let track = names[(chosen + 1) % names.len()].clone();
-    engine.notify(&format!("{}: {track}", kind.as_str()));
+
+    let next = (chosen + 1) % names.len();
+    let track = names[next].clone();
+    engine.notify(&format!("{}: {}", kind.as_str(), labels[next]));
     Some(match kind {
         TrackKind::Video => Control::Quality { track },
         TrackKind::Audio => Control::Audio { track },
         _ => Control::Subs { track },
     })
+}
+
+/// The control that seeks to the next or the previous chapter, if there is one.
+fn seek_chapter(engine: &mut Engine, step: ChapterStep) -> Option<Control> {
+    let chapters = Chapters::of(&engine.manifest.chapters);
+    let Some((start, title)) = chapters.step(engine.player.position(), step) else {
+        engine.notify(if chapters.is_empty() {
+            "the video has no chapters"
+        } else {
+            "no further chapter"
+        });
+        return None;
+    };
+
+    engine.notify(&format!("chapter: {title}"));
+    Some(Control::Seek { position_ms: ms(*start) })
 }
 
 /// What is shown, for the header, as in `720p auto`.
@@ -411,9 +485,10 @@ fn quality(engine: &Engine) -> String {
         .as_ref()
         .and_then(|presenter| presenter.video.current())
         .map(|decoder| decoder.index);
-    let track = player.track(
-        shown.or(player.selected_of(TrackKind::Video)).or(player.selected().next()).unwrap_or(0),
-    );
+    let index =
+        shown.or(player.selected_of(TrackKind::Video)).or(player.selected().next()).unwrap_or(0);
+    let track = player.track(index);
+
     let how = if player.adapts_quality() { "auto".to_owned() } else { sanitize(&track.name) };
     match track.kind {
         TrackKind::Video if track.height > track.width => {

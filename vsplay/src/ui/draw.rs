@@ -19,10 +19,12 @@ use super::{
 
 /// Keys shown in the footer.
 const KEYS: &str = " space pause  ←→ seek  [ ] speed  s subtitles  tab panes  ? help  q quit";
-/// Shortest title, and the title length up to which the context is left out first.
+/// The title is never shortened below this.
 const TITLE_COLUMNS_MIN: usize = 8;
+/// The context is shown only if this much of the title fits too.
 const TITLE_COLUMNS: usize = 30;
 
+/// Draws everything except the picture into `cells`.
 pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
     let theme = Theme::of(scene.palette);
     let screen = cells.area;
@@ -31,7 +33,9 @@ pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
         Paragraph::new(one_line(scene, theme)).render(areas.header, cells);
         return;
     }
+
     Paragraph::new(header(scene, theme, screen.width)).render(areas.header, cells);
+
     type DrawPane = fn(&mut Buffer, Rect, &Scene, Theme);
     let panes: [(Option<Rect>, DrawPane); 6] = [
         (areas.video, panes::draw_video),
@@ -49,6 +53,7 @@ pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
     if let Some(area) = areas.nodes {
         panes::draw_nodes(cells, area, scene, theme, areas.downloads_in_nodes);
     }
+
     footer(cells, areas.footer, scene, theme);
     if scene.view.help {
         panes::draw_help(cells, screen, theme);
@@ -83,12 +88,14 @@ fn header(scene: &Scene, theme: Theme, columns: u16) -> Line<'static> {
             scene.quality
         )),
     ]);
+
     const BRAND: &str = " vsplay  ";
     let whole =
         BRAND.len() + rest.width() + scene.title.width().min(TITLE_COLUMNS) + context.width();
     if whole <= columns.into() {
         rest.push_span(Span::styled(context, theme.dim()));
     }
+
     let room =
         usize::from(columns).saturating_sub(BRAND.len() + rest.width()).max(TITLE_COLUMNS_MIN);
     let title = Span::styled(truncate(&scene.title, room), theme.strong());

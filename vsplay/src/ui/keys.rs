@@ -3,18 +3,25 @@
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use vs_core::manifest::TrackKind;
 
-use super::scene::{Pane, View};
+use super::{
+    chapters::ChapterStep,
+    scene::{Pane, View},
+};
 
+/// What a key asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Command {
     TogglePause,
+    /// By this many seconds.
     SeekBy(i64),
     SeekPercent(u8),
+    Chapter(ChapterStep),
     Faster,
     Slower,
     NextTrack(TrackKind),
     NextMode,
     NextVideo,
+    /// Moves the mark in the list of nodes by this many rows.
     MarkNode(isize),
     ToggleNode,
     SetView(View),
@@ -29,8 +36,9 @@ pub(crate) const HELP: &[(&str, &str)] = &[
     ("← →", "10 seconds back, forth"),
     ("shift ← →", "60 seconds back, forth"),
     ("0 - 9", "jump to 0% - 90% of the video"),
+    (", .", "previous, next chapter"),
     ("[ ]", "slower, faster"),
-    ("a # s", "next quality, sound track, subtitles"),
+    ("a # s", "next quality, audio track, subtitles"),
     ("m", "next way to draw the picture"),
     (">", "next video"),
     ("tab", "next pane full screen, then all panes"),
@@ -53,6 +61,7 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         if key.modifiers.contains(KeyModifiers::SHIFT) { LONG_SECONDS } else { SHORT_SECONDS };
     let shows_nodes = view.zoom == Some(Pane::Nodes);
     let control = key.modifiers.contains(KeyModifiers::CONTROL);
+
     Some(match key.code {
         KeyCode::Char('c') if control => Command::Interrupt,
         _ if control => return None,
@@ -68,6 +77,8 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char('n') => toggle(view, Pane::Nodes),
         KeyCode::Char('c') => toggle(view, Pane::Consensus),
         KeyCode::Char('l') => toggle(view, Pane::Log),
+        KeyCode::Char(',') | KeyCode::PageUp => Command::Chapter(ChapterStep::Previous),
+        KeyCode::Char('.') | KeyCode::PageDown => Command::Chapter(ChapterStep::Next),
         KeyCode::Char('[') => Command::Slower,
         KeyCode::Char(']') => Command::Faster,
         KeyCode::Char('a') => Command::NextTrack(TrackKind::Video),

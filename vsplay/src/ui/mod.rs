@@ -1,7 +1,8 @@
-//! The dashboard. `dashboard` runs it and fills a `scene`; `painter` draws the scene on a thread of its own; the other
-//! files are pure, so every screen is tested without a terminal.
+//! The dashboard. `dashboard` runs it and fills a `scene`; `painter` draws the scene on a thread of
+//! its own; the other files are pure, so every screen is tested without a terminal.
 
 pub(crate) mod arrange;
+mod chapters;
 pub(crate) mod dashboard;
 pub(crate) mod draw;
 pub(crate) mod keys;

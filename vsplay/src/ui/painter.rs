@@ -1,4 +1,5 @@
-//! The thread that draws. It always takes the latest scene and frame, so a slow terminal never delays playback.
+//! The thread that draws. It always takes the latest scene and frame, so a slow terminal never
+//! delays playback.
 
 use std::{
     io,
@@ -11,6 +12,7 @@ use ratatui::{
     backend::{Backend, CrosstermBackend},
     buffer::Buffer,
 };
+use vs_core::sync::lock;
 use vsplay_core::picture::{Frame, cells::Canvas, images, move_to};
 
 use super::{
@@ -18,23 +20,25 @@ use super::{
     picture::{PictureArea, glyphs},
     scene::Scene,
 };
-use crate::{chunk_store::lock, options::VideoMode, terminal::line::Line};
+use crate::{options::VideoMode, terminal::line::Line};
 
 /// How long closing waits for the last write.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 const CLEAR: &[u8] = b"\x1b[2J";
 
+/// What the dashboard and the painter's thread exchange.
 #[derive(Debug, Default)]
 struct Mailbox {
     scene: Option<Scene>,
-    /// The scene answers a key, and is drawn without the picture.
+    /// The scene responds to a key, and is drawn without the picture.
     is_urgent: bool,
     frame: Option<Frame>,
     is_closed: bool,
-    /// From the painter.
+    /// The only field that the painter sets and the dashboard reads.
     is_too_slow_for_images: bool,
 }
 
+/// The handle of the thread that draws.
 #[derive(Debug)]
 pub(super) struct Painter {
     shared: Arc<(Mutex<Mailbox>, Condvar)>,
@@ -45,14 +49,13 @@ impl Painter {
     pub(super) fn start(line: Line) -> io::Result<Self> {
         let shared: Arc<(Mutex<Mailbox>, Condvar)> = Arc::default();
         let own = shared.clone();
-        Ok(Self {
-            shared,
-            thread: thread::Builder::new()
-                .name("painter".to_owned())
-                .spawn(move || paint(line, &own.0, &own.1))?,
-        })
+        let thread = thread::Builder::new()
+            .name("painter".to_owned())
+            .spawn(move || paint(line, &own.0, &own.1))?;
+        Ok(Self { shared, thread })
     }
 
+    /// Hands over a scene, a frame or both. They replace any that have not been drawn yet.
     pub(super) fn show(&self, scene: Option<Scene>, frame: Option<Frame>, is_urgent: bool) {
         let mut mailbox = lock(&self.shared.0);
         mailbox.scene = scene.or(mailbox.scene.take());
@@ -65,7 +68,7 @@ impl Painter {
         lock(&self.shared.0).is_too_slow_for_images
     }
 
-    /// The terminal takes no more output.
+    /// Whether the thread has ended because the terminal accepts no more output.
     pub(super) fn has_failed(&self) -> bool {
         self.thread.is_finished()
     }
@@ -75,6 +78,8 @@ impl Drop for Painter {
     fn drop(&mut self) {
         lock(&self.shared.0).is_closed = true;
         self.shared.1.notify_one();
+
+        // The thread is not joined, because it may be blocked on the terminal forever.
         let began = Instant::now();
         while !self.thread.is_finished() && began.elapsed() < CLOSE_TIMEOUT {
             thread::sleep(Duration::from_millis(5));
@@ -82,8 +87,11 @@ impl Drop for Painter {
     }
 }
 
+/// The loop of the painter's thread.
 fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Result<()> {
-    let (mut screen, mut out) = (Screen::default(), Vec::new());
+    let mut screen = Screen::default();
+    let mut out = Vec::new();
+
     loop {
         let is_idle = |mail: &mut Mailbox| {
             mail.scene.is_none() && mail.frame.is_none() && !mail.is_closed && !screen.is_behind
@@ -97,22 +105,32 @@ fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Res
             };
             std::mem::replace(&mut *mailbox, empty)
         };
+
         out.clear();
         if mail.is_closed {
             screen.delete_image(&mut out);
             return if out.is_empty() { Ok(()) } else { line.write(&out) };
         }
+
         if mail.frame.is_some() && mail.frame != screen.frame {
-            (screen.frame, screen.is_behind) = (mail.frame, true);
+            screen.frame = mail.frame;
+            screen.is_behind = true;
         }
         if let Some(scene) = mail.scene {
             screen.draw_text(&scene, &mut out)?;
         }
+
+        // If the dashboard is about to change from images to characters, no further image is sent.
         let waits_for_characters = mail.is_too_slow_for_images && screen.may_step_down;
         if screen.is_behind && !mail.is_urgent {
-            screen.is_behind = !waits_for_characters
-                && !screen.draw_picture(line.budget_bytes().saturating_sub(out.len()), &mut out);
+            if waits_for_characters {
+                screen.is_behind = false;
+            } else {
+                let bytes_max = line.budget_bytes().saturating_sub(out.len());
+                screen.is_behind = !screen.draw_picture(bytes_max, &mut out);
+            }
         }
+
         if !out.is_empty() {
             line.write(&out)?;
             lock(mailbox).is_too_slow_for_images = line.is_too_slow_for_images();
@@ -133,20 +151,27 @@ struct Screen {
 }
 
 impl Screen {
+    /// Appends the output that brings everything except the picture up to date.
     fn draw_text(&mut self, scene: &Scene, out: &mut Vec<u8>) -> io::Result<()> {
         let area = scene.picture();
-        if self.text.area != scene.screen || (self.area.is_some() && self.area != area) {
+        let is_resized = self.text.area != scene.screen;
+        let has_picture_moved = self.area.is_some() && self.area != area;
+        if is_resized || has_picture_moved {
             self.delete_image(out);
             out.extend_from_slice(CLEAR);
-            (self.text, self.area) = (Buffer::empty(scene.screen), None);
+            self.text = Buffer::empty(scene.screen);
+            self.area = None;
         }
+
         if self.area != area {
-            (self.area, self.is_behind) = (area, true);
+            self.area = area;
+            self.is_behind = true;
             self.canvas = area.and_then(|area| {
                 Some(Canvas::new(glyphs(area.mode)?, scene.palette, origin(area)))
             });
         }
         self.may_step_down = scene.may_step_down;
+
         let mut text = Buffer::empty(scene.screen);
         draw(&mut text, scene);
         let changes = self.text.diff(&text);
@@ -157,13 +182,16 @@ impl Screen {
         Ok(())
     }
 
-    /// False if some of it is left to draw.
+    /// Appends the output for the frame. Returns false if some of it is left to draw. `bytes_max`
+    /// limits only characters; an image is always sent whole.
     fn draw_picture(&mut self, bytes_max: usize, out: &mut Vec<u8>) -> bool {
+        // After a resize, a frame of the old size is not drawn.
         let fits =
             |(area, frame): &(PictureArea, &Frame)| area.pixels == (frame.width, frame.height());
         let Some((area, frame)) = self.area.zip(self.frame.as_ref()).filter(fits) else {
             return true;
         };
+
         if let Some(canvas) = &mut self.canvas {
             return canvas.draw(frame, bytes_max, out);
         }

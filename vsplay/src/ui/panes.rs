@@ -14,7 +14,7 @@ use vs_core::{
     text::sanitize,
     unit::{format_hms, human_bytes, human_duration},
 };
-use vs_wire::v1::Member;
+use vs_wire::{MemberStatus, v1::Member};
 use vsplay_core::snapshot::{Download, MapCell, NodeView, PlaybackSnapshot, PlaybackState};
 
 use super::{
@@ -25,12 +25,14 @@ use super::{
     theme::{Theme, bar, truncate},
 };
 
+/// Draws how full the buffer is, the chunks around the position, and the byte counts.
 pub(crate) fn draw_buffer(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let snapshot = &scene.snapshot;
     let part = snapshot.ahead.as_secs_f64() / snapshot.target_buffer.as_secs_f64().max(1e-3);
     let block = theme.frame("Buffer", health(snapshot, part, theme));
     let inner = block.inner(area);
     let width = usize::from(inner.width);
+
     let target = format!("▏{} s ", snapshot.target_buffer.as_secs_f64());
     let ahead = format!(" {:4.1} s ▕", snapshot.ahead.as_secs_f64());
     let room = width.saturating_sub(ahead.chars().count() + target.chars().count());
@@ -39,13 +41,15 @@ pub(crate) fn draw_buffer(cells: &mut Buffer, area: Rect, scene: &Scene, theme: 
         Span::styled(bar(room, part.min(1.0)), buffer_style(snapshot, theme)),
         Span::raw(target),
     ])];
+
     lines.extend(chunk_map(scene, width, theme));
     lines.push(chunk_legend(scene, theme));
-    let bytes = human_bytes;
-    let (held, memory) = (bytes(snapshot.held_bytes), bytes(snapshot.memory_bytes_max));
+
+    let held = human_bytes(snapshot.held_bytes);
+    let memory = human_bytes(snapshot.memory_bytes_max);
     lines.push(Line::from(match scene.spilled_bytes {
         0 => format!(" held {held} of {memory}"),
-        spilled => format!(" held {held}, on disk {}", bytes(spilled)),
+        spilled => format!(" held {held}, on disk {}", human_bytes(spilled)),
     }));
     lines.push(Line::from(format!(
         " stalls {} ({} ms) · low water {} s",
@@ -53,8 +57,10 @@ pub(crate) fn draw_buffer(cells: &mut Buffer, area: Rect, scene: &Scene, theme: 
         snapshot.rebuffer.as_millis(),
         snapshot.low_water.as_secs_f64()
     )));
-    let (fetched, wasted) = (bytes(snapshot.bytes_fetched), bytes(snapshot.bytes_wasted));
+    let fetched = human_bytes(snapshot.bytes_fetched);
+    let wasted = human_bytes(snapshot.bytes_wasted);
     lines.push(Line::from(format!(" fetched {fetched}, wasted {wasted}")));
+
     Paragraph::new(lines).block(block).render(area, cells);
 }
 
@@ -64,13 +70,18 @@ fn is_complete(snapshot: &PlaybackSnapshot) -> bool {
 }
 
 fn health(snapshot: &PlaybackSnapshot, part: f64, theme: Theme) -> Line<'static> {
-    let word = match () {
-        () if is_complete(snapshot) => "COMPLETE",
-        () if snapshot.state == PlaybackState::Rebuffering => "EMPTY",
-        () if snapshot.state == PlaybackState::Starting => "FILLING",
-        () if snapshot.ahead < snapshot.low_water => "LOW",
-        () => "HEALTHY",
+    let word = if is_complete(snapshot) {
+        "COMPLETE"
+    } else if snapshot.state == PlaybackState::Rebuffering {
+        "EMPTY"
+    } else if snapshot.state == PlaybackState::Starting {
+        "FILLING"
+    } else if snapshot.ahead < snapshot.low_water {
+        "LOW"
+    } else {
+        "HEALTHY"
     };
+
     let text = if is_complete(snapshot) {
         word.to_owned()
     } else {
@@ -80,10 +91,12 @@ fn health(snapshot: &PlaybackSnapshot, part: f64, theme: Theme) -> Line<'static>
 }
 
 fn buffer_style(snapshot: &PlaybackSnapshot, theme: Theme) -> Style {
-    match () {
-        () if snapshot.state == PlaybackState::Rebuffering => theme.bad(),
-        () if snapshot.ahead < snapshot.low_water && !is_complete(snapshot) => theme.warn(),
-        () => theme.good(),
+    if snapshot.state == PlaybackState::Rebuffering {
+        theme.bad()
+    } else if snapshot.ahead < snapshot.low_water && !is_complete(snapshot) {
+        theme.warn()
+    } else {
+        theme.good()
     }
 }
 
@@ -92,20 +105,12 @@ fn chunk_map<'a>(scene: &Scene, width: usize, theme: Theme) -> Vec<Line<'a>> {
     const LABEL: &str = " chunks ";
     let cells = &scene.snapshot.map;
     let now = cells.iter().position(|cell| *cell != MapCell::Played);
-    let style = |(at, cell): (usize, &MapCell)| match cell {
-        MapCell::Played => Span::styled("■", theme.dim()),
-        _ if Some(at) == now && matches!(cell, MapCell::Buffered(_)) => {
-            Span::styled("▶", theme.strong())
-        }
-        MapCell::Buffered(node) => {
-            let at = node_position(scene, *node);
-            Span::styled(digit(at), theme.node(at))
-        }
-        MapCell::Fetching(node) => Span::styled("↓", theme.node(node_position(scene, *node))),
-        MapCell::Pending => Span::styled("!", theme.bad()),
-        MapCell::Ahead => Span::styled("·", theme.dim()),
-    };
-    let spans: Vec<_> = cells.iter().enumerate().map(style).collect();
+    let spans: Vec<Span<'a>> = cells
+        .iter()
+        .enumerate()
+        .map(|(at, cell)| map_symbol(scene, *cell, Some(at) == now, theme))
+        .collect();
+
     let room = width.saturating_sub(LABEL.len() + 1).max(1);
     let mut rows = spans.chunks(room).take(2).map(<[Span]>::to_vec);
     let row = |label: &'static str, row: Option<Vec<Span<'a>>>| {
@@ -114,6 +119,21 @@ fn chunk_map<'a>(scene: &Scene, width: usize, theme: Theme) -> Vec<Line<'a>> {
         line
     };
     vec![row(LABEL, rows.next()), row("        ", rows.next())]
+}
+
+/// The character for one chunk. `is_current` marks the first chunk that is not played yet.
+fn map_symbol<'a>(scene: &Scene, cell: MapCell, is_current: bool, theme: Theme) -> Span<'a> {
+    match cell {
+        MapCell::Played => Span::styled("■", theme.dim()),
+        MapCell::Buffered(_) if is_current => Span::styled("▶", theme.strong()),
+        MapCell::Buffered(node) => {
+            let at = node_position(scene, node);
+            Span::styled(digit(at), theme.node(at))
+        }
+        MapCell::Fetching(node) => Span::styled("↓", theme.node(node_position(scene, node))),
+        MapCell::Pending => Span::styled("!", theme.bad()),
+        MapCell::Ahead => Span::styled("·", theme.dim()),
+    }
 }
 
 fn chunk_legend<'a>(scene: &Scene, theme: Theme) -> Line<'a> {
@@ -132,13 +152,15 @@ fn node_position(scene: &Scene, node: NodeId) -> usize {
     scene.snapshot.nodes.iter().filter(|other| other.id < node).count()
 }
 
+/// One character for the node at this position: 1 to 9, then letters.
 fn digit(at: usize) -> String {
     u32::try_from(at + 1).ok().and_then(|n| char::from_digit(n % 36, 36)).unwrap_or('?').to_string()
 }
 
-/// From here on heartbeats are shown in seconds.
+/// The age of a heartbeat is shown in seconds from this value on.
 const HEARTBEAT_SECONDS_FROM_MS: u64 = 10_000;
 
+/// Draws the Raft members and the last election.
 pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let consensus = &scene.consensus;
     let Some(state) = &consensus.state else {
@@ -151,6 +173,7 @@ pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, them
             .render(area, cells);
         return;
     };
+
     let summary = match consensus.age.filter(|_| !consensus.is_fresh()) {
         Some(age) => Line::styled(format!("as of {} ago", human_duration(age)), theme.warn()),
         None if state.leader.is_none() => Line::styled(
@@ -162,6 +185,7 @@ pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, them
             theme.dim(),
         ),
     };
+
     let mut rows: Vec<_> = state.members.iter().map(|member| member_row(member, theme)).collect();
     if let Some(ago_ms) = state.last_election_ms {
         let since = consensus.age.unwrap_or_default() + Duration::from_millis(ago_ms);
@@ -174,6 +198,7 @@ pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, them
             theme.dim(),
         ));
     }
+
     Paragraph::new(rows).block(theme.frame("Consensus", summary)).render(area, cells);
 }
 
@@ -185,11 +210,12 @@ fn member_row<'a>(member: &Member, theme: Theme) -> Line<'a> {
         "candidate" => (role, theme.warn()),
         _ => (role, theme.accent()),
     };
+
     let mut line = Line::from(vec![
         Span::styled(format!(" n{:<3}", member.id), theme.strong()),
         Span::styled(format!("{role:<10}"), style),
     ]);
-    if member.state == "leader" {
+    if member.status() == MemberStatus::Leader {
         line.push_span(format!("commit {:<7} lag {}", member.commit, member.lag));
     } else {
         let heartbeat = heartbeat(member.heartbeat_ms);
@@ -209,6 +235,7 @@ fn heartbeat(ms: Option<u64>) -> String {
     }
 }
 
+/// Draws a progress bar for each fetch that fits.
 pub(crate) fn draw_downloads(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let snapshot = &scene.snapshot;
     let summary = download_counts(snapshot);
@@ -251,6 +278,7 @@ fn download_row<'a>(fetch: &Download, width: u16, theme: Theme) -> Line<'a> {
 
 const HELP_COLUMNS: u16 = 62;
 
+/// Draws the list of keys over the middle of the screen.
 pub(crate) fn draw_help(cells: &mut Buffer, screen: Rect, theme: Theme) {
     let rows = u16::try_from(HELP.len()).unwrap_or(u16::MAX).saturating_add(2);
     let area = screen.centered(Constraint::Length(HELP_COLUMNS), Constraint::Length(rows));
@@ -262,6 +290,7 @@ pub(crate) fn draw_help(cells: &mut Buffer, screen: Rect, theme: Theme) {
     Paragraph::new(lines).block(theme.frame("Keys", "")).render(area, cells);
 }
 
+/// Draws the latest lines of the log.
 pub(crate) fn draw_log(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let block = theme.frame("Log", "");
     let rows = usize::from(block.inner(area).height);
@@ -278,6 +307,7 @@ pub(crate) fn draw_log(cells: &mut Buffer, area: Rect, scene: &Scene, theme: The
 
 const NODES_TITLE: &str = "Nodes — score = (bandwidth × reliability) / (1 + latency × 0.1)";
 
+/// Draws one row for each node. With `with_downloads` the rows also show the progress of fetches.
 pub(crate) fn draw_nodes(
     cells: &mut Buffer,
     area: Rect,
@@ -299,11 +329,15 @@ pub(crate) fn draw_nodes(
         "Nodes"
     };
     let block = theme.frame(name, Line::styled(summary, theme.dim()));
+
+    // In the full-screen pane the nodes are sorted by id, so that the mark stays on its node.
     let mut nodes: Vec<_> = scene.snapshot.nodes.iter().collect();
     let marked = is_alone.then_some(scene.marked_node);
     if is_alone {
         nodes.sort_by_key(|node| node.id);
     }
+
+    // Scroll just far enough to show the marked row.
     let hidden =
         marked.map_or(0, |marked| (marked + 1).saturating_sub(block.inner(area).height.into()));
     let rows = nodes.into_iter().enumerate().skip(hidden).map(|(at, node)| {
@@ -322,6 +356,7 @@ fn node_row<'a>(scene: &Scene, node: &NodeView, theme: Theme, with_downloads: bo
         "excluded" | "down" => theme.bad(),
         _ => theme.warn(),
     };
+
     let mut line = Line::from(vec![
         Span::styled(format!("{:<4}", node.id.to_string()), theme.strong()),
         Span::styled(format!("{:<8}", truncate(&facts.zone, 7)), theme.dim()),
@@ -360,6 +395,7 @@ fn download_progress(scene: &Scene, node: &NodeView) -> String {
     }
 }
 
+/// Draws the bytes fetched in each second, with the latest on the right.
 pub(crate) fn draw_throughput(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let now = format!("{:.1} Mbit/s", scene.snapshot.throughput_mbps);
     let block = theme.frame("Throughput", Line::styled(now, theme.good()));
@@ -372,10 +408,17 @@ pub(crate) fn draw_throughput(cells: &mut Buffer, area: Rect, scene: &Scene, the
     line.render(area, cells);
 }
 
-/// All but the picture itself.
+/// Draws the frame of the video pane, its text and the subtitles. The painter draws the picture.
 pub(crate) fn draw_video(cells: &mut Buffer, area: Rect, scene: &Scene, theme: Theme) {
     let how = scene.picture().map(|picture| mode_name(picture.mode)).unwrap_or_default();
-    theme.frame("Video", Line::styled(how, theme.dim())).render(area, cells);
+    let mut frame = theme.frame("Video", Line::styled(how, theme.dim()));
+    if !scene.chapters.is_empty() {
+        let PlaybackSnapshot { position, end, .. } = scene.snapshot;
+        let columns = area.width.saturating_sub(2).into();
+        frame = frame.title_bottom(scene.chapters.timeline(position, end, columns, theme));
+    }
+    frame.render(area, cells);
+
     let (room, below) = split_video(area, scene.subtitles.is_some());
     let centered = |text: String, style| {
         Paragraph::new(Text::styled(text, style)).centered().wrap(Wrap { trim: true })

@@ -9,11 +9,13 @@ use vsplay_core::picture::cells::Glyphs;
 
 use crate::options::VideoMode;
 
-/// For terminals that do not tell.
+/// The assumed size of a cell, for terminals that do not report it.
 pub(super) const CELL_PIXELS: (u16, u16) = (8, 16);
-/// More would be too much for a terminal 24 times a second. kitty scales the image up; sixels stay this small.
+/// A terminal could not take larger images 24 times a second. kitty scales the image up; sixels
+/// stay this small.
 const IMAGE_PIXELS_MAX: f64 = 854.0 * 480.0;
 
+/// The cells that the picture covers, and the width and height that frames are decoded to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PictureArea {
     pub(crate) mode: VideoMode,
@@ -21,7 +23,7 @@ pub(crate) struct PictureArea {
     pub(crate) pixels: (usize, usize),
 }
 
-/// None for images.
+/// The characters that a mode draws with. None for modes that use images.
 pub(super) fn glyphs(mode: VideoMode) -> Option<Glyphs> {
     match mode {
         VideoMode::Octant => Some(Glyphs::Blocks(&OCTANTS)),
@@ -32,6 +34,7 @@ pub(super) fn glyphs(mode: VideoMode) -> Option<Glyphs> {
     }
 }
 
+/// The name of a mode as the dashboard shows it.
 pub(super) fn mode_name(mode: VideoMode) -> String {
     if mode == VideoMode::Half {
         "half-block".to_owned()
@@ -41,7 +44,7 @@ pub(super) fn mode_name(mode: VideoMode) -> String {
 }
 
 impl PictureArea {
-    /// As large as fits, in the middle of `room`, which is not empty.
+    /// The largest area with the picture's shape in the middle of `room`, which must not be empty.
     #[allow(clippy::cast_possible_truncation, reason = "within the screen")]
     pub(super) fn fit(
         mode: VideoMode,
@@ -49,21 +52,26 @@ impl PictureArea {
         room: Rect,
         cell_pixels: (u16, u16),
     ) -> Self {
-        let (width, height) = (f64::from(picture.width.max(1)), f64::from(picture.height.max(1)));
-        let (columns, rows) = (width / f64::from(cell_pixels.0), height / f64::from(cell_pixels.1));
+        let width = f64::from(picture.width.max(1));
+        let height = f64::from(picture.height.max(1));
+        let columns = width / f64::from(cell_pixels.0);
+        let rows = height / f64::from(cell_pixels.1);
+
+        // The scale at which the picture fills the room, and the same within the limit for images.
         let fitting = (f64::from(room.width) / columns).min(f64::from(room.height) / rows);
         let image = fitting.min((IMAGE_PIXELS_MAX / (width * height)).sqrt());
-        let cells = |length: f64| {
-            Constraint::Length(
-                if mode == VideoMode::Sixel {
-                    (length * image).ceil()
-                } else {
-                    (length * fitting).round()
-                }
-                .max(1.0) as u16,
-            )
+
+        let to_cells = |length: f64| {
+            let count = if mode == VideoMode::Sixel {
+                (length * image).ceil()
+            } else {
+                (length * fitting).round()
+            };
+            Constraint::Length(count.max(1.0) as u16)
         };
-        let cells = room.centered(cells(columns), cells(rows));
+        let cells = room.centered(to_cells(columns), to_cells(rows));
+
+        // The height is rounded down to a multiple of `step`. Sixels come in bands of six rows.
         let scaled = |scale: f64, step: usize| {
             (((width * scale) as usize).max(1), ((height * scale) as usize / step).max(1) * step)
         };

@@ -6,9 +6,10 @@ use ratatui::layout::Rect;
 use vs_core::id::NodeId;
 use vsplay_core::{picture::Palette, snapshot::PlaybackSnapshot};
 
-use super::picture::PictureArea;
+use super::{chapters::Chapters, picture::PictureArea};
 use crate::playback::monitor::{Consensus, NodeFacts};
 
+/// A pane that can fill the screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pane {
     Video,
@@ -41,6 +42,7 @@ pub(crate) enum VideoContent {
     Text(String),
 }
 
+/// The data of one screen, copied so that the painter's thread can own it.
 #[derive(Clone, Debug)]
 pub(crate) struct Scene {
     pub(crate) screen: Rect,
@@ -49,11 +51,13 @@ pub(crate) struct Scene {
     pub(crate) id: String,
     /// What is played, as in `720p auto`.
     pub(crate) quality: String,
+    pub(crate) chapters: Chapters,
     pub(crate) context: String,
     pub(crate) snapshot: PlaybackSnapshot,
     pub(crate) spilled_bytes: u64,
     pub(crate) video: VideoContent,
-    /// The picture is an image that gives way to characters on a slow line.
+    /// The picture is an image, and will be drawn with characters instead if the connection is
+    /// slow.
     pub(crate) may_step_down: bool,
     /// None while they are off.
     pub(crate) subtitles: Option<Vec<String>>,
@@ -72,7 +76,7 @@ pub(crate) struct Scene {
 }
 
 impl Scene {
-    /// The help covers it.
+    /// The area of the picture. None if there is no picture, or while the help covers it.
     pub(crate) fn picture(&self) -> Option<PictureArea> {
         match self.video {
             VideoContent::Picture(area) if !self.view.help => Some(area),

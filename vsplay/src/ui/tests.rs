@@ -131,6 +131,7 @@ fn scene() -> Scene {
         may_step_down: false,
         subtitles: Some(vec!["Where is".to_owned(), "the rabbit?".to_owned()]),
         marked_node: 0,
+        chapters: super::chapters::Chapters::default(),
         title: "Big Buck Bunny".to_owned(),
         id: "8f3c2a1e".to_owned(),
         quality: "720p auto".to_owned(),

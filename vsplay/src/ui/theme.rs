@@ -10,9 +10,11 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use vsplay_core::picture::Palette;
 
-/// Colours of the nodes in turn. Like all here they are middle tones of xterm's 256, which read on light and on dark.
+/// The colours that nodes get in turn. Like all colours here, they are middle tones of xterm's 256,
+/// which are readable on light and dark backgrounds.
 const NODE_COLORS: [u8; 6] = [28, 31, 133, 136, 69, 167];
 
+/// The styles of the dashboard, with or without colours.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Theme {
     color: bool,
@@ -76,6 +78,8 @@ pub(crate) fn truncate(text: &str, columns: usize) -> String {
     if text.width() <= columns {
         return text.to_owned();
     }
+
+    // One column is kept for the ellipsis.
     let mut used = 1;
     let fits = |c: &char| {
         used += c.width().unwrap_or(0);

@@ -1,4 +1,5 @@
-//! `--serve`: the dashboard as a web page and as JSON. The loop of the playback answers each request.
+//! `--serve`: the dashboard as a web page and as JSON. The loop of the playback answers each
+//! request.
 
 mod status;
 
@@ -28,7 +29,7 @@ use vs_core::error::{ErrorCode, Failure};
 use crate::playback::{control::Control, engine::Engine, monitor::Monitor};
 
 const QUEUED_REQUESTS_MAX: usize = 16;
-/// For the last answers, such as that to `quit`.
+/// How long closing waits for the last answers to be sent, such as that to `quit`.
 const CLOSE_TIMEOUT: Duration = Duration::from_millis(500);
 const FILES: [(&str, &str, &str); 3] = [
     ("/", "text/html; charset=utf-8", include_str!("page.html")),
@@ -41,8 +42,10 @@ const HEADERS: [(&str, &str); 3] = [
     ("x-content-type-options", "nosniff"),
 ];
 
+/// Builds the body of an answer.
 type View = fn(&Engine, &Monitor) -> Value;
 
+/// An HTTP request that waits for the loop of the playback to answer it.
 #[derive(Debug)]
 pub(crate) struct Request {
     control: Option<Control>,
@@ -55,12 +58,14 @@ impl Request {
         self.control.as_ref()
     }
 
-    /// `done` is the result of its control.
+    /// Sends the answer. `done` is the result of carrying out the request's control.
     pub(crate) fn answer(self, done: Result<(), Failure>, engine: &Engine, monitor: &Monitor) {
+        // The client may have gone away.
         let _ = self.reply.send(done.map(|()| (self.view)(engine, monitor)));
     }
 }
 
+/// The HTTP server of `--serve`, and the queue of its requests.
 #[derive(Debug)]
 pub(crate) struct WebServer {
     pub(crate) addr: SocketAddr,
@@ -77,6 +82,7 @@ impl WebServer {
         };
         let listener = TcpListener::bind(addr).await.map_err(failed)?;
         let addr = listener.local_addr().map_err(failed)?;
+
         let (player, requests) = mpsc::channel(QUEUED_REQUESTS_MAX);
         let show = |view: View| get(move |State(player)| ask(player, None, view));
         let app = FILES
@@ -93,6 +99,8 @@ impl WebServer {
             .route("/api/control", post(control))
             .layer(middleware::from_fn(guard))
             .with_state(player.clone());
+
+        // The server stops when `requests` is dropped.
         let serving =
             axum::serve(listener, app).with_graceful_shutdown(async move { player.closed().await });
         Ok(Self { addr, requests, task: tokio::spawn(serving.into_future()) })
@@ -118,8 +126,11 @@ async fn control(State(player): State<mpsc::Sender<Request>>, body: Bytes) -> Re
     }
 }
 
+/// Passes a request to the loop of the playback, and waits for the answer.
 async fn ask(player: mpsc::Sender<Request>, control: Option<Control>, view: View) -> Response {
     let (reply, answer) = oneshot::channel();
+
+    // If the send fails, `reply` is dropped, which is handled below.
     let _ = player.send(Request { control, view, reply }).await;
     match answer.await {
         Ok(Ok(value)) => json_response(StatusCode::OK, &value),
@@ -136,20 +147,24 @@ fn error(status: StatusCode, what: &str) -> Response {
     json_response(status, &json!({ "error": what }))
 }
 
-/// Keeps other web sites out: they can send their own `Origin`, or point their own name at this address.
+/// Keeps other web sites out. A cross-site request shows in `Origin`, and DNS rebinding shows in
+/// `Host`.
 async fn guard(request: extract::Request, next: Next) -> Response {
-    let [host, origin] = [header::HOST, header::ORIGIN]
-        .map(|name| request.headers().get(name).map(HeaderValue::as_bytes));
+    let host = request.headers().get(header::HOST).map(HeaderValue::as_bytes);
+    let origin = request.headers().get(header::ORIGIN).map(HeaderValue::as_bytes);
+
     let is_own =
         |name: &str| name == "localhost" || name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
     let is_own_host = host
         .and_then(|host| Authority::try_from(host).ok())
         .is_some_and(|host| is_own(host.host()));
-    if !is_own_host || origin.is_some_and(|origin| origin.strip_prefix(b"http://") != host) {
+    let is_cross_site = origin.is_some_and(|origin| origin.strip_prefix(b"http://") != host);
+    if !is_own_host || is_cross_site {
         return error(
             StatusCode::FORBIDDEN,
             "open the dashboard by its IP address or as localhost",
         );
     }
+
     (HEADERS, next.run(request).await).into_response()
 }

@@ -26,9 +26,9 @@ function table(id, rows) {
   }
 }
 
-function select(id, { choices, chosen }) {
+function select(id, { choices, labels = choices, chosen }) {
   const offered = [...$(id).options].map((option) => option.value);
-  if (`${offered}` !== `${choices}`) $(id).replaceChildren(...choices.map((choice) => new Option(choice)));
+  if (`${offered}` !== `${choices}`) $(id).replaceChildren(...choices.map((choice, at) => new Option(labels[at], choice)));
   if ($(id).value !== `${chosen}`) $(id).value = chosen;
 }
 

@@ -13,10 +13,12 @@ use vs_core::{
 use crate::{fake::TrackData, machine::Machine};
 
 /// As in `vsd/core/src/upload/ffmpeg_args.rs`.
-const MUXER: &str = "-movflags +delay_moov+default_base_moof+frag_keyframe+skip_trailer -frag_duration 1900000 -f mp4";
-const H264: &str = "-c:v libx264 -preset veryfast -pix_fmt yuv420p -video_track_timescale 90000 -sc_threshold 0 -g 50";
+const MUXER: &str = "-movflags +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
+                     -frag_duration 1900000 -f mp4";
+const H264: &str = "-c:v libx264 -preset veryfast -pix_fmt yuv420p -video_track_timescale 90000 \
+                    -sc_threshold 0 -g 50";
 
-/// Sound if it has no height. Each keyframe begins a segment.
+/// Audio if it has no height. Each keyframe begins a segment.
 fn encode(name: &'static str, height: u32, source: &str) -> TrackData {
     let (kind, codec) = if height > 0 {
         (TrackKind::Video, H264)
@@ -58,7 +60,8 @@ pub(crate) fn flash_and_beep() -> Vec<TrackData> {
     TRACKS.to_vec()
 }
 
-/// Red is ten times the number of the frame within its second. The height is in blue, and sets the bitrate.
+/// Red is ten times the number of the frame within its second. The height is in blue, and sets the
+/// bitrate.
 pub(crate) fn counter(name: &'static str, height: u32) -> TrackData {
     let colors = format!("color=s=16x10:r=25,format=gbrp,geq=r='10*mod(N,25)':g=100:b={height}*2");
     let rate = format!("-b:v {0}k -maxrate {0}k -bufsize {0}k -nal-hrd cbr", height * 4);
@@ -66,7 +69,8 @@ pub(crate) fn counter(name: &'static str, height: u32) -> TrackData {
 }
 
 pub(crate) fn subtitles() -> TrackData {
-    let text = "WEBVTT\n\n00:00.000 --> 00:20.000\n<i>Tom</i> &amp; Jerry\n\n00:25.000 --> 00:40.000\nLater words\n";
+    let text = "WEBVTT\n\n00:00.000 --> 00:20.000\n<i>Tom</i> &amp; Jerry\n\n00:25.000 --> \
+                00:40.000\nLater words\n";
     TrackData {
         name: "s0-eng",
         kind: TrackKind::Subtitle,

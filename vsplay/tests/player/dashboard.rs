@@ -4,6 +4,7 @@ use std::sync::atomic::Ordering;
 
 use nix::sys::signal::Signal;
 use vs_core::manifest::TrackKind;
+use vs_wire::v1;
 
 use crate::{
     clips,
@@ -35,7 +36,7 @@ fn quitting_restores_the_terminal() {
     for key in ["q", "\u{1b}"] {
         let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
         terminal.wait_for("PLAYING");
-        terminal.wait_for("no sound");
+        terminal.wait_for("no audio");
         terminal.press(key);
         let (code, text) = terminal.end();
         assert_eq!(code, Some(0));
@@ -200,6 +201,32 @@ fn lost_terminal_ends_the_player_and_the_position_is_resumed() {
     open_at(&[VIDEO_ID], "00:00:2").quit();
     open_at(&["--no-resume", VIDEO_ID], "00:00:0").quit();
     assert!(!saved.exists(), "a position at the start is forgotten");
+}
+
+#[test]
+fn keys_go_from_chapter_to_chapter_and_forced_subtitles_follow_the_audio() {
+    let german = TrackData::noise("a1-deu", TrackKind::Audio, 30, 2_000, 5_000);
+    let signs = TrackData { name: "s0-deu", ..clips::subtitles() };
+    let fake = FakeCluster::described([video(), vec![german, signs]].concat(), |manifest| {
+        manifest.chapters = [("Arrival", 0), ("Storm", 26_000), ("Departure", 50_000)]
+            .map(|(title, start_ms)| v1::Chapter { title: title.to_owned(), start_ms })
+            .into();
+        let signs = manifest.tracks[3].info.as_mut().and_then(|info| info.details.as_mut());
+        signs.expect("it has details").flags.push("forced".to_owned());
+    });
+    let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
+    terminal.wait_for("PLAYING");
+
+    for (keys, text) in [(" 0", "Arrival"), ("..", "00:00:50"), (",", "00:00:26")] {
+        terminal.press(keys);
+        terminal.wait_for(text);
+    }
+    assert!(terminal.screen().text().contains('┃') && !terminal.text().contains("Later words"));
+
+    terminal.press("#");
+    terminal.wait_for("audio: German");
+    terminal.wait_for("Later words");
+    terminal.quit();
 }
 
 #[test]

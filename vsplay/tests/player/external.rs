@@ -1,4 +1,4 @@
-//! `--player mpv|ffplay`, with the real programs and without window or sound.
+//! `--player mpv|ffplay`, with the real programs and without window or audio.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use crate::{
     served::{Served, number},
 };
 
-/// Writes down what mpv has decoded: the times of picture and sound, and the subtitle.
+/// Writes down what mpv has decoded: the times of picture and audio, and the subtitle.
 const WITNESS: &str = r#"
 mp.add_periodic_timer(0.05, function()
     local file = io.open("witness", "w")
@@ -62,8 +62,8 @@ fn mpv_is_followed_and_steered() {
             let seen = fake.machine.read("witness");
             let is_near = |time: f64| (0.3..4.0).contains(&(time - f64::from(seconds)));
             match seen.split(' ').flat_map(str::parse).collect::<Vec<f64>>()[..] {
-                [picture, sound, _fps]
-                    if is_near(picture) && is_near(sound) && seen.contains(subtitle) =>
+                [picture, audio, _fps]
+                    if is_near(picture) && is_near(audio) && seen.contains(subtitle) =>
                 {
                     Ok(())
                 }

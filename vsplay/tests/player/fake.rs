@@ -1,5 +1,5 @@
-//! A fake cluster in the test process: metadata over gRPC on one port, and chunks over HTTP on one port per node, with
-//! faults on demand. RPCs that the player does not need are unimplemented.
+//! A fake cluster in the test process: metadata over gRPC on one port, and chunks over HTTP on one
+//! port per node, with faults on demand. RPCs that the player does not need are unimplemented.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -119,15 +119,25 @@ pub(crate) struct FakeCluster {
 impl FakeCluster {
     /// A cluster with one video.
     pub(crate) fn start(sources: Vec<TrackData>, nodes: usize) -> Self {
-        Self::with_scheme(sources, nodes, Scheme::Replicate(3))
+        Self::with_scheme(sources, nodes, Scheme::Replicate(3), |_| {})
+    }
+
+    /// The same on one node, after `describe` has added to the video's manifest.
+    pub(crate) fn described(sources: Vec<TrackData>, describe: fn(&mut v1::Manifest)) -> Self {
+        Self::with_scheme(sources, 1, Scheme::Replicate(3), describe)
     }
 
     /// The same in stripes, with each member only on its assigned node.
     pub(crate) fn striped(sources: Vec<TrackData>, nodes: usize) -> Self {
-        Self::with_scheme(sources, nodes, STRIPED)
+        Self::with_scheme(sources, nodes, STRIPED, |_| {})
     }
 
-    fn with_scheme(sources: Vec<TrackData>, nodes: usize, scheme: Scheme) -> Self {
+    fn with_scheme(
+        sources: Vec<TrackData>,
+        nodes: usize,
+        scheme: Scheme,
+        describe: fn(&mut v1::Manifest),
+    ) -> Self {
         let machine = Machine::new();
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .worker_threads(2)
@@ -153,7 +163,8 @@ impl FakeCluster {
                 }
                 started.push(start_node(chunks).await);
             }
-            let manifest = manifest(&tracks, &started, &layout, scheme);
+            let mut manifest = manifest(&tracks, &started, &layout, scheme);
+            describe(&mut manifest);
             let parts = tracks.into_iter().map(|(track, parts)| (track.name, parts)).collect();
             let service = Metadata {
                 manifest,
@@ -258,7 +269,15 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
         let track = source.name.to_owned();
         let parity =
             if scheme == STRIPED { parity(u64::from(no) * 100, &segments, chunks) } else { vec![] };
-        parts.push(Part { track, index: no, first_segment, segments, parity, misplaced: vec![] });
+        parts.push(Part {
+            track,
+            index: no,
+            first_segment,
+            segments,
+            parity,
+            misplaced: vec![],
+            recipes: None,
+        });
     }
     let name = |part: &Part| {
         let (bytes, hash) = part.encode();
@@ -272,6 +291,7 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
     let mut sha256 = Hasher::default();
     sha256.update(&source.bytes());
     let track = Track {
+        details: Default::default(),
         name: source.name.to_owned(),
         kind: source.kind,
         codec: "h264".to_owned(),
@@ -295,6 +315,7 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
         sha256: sha256.finish(),
         ballot: Ballot(1),
         parts: parts.iter().map(name).collect(),
+        sources: Vec::new(),
     };
     (track, parts)
 }
@@ -327,6 +348,7 @@ fn manifest(
         ..v1::NodeInfo::default()
     };
     v1::Manifest {
+        chapters: Vec::new(),
         video: Some(v1::Video {
             id: VIDEO_ID.to_owned(),
             title: "Big \u{1b}[31mBuck\u{202e} Bunny 名前".to_owned(),
@@ -343,6 +365,7 @@ fn manifest(
         nodes: ids.zip(nodes).map(info).collect(),
         age_ms: None,
         poster: None,
+        hidden: Vec::new(),
     }
 }
 
@@ -463,6 +486,13 @@ impl Meta for Metadata {
     }
 
     async fn add_track(&self, _: Request<v1::AddTrackRequest>) -> RpcResult<v1::AddTrackResponse> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
+    async fn reprocess_video(
+        &self,
+        _: Request<v1::VideoRef>,
+    ) -> RpcResult<v1::ReprocessVideoResponse> {
         Err(Status::unimplemented("not needed here"))
     }
 

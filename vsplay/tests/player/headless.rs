@@ -66,8 +66,9 @@ fn output_equals_tracks_byte_for_byte() {
     assert_eq!(fake.views.load(Ordering::Relaxed), 1);
     assert_eq!(report["scheduler"], "smart");
     let keys: Vec<_> = report.as_object().expect("an object").keys().map(String::as_str).collect();
-    let contract = "startup_ms rebuffer_count rebuffer_ms avg_buffer_ms played_ms bytes_fetched bytes_wasted \
-                    throughput_mbps chunks_verified failovers hedges switches scheduler nodes tracks";
+    let contract = "startup_ms rebuffer_count rebuffer_ms avg_buffer_ms played_ms bytes_fetched \
+                    bytes_wasted throughput_mbps chunks_verified failovers hedges switches \
+                    scheduler nodes tracks";
     assert_eq!(keys, contract.split_whitespace().collect::<Vec<_>>());
     let node: Vec<_> =
         report["nodes"][0].as_object().expect("an object").keys().map(String::as_str).collect();

@@ -1,4 +1,5 @@
-//! The surroundings of a test's processes: a home of their own, no inherited variables, and no way to a sound device.
+//! The surroundings of a test's processes: a home of their own, no inherited variables, and no way
+//! to an audio device.
 
 use std::{
     env,
@@ -8,7 +9,7 @@ use std::{
     os::unix::fs::{PermissionsExt, symlink},
     path::PathBuf,
     process::{Child, Command},
-    sync::{PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard},
+    sync::{RwLock, RwLockReadGuard, RwLockWriteGuard},
     time::{Duration, Instant},
 };
 
@@ -17,6 +18,7 @@ use nix::{
     unistd::Pid,
 };
 use tempfile::TempDir;
+use vs_core::sync::{read_lock, write_lock};
 
 pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
 
@@ -32,7 +34,7 @@ pub(crate) struct Machine {
 impl Machine {
     /// Its only program is ffmpeg.
     pub(crate) fn new() -> Self {
-        let shared = Some(CORES.read().unwrap_or_else(PoisonError::into_inner));
+        let shared = Some(read_lock(&CORES));
         let machine = Self { home: tempfile::tempdir().expect("a directory"), shared };
         fs::create_dir(machine.path("bin")).expect("writable");
         fs::write(machine.path("mpv.conf"), "vo=null\nao=null\nosc=no\nload-scripts=no\n")
@@ -41,11 +43,11 @@ impl Machine {
         machine
     }
 
-    /// Waits until no other test of this process runs. `make test` gives each test a process, so a test that calls this
-    /// must also be listed under `alone` in `tests/runner/schedule.toml`.
+    /// Waits until no other test of this process runs. `make test` gives each test a process, so a
+    /// test that calls this must also be listed under `alone` in `tests/runner/schedule.toml`.
     pub(crate) fn alone(&mut self) -> RwLockWriteGuard<'static, ()> {
         self.shared = None;
-        CORES.write().unwrap_or_else(PoisonError::into_inner)
+        write_lock(&CORES)
     }
 
     pub(crate) fn path(&self, name: &str) -> PathBuf {

@@ -46,7 +46,8 @@ impl Served {
         };
         stream.set_read_timeout(Some(PATIENCE)).expect("a timeout");
         let text = format!(
-            "{request} HTTP/1.1\r\n{headers}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}",
+            "{request} HTTP/1.1\r\n{headers}\r\nConnection: close\r\nContent-Length: \
+             {}\r\n\r\n{body}",
             body.len()
         );
         stream.write_all(text.as_bytes()).expect("sent");

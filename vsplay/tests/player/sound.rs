@@ -1,4 +1,4 @@
-//! Sound: in step with the picture, through each output, or absent.
+//! Audio: in step with the picture, through each output, or absent.
 
 use std::{
     io::Read,
@@ -20,10 +20,10 @@ use crate::{
 const BYTES_PER_MS: usize = 192;
 
 /// The milliseconds at which a beep follows silence.
-fn beeps(mut sound: impl Read) -> impl Iterator<Item = usize> {
+fn beeps(mut audio: impl Read) -> impl Iterator<Item = usize> {
     let (mut block, mut last_loud) = ([0; BYTES_PER_MS], 0);
     let loudness = std::iter::from_fn(move || {
-        sound.read_exact(&mut block).ok()?;
+        audio.read_exact(&mut block).ok()?;
         Some(block.as_chunks().0.iter().any(|sample| i16::from_le_bytes(*sample) > 5000))
     });
     loudness.enumerate().filter_map(move |(ms, is_loud)| {
@@ -46,9 +46,9 @@ fn listen(machine: &Machine) -> ([Process; 2], Receiver<Instant>) {
     let args =
         "-d null.monitor --format=s16le --rate=48000 --channels=2 --latency-msec=10".split(' ');
     let mut recorder = Process::spawn(machine.command("parec").args(args).stdout(Stdio::piped()));
-    let (mut sound, (heard, times)) = (recorder.0.stdout.take().expect("piped"), mpsc::channel());
-    sound.read_exact(&mut [0; BYTES_PER_MS]).expect("a recording");
-    thread::spawn(move || beeps(sound).try_for_each(|_| heard.send(Instant::now())));
+    let (mut audio, (heard, times)) = (recorder.0.stdout.take().expect("piped"), mpsc::channel());
+    audio.read_exact(&mut [0; BYTES_PER_MS]).expect("a recording");
+    thread::spawn(move || beeps(audio).try_for_each(|_| heard.send(Instant::now())));
     ([recorder, server], times)
 }
 
@@ -129,7 +129,7 @@ fn first_program_that_works_plays() {
                 _ => Err(format!("{file} has beeps at {times:?}\n{}", player.stderr())),
             }
         });
-        assert!(!player.quit().contains("no sound"));
+        assert!(!player.quit().contains("no audio"));
     }
 }
 
@@ -143,9 +143,9 @@ fn silence_is_said_once() {
         .install_script("aplay", "exec <&-; /bin/sleep 0.05; echo no such card >&2; exit 1");
     let player = Served::start(&mut fake.command(&["--player", "builtin", VIDEO_ID, OTHER_ID]));
     let log =
-        player.wait_for(|status| status["log"].to_string().contains("no sound"))["log"].to_string();
+        player.wait_for(|status| status["log"].to_string().contains("no audio"))["log"].to_string();
     assert!(log.contains("aplay: no such card"), "{log}");
     player.seek(39_600);
     player.wait_for(|status| status["video"] == OTHER_ID && number(status, "position_ms") > 400);
-    assert_eq!(player.quit().matches("no sound").count(), 1);
+    assert_eq!(player.quit().matches("no audio").count(), 1);
 }

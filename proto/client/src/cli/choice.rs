@@ -68,6 +68,7 @@ pub enum ProgressWhen {
     None,
 }
 
+/// Implements `Display` with the word that the command line takes for each value.
 macro_rules! shown_by_name {
     ($($name:ident)*) => {
         $(impl fmt::Display for $name {

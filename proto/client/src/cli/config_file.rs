@@ -54,7 +54,7 @@ pub struct ContextSettings {
     pub timeout: Option<Duration>,
     /// The cluster that the endpoints of a context have to belong to.
     pub cluster: Option<ClusterId>,
-    /// SHA-256 of the certificate of that cluster's authority. With it connections are encrypted.
+    /// SHA-256 of the certificate of that cluster's authority. With it connections use TLS.
     #[serde(deserialize_with = "parsed")]
     pub authority: Option<Hash>,
     #[serde(deserialize_with = "parsed")]
@@ -125,24 +125,7 @@ impl Config {
     /// # Errors
     /// `Config`, with the line, when it is invalid.
     pub fn parse(path: &Path, text: &str) -> Result<Self, Failure> {
-        let file: File = toml::from_str(text).map_err(|error| {
-            let line =
-                error.span().map(|span| text[..span.start.min(text.len())].matches('\n').count());
-            let place = line.map_or_else(String::new, |line| format!(" line {}", line + 1));
-            let failure = invalid(format!(
-                "{}{place}: {}",
-                path.display(),
-                error.message().replace('\n', " ")
-            ));
-            match line
-                .and_then(|line| text.lines().nth(line))
-                .map(str::trim)
-                .filter(|line| !line.is_empty() && !line.contains("token"))
-            {
-                Some(line) => failure.because(line),
-                None => failure,
-            }
-        })?;
+        let file: File = toml::from_str(text).map_err(|error| parse_failure(path, text, &error))?;
         for name in file.contexts.keys() {
             check_context_name(name)
                 .map_err(|why| invalid(format!("{}: {why}", path.display())))?;
@@ -203,7 +186,8 @@ impl Config {
         })
     }
 
-    /// The first value of: what was given, the context, the defaults of the file, the built-in default.
+    /// The first value of: what was given, the context, the defaults of the file, the built-in
+    /// default.
     pub fn resolve<T>(
         &self,
         given: Option<(T, Origin)>,
@@ -214,15 +198,30 @@ impl Config {
         if let Some((value, origin)) = given {
             return Setting { value, origin };
         }
+
         let from_context =
             context.and_then(|name| Some((get(self.file.contexts.get(name)?)?, name)));
         if let Some((value, name)) = from_context {
             return Setting { value, origin: Origin::Context(name.to_owned()) };
         }
+
         match get(&self.file.defaults) {
             Some(value) => Setting { value, origin: Origin::File },
             None => Setting { value: default, origin: Origin::Default },
         }
+    }
+}
+
+/// Describes an error in the file by its line. The line is quoted unless it may hold a token.
+fn parse_failure(path: &Path, text: &str, error: &toml::de::Error) -> Failure {
+    let index = error.span().map(|span| text[..span.start.min(text.len())].matches('\n').count());
+    let place = index.map_or_else(String::new, |index| format!(" line {}", index + 1));
+    let message = error.message().replace('\n', " ");
+    let failure = invalid(format!("{}{place}: {message}", path.display()));
+
+    match index.and_then(|index| text.lines().nth(index)).map(str::trim) {
+        Some(line) if !line.is_empty() && !line.contains("token") => failure.because(line),
+        _ => failure,
     }
 }
 
@@ -261,7 +260,8 @@ pub fn check_context_name(name: &str) -> Result<(), String> {
         name.len() <= CONTEXT_CHARS_MAX && name.chars().all(allowed) && !name.starts_with('-');
     if name.is_empty() || !is_valid {
         return Err(format!(
-            "`{name}` cannot name a context: use up to {CONTEXT_CHARS_MAX} letters, digits, `.`, `_`, `-`"
+            "`{name}` cannot name a context: use up to {CONTEXT_CHARS_MAX} letters, digits, `.`, \
+             `_`, `-`"
         ));
     }
     Ok(())

@@ -1,8 +1,8 @@
 //! Man pages and completion scripts of a [`clap::Command`].
 //!
 //! Invariants:
-//! - The same command gives the same bytes, without a date, commit or terminal width, so that a test can compare them with the
-//!   committed files.
+//! - The same command gives the same bytes, without a date, commit or terminal width, so that a
+//!   test can compare them with the committed files.
 //! - Hidden commands have no page. Global options are on the page of the program only.
 
 use std::{
@@ -34,6 +34,7 @@ pub fn man_pages(command: &Command) -> io::Result<Vec<GeneratedFile>> {
     Ok(pages)
 }
 
+/// Adds the page of `command`, and those of its visible subcommands at any depth.
 fn add_pages(command: &Command, name: &str, pages: &mut Vec<GeneratedFile>) -> io::Result<()> {
     let program = name.split('-').next().unwrap_or(name);
     let has_global_options = command.get_arguments().any(Arg::is_global_set);
@@ -41,6 +42,7 @@ fn add_pages(command: &Command, name: &str, pages: &mut Vec<GeneratedFile>) -> i
     if name != program {
         named = named.mut_args(|arg| if arg.is_global_set() { arg.hide(true) } else { arg });
     }
+
     let man = clap_mangen::Man::new(named)
         .title(name.to_uppercase())
         .source(format!("V-Stack {RELEASE}"));
@@ -53,6 +55,7 @@ fn add_pages(command: &Command, name: &str, pages: &mut Vec<GeneratedFile>) -> i
         );
     }
     pages.push((PathBuf::from(format!("{name}.1")), page));
+
     for sub in command.get_subcommands().filter(|sub| !sub.is_hide_set()) {
         add_pages(sub, &format!("{name}-{}", sub.get_name()), pages)?;
     }
@@ -73,15 +76,16 @@ pub fn completion(command: &Command, shell: Shell) -> Vec<u8> {
 #[must_use]
 pub fn completions(command: &Command) -> Vec<GeneratedFile> {
     let name = command.get_name();
-    let script = |(shell, folder): (Shell, &str)| {
+    let mut scripts = Vec::new();
+    for (shell, folder) in SHELLS {
         let file = match shell {
             Shell::Zsh => format!("_{name}"),
             Shell::Fish => format!("{name}.fish"),
             _ => name.to_owned(),
         };
-        (Path::new(folder).join(file), completion(command, shell))
-    };
-    SHELLS.into_iter().map(script).collect()
+        scripts.push((Path::new(folder).join(file), completion(command, shell)));
+    }
+    scripts
 }
 
 /// Writes every page and script of a command. It leaves files of former commands.
@@ -106,7 +110,8 @@ pub fn write_all(dir: &Path, pages: &[GeneratedFile]) -> io::Result<()> {
     Ok(())
 }
 
-/// Lists files that are missing, differ from what the command gives, or belong to a command that no longer exists.
+/// Lists files that are missing, differ from what the command gives, or belong to a command that no
+/// longer exists.
 ///
 /// # Errors
 /// When a folder cannot be read.
@@ -123,10 +128,13 @@ pub fn drift(command: &Command, man_dir: &Path, completions_dir: &Path) -> io::R
             }
         }
     }
-    let (own, below) = (format!("{}.1", command.get_name()), format!("{}-", command.get_name()));
+
+    let program_page = format!("{}.1", command.get_name());
+    let subcommand_prefix = format!("{}-", command.get_name());
     for entry in fs::read_dir(man_dir)? {
         let file = entry?.file_name().to_string_lossy().into_owned();
-        let is_ours = file == own || (file.starts_with(&below) && file.ends_with(".1"));
+        let is_ours =
+            file == program_page || (file.starts_with(&subcommand_prefix) && file.ends_with(".1"));
         if is_ours && !pages.iter().any(|(path, _)| path.as_os_str() == file.as_str()) {
             found.push(format!("{file} is the page of a command that no longer exists"));
         }

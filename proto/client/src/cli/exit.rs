@@ -24,19 +24,25 @@ const CODE_COLUMN: usize = 81;
 /// An error message: what, why, and a hint.
 #[must_use]
 pub fn render_failure(failure: &Failure, color: bool) -> String {
-    let (red, dim, bold, end) =
-        if color { ("\x1b[1;31m", "\x1b[2m", "\x1b[1m", "\x1b[0m") } else { ("", "", "", "") };
+    let style = |escape: &'static str| if color { escape } else { "" };
+    let red = style("\x1b[1;31m");
+    let dim = style("\x1b[2m");
+    let bold = style("\x1b[1m");
+    let end = style("\x1b[0m");
+
     let what = sanitize(&failure.what);
     let code = format!("[{}]", failure.code);
     let width = "error: ".len() + what.chars().count() + code.len();
     let gap = " ".repeat(CODE_COLUMN.saturating_sub(width).max(2));
     let mut text = format!("{red}error:{end} {what}{gap}{dim}{code}{end}\n");
+
     for line in failure.why.iter().flat_map(|why| why.lines()) {
         text.push_str(&format!("  {}\n", sanitize(line)));
     }
     if let Some(hint) = &failure.hint {
         text.push_str(&format!("{bold}hint:{end} {}\n", sanitize(&complete_hint(hint))));
     }
+
     redact(&text)
 }
 
@@ -53,8 +59,8 @@ pub fn exit_code(exit: Exit) -> ExitCode {
     ExitCode::from(exit as u8)
 }
 
-/// The first [`Failure`] among an error and its causes, or an internal one that lists them all. None when the reader of our
-/// output has closed the pipe.
+/// The first [`Failure`] among an error and its causes, or an internal one that lists them all.
+/// None when the reader of our output has closed the pipe.
 #[must_use]
 pub fn failure_from_chain<'a>(
     chain: impl Iterator<Item = &'a (dyn Error + 'static)>,
@@ -63,18 +69,19 @@ pub fn failure_from_chain<'a>(
     if let Some(failure) = chain.iter().find_map(|error| error.downcast_ref::<Failure>()) {
         return Some(failure.clone());
     }
-    let closed = |error: &io::Error| error.kind() == io::ErrorKind::BrokenPipe;
-    if chain.iter().any(|error| error.downcast_ref::<io::Error>().is_some_and(closed)) {
+
+    let io_kinds: Vec<io::ErrorKind> = chain
+        .iter()
+        .filter_map(|error| error.downcast_ref::<io::Error>())
+        .map(io::Error::kind)
+        .collect();
+    if io_kinds.contains(&io::ErrorKind::BrokenPipe) {
         return None;
     }
-    let full = |error: &io::Error| {
-        matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
-    };
-    let code = if chain.iter().any(|error| error.downcast_ref::<io::Error>().is_some_and(full)) {
-        ErrorCode::NoSpace
-    } else {
-        ErrorCode::Internal
-    };
+
+    let is_full = io_kinds.contains(&io::ErrorKind::StorageFull)
+        || io_kinds.contains(&io::ErrorKind::QuotaExceeded);
+    let code = if is_full { ErrorCode::NoSpace } else { ErrorCode::Internal };
     let mut texts = chain.iter().map(ToString::to_string);
     let mut failure = Failure::new(code, texts.next().unwrap_or_default());
     failure.why.extend(texts);
@@ -104,7 +111,7 @@ pub fn parse(command: Command) -> Result<ArgMatches, ExitCode> {
     parse_suggesting(command, |_| None)
 }
 
-/// The same, with the command that people mean by a word that is none.
+/// Like [`parse`]. For an unknown subcommand, `meant` may name the command to suggest instead.
 ///
 /// # Errors
 /// The status to exit with at once.
@@ -119,6 +126,8 @@ pub fn parse_suggesting(
         ColorWhen::Never => clap::ColorChoice::Never,
     };
     let name = command.get_name().to_owned();
+
+    // Errors in printing the help are dropped: its reader may have closed the pipe.
     command.color(choice).try_get_matches().map_err(|error| match error.kind() {
         ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => {
             let _ = error.print();
@@ -165,11 +174,13 @@ fn usage_failure(error: &clap::Error, program: &str) -> Failure {
     let first = lines.next().unwrap_or_default();
     let what = first.strip_prefix("error: ").unwrap_or(first).trim_end_matches(':');
     let mut failure = Failure::new(ErrorCode::Invalid, what.replace('\'', "`"));
+
+    // The words of the usage line before its first argument name the subcommand.
     let mut command = program.to_owned();
-    for line in lines
+    let details = lines
         .map(str::trim)
-        .filter(|line| !line.is_empty() && !line.starts_with("For more information"))
-    {
+        .filter(|line| !line.is_empty() && !line.starts_with("For more information"));
+    for line in details {
         if let Some(usage) = line.strip_prefix("Usage: ") {
             let is_name = |word: &&str| {
                 word.chars().all(|c| c.is_ascii_lowercase() || c == '-') && !word.starts_with('-')
@@ -184,6 +195,8 @@ fn usage_failure(error: &clap::Error, program: &str) -> Failure {
 /// Waits for a signal to stop, and returns the exit status for it.
 pub async fn shutdown_signal() -> Exit {
     use tokio::signal::unix::{SignalKind, signal};
+
+    // If a handler cannot be installed, that signal is not waited for.
     let terminated = async {
         match signal(SignalKind::terminate()) {
             Ok(mut signals) => signals.recv().await,
@@ -195,6 +208,7 @@ pub async fn shutdown_signal() -> Exit {
             std::future::pending::<()>().await;
         }
     };
+
     tokio::select! {
         () = interrupted => Exit::Interrupted,
         _ = terminated => Exit::Terminated,
@@ -212,9 +226,9 @@ mod tests {
                 .because("n1 127.0.0.1:7400  ok (follower, term 7)")
                 .because("two\nlines")
                 .hint("reads still work with --stale; see `vsctl help consistency`");
-        let expected = "error: no quorum: 1 of 3 voters reachable (need 2)                     [VS-E0701]\n  \
-                        n1 127.0.0.1:7400  ok (follower, term 7)\n  two\n  lines\n\
-                        hint: reads still work with --stale; see `vsctl help consistency`\n";
+        let expected = "error: no quorum: 1 of 3 voters reachable (need 2)                     \
+                        [VS-E0701]\n  n1 127.0.0.1:7400  ok (follower, term 7)\n  two\n  \
+                        lines\nhint: reads still work with --stale; see `vsctl help consistency`\n";
         assert_eq!(render_failure(&failure, false), expected);
     }
 

@@ -1,14 +1,16 @@
 //! Flags, environment variables and versions of the programs.
 //!
-//! A program flattens [`CommonArgs`] into its [`Command`], adds environment variables with [`with_env_vars`], parses with
-//! [`parse`](super::parse), resolves settings with [`CommonArgs::resolve`] and ends with
-//! [`report_error`](super::report_error).
+//! A program flattens [`CommonArgs`] into its [`Command`], adds environment variables with
+//! [`with_env_vars`], parses with [`parse`](super::parse), resolves settings with
+//! [`CommonArgs::resolve`] and ends with [`report_error`](super::report_error).
 
 use std::{path::PathBuf, sync::LazyLock, time::Duration};
 
 use clap::{Args, Command};
-use vs_core::limit::DEFAULT_PORT;
-use vs_core::unit::{InvalidQuantity, parse_duration};
+use vs_core::{
+    limit::DEFAULT_PORT,
+    unit::{InvalidQuantity, parse_duration},
+};
 
 use super::choice::ColorWhen;
 
@@ -20,14 +22,22 @@ pub enum Program {
     Vsplay,
 }
 
-/// Flags of every client. A missing value comes from the environment, the context or the configuration file.
+/// Flags of every client. A missing value comes from the environment, the context or the
+/// configuration file.
 #[derive(Args, Clone, Debug, Default)]
 pub struct CommonArgs {
     /// Use this context of the configuration file
     #[arg(short = 'C', long, global = true, value_name = "NAME", help_heading = GLOBAL_HEADING)]
     pub context: Option<String>,
     /// Nodes to ask, HOST:PORT[,…]; the first to answer is used
-    #[arg(short, long, global = true, value_name = "ADDRS", value_parser = endpoints, help_heading = GLOBAL_HEADING)]
+    #[arg(
+        short,
+        long,
+        global = true,
+        value_name = "ADDRS",
+        value_parser = endpoints,
+        help_heading = GLOBAL_HEADING
+    )]
     pub endpoint: Option<Endpoints>,
     /// Read the token from this file, - for stdin
     #[arg(long, global = true, value_name = "FILE", help_heading = GLOBAL_HEADING)]
@@ -36,10 +46,22 @@ pub struct CommonArgs {
     #[arg(long, global = true, help_heading = GLOBAL_HEADING)]
     pub stale: bool,
     /// Give up after this long, as in 30s
-    #[arg(long, global = true, value_name = "TIME", value_parser = positive_duration, help_heading = GLOBAL_HEADING)]
+    #[arg(
+        long,
+        global = true,
+        value_name = "TIME",
+        value_parser = positive_duration,
+        help_heading = GLOBAL_HEADING
+    )]
     pub timeout: Option<Duration>,
     /// Log to stderr: -v steps, -vv calls, -vvv everything
-    #[arg(short, long, global = true, action = clap::ArgAction::Count, help_heading = GLOBAL_HEADING)]
+    #[arg(
+        short,
+        long,
+        global = true,
+        action = clap::ArgAction::Count,
+        help_heading = GLOBAL_HEADING
+    )]
     pub verbose: u8,
     /// When to use colours
     #[arg(long, global = true, value_name = "WHEN", value_enum, help_heading = GLOBAL_HEADING)]
@@ -69,7 +91,8 @@ pub fn endpoints(text: &str) -> Result<Endpoints, String> {
     }
 }
 
-/// The message for an invalid address, with the right form if it lacks the brackets of IPv6.
+/// The message for an invalid address. It gives the right form if only the port or the brackets of
+/// IPv6 are missing.
 #[must_use]
 pub fn not_host_port(addr: &str) -> String {
     let with_port = addr.rsplit_once(':').map(|(host, port)| format!("[{host}]:{port}"));
@@ -116,6 +139,7 @@ const ENV_VARS: &[(&str, &str, &str)] = &[
 ];
 
 impl Program {
+    /// The name of the executable.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -149,12 +173,13 @@ impl Program {
 
 /// Adds this program's environment variables to the flags of [`CommonArgs`].
 #[must_use]
-pub fn with_env_vars(command: Command, program: Program) -> Command {
-    let add = |command: Command, (id, ..): &(&'static str, &str, &str)| match program.env_var(id) {
-        Some(variable) => command.mut_arg(id, |arg| with_env_var(arg, variable)),
-        None => command,
-    };
-    ENV_VARS.iter().fold(command, add)
+pub fn with_env_vars(mut command: Command, program: Program) -> Command {
+    for (id, ..) in ENV_VARS {
+        if let Some(variable) = program.env_var(id) {
+            command = command.mut_arg(id, |arg| with_env_var(arg, variable));
+        }
+    }
+    command
 }
 
 /// Adds an environment variable to an argument. `1`, `true`, `yes` and `on` set a switch.
@@ -176,11 +201,13 @@ pub fn version() -> &'static str {
 /// The release without the commit, for generated files: they must not change with every commit.
 pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
+/// The commit that this program was built from, or `unknown`.
 #[must_use]
 pub fn commit() -> &'static str {
     option_env!("VS_COMMIT").filter(|text| !text.is_empty()).unwrap_or("unknown")
 }
 
+/// The date of that commit, or `unknown`.
 #[must_use]
 pub fn commit_date() -> &'static str {
     option_env!("VS_COMMIT_DATE").filter(|text| !text.is_empty()).unwrap_or("unknown")

@@ -1,4 +1,5 @@
-//! Completes the commands in hints, so that they reach the same node as the command that printed them.
+//! Completes the commands in hints, so that they reach the same node as the command that printed
+//! them.
 
 use std::{net::SocketAddr, path::Path, sync::OnceLock};
 
@@ -7,10 +8,12 @@ use crate::connect::channel::UNREACHABLE_HINT;
 
 /// The configuration that the systemd unit reads.
 const SERVICE_CONFIG: &str = "/etc/vsd.toml";
-/// Commands of `vsctl` that ask no node. Nor is a join token made by the node that needs it.
+/// Commands of `vsctl` that get no flags: those that ask no node, and `node token`, which has to
+/// ask another node than the one that is to join.
 const LOCAL_COMMANDS: [&str; 4] = [" node token", " help", " config", " context add"];
 
-/// Errors are printed in many places, and all of them belong to the one command line of this process.
+/// Errors are printed in many places, and all of them belong to the one command line of this
+/// process.
 static TARGET: OnceLock<HintTarget> = OnceLock::new();
 
 /// Which node this process is about.
@@ -23,7 +26,7 @@ pub struct HintTarget {
 }
 
 impl HintTarget {
-    /// From now on [`complete_hint`] goes by it.
+    /// Makes this the target of [`complete_hint`]. Only the first call counts.
     pub fn install(self) {
         let _ = TARGET.set(self);
     }
@@ -32,17 +35,17 @@ impl HintTarget {
         if text == UNREACHABLE_HINT {
             return self.how_to_start();
         }
+
+        // Flags go directly after a command, so look after each character whether one ends there.
         let mut completed = String::new();
-        for (at, char) in text.char_indices().map(|(at, char)| (at + char.len_utf8(), char)) {
+        for (at, char) in text.char_indices() {
             completed.push(char);
-            let (before, after) = text.split_at(at);
+            let (before, after) = text.split_at(at + char.len_utf8());
             let arguments = after.split(['`', '\n']).next().unwrap_or_default();
-            for (_, flag, value) in self
-                .flags
-                .iter()
-                .filter(|(command, flag, _)| lacks(command, flag, before, arguments))
-            {
-                completed.push_str(format!(" {flag} {value}").trim_end());
+            for (command, flag, value) in &self.flags {
+                if needs_flag(command, flag, before, arguments) {
+                    completed.push_str(format!(" {flag} {value}").trim_end());
+                }
             }
         }
         completed
@@ -68,18 +71,20 @@ impl HintTarget {
 }
 
 /// Whether `before` ends with the command, and its arguments do not have the flag.
-fn lacks(command: &str, flag: &str, before: &str, arguments: &str) -> bool {
+fn needs_flag(command: &str, flag: &str, before: &str, arguments: &str) -> bool {
     let short = match flag {
         "--endpoint" => "-e",
         "--context" => "-C",
         _ => flag,
     };
-    before
-        .strip_suffix(command)
-        .is_some_and(|rest| rest.is_empty() || rest.ends_with([' ', '`', '\n']))
-        && (arguments.is_empty() || arguments.starts_with(' '))
-        && !LOCAL_COMMANDS.iter().any(|local| arguments.starts_with(local))
-        && !arguments.split(' ').any(|word| word.starts_with(flag) || word.starts_with(short))
+
+    let starts_word = |rest: &str| rest.is_empty() || rest.ends_with([' ', '`', '\n']);
+    let ends_word = arguments.is_empty() || arguments.starts_with(' ');
+    let is_command = before.strip_suffix(command).is_some_and(starts_word) && ends_word;
+    let is_local = LOCAL_COMMANDS.iter().any(|local| arguments.starts_with(local));
+    let has_flag =
+        arguments.split(' ').any(|word| word.starts_with(flag) || word.starts_with(short));
+    is_command && !is_local && !has_flag
 }
 
 /// The text with `--endpoint`, `--config` and the like of this process added to its commands.

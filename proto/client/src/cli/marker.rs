@@ -1,6 +1,7 @@
 //! The marker of a node: a file outside its data directory that says which library is in there.
 //!
-//! `vsd` writes it, and tells a lost library from a new one by it. Clients read it to say how the node is started.
+//! `vsd` writes it, and tells a lost library from a new one by it. Clients read it to say how the
+//! node is started.
 
 use std::{
     fs,
@@ -8,10 +9,11 @@ use std::{
 };
 
 use serde::{Deserialize, Serialize};
-use vs_core::id::ClusterId;
+use vs_core::id::{ClusterId, NodeId};
 
 use super::config_file::state_dir;
 
+/// The contents of a marker file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeMarker {
     pub cluster: ClusterId,
@@ -22,6 +24,12 @@ pub struct NodeMarker {
     pub members: Vec<String>,
     /// The command that starts the node.
     pub start: String,
+    /// The id of the node. It is missing in markers of earlier releases.
+    #[serde(default)]
+    pub node: Option<NodeId>,
+    /// Whether the cluster uses TLS. If so, a node that replaces this one needs a join token.
+    #[serde(default)]
+    pub has_tls: bool,
 }
 
 impl NodeMarker {
@@ -41,6 +49,7 @@ impl NodeMarker {
     pub(super) fn listening_at(addrs: &[String]) -> Option<Self> {
         let mut files: Vec<_> = fs::read_dir(Self::default_dir()?).ok()?.flatten().collect();
         files.sort_by_key(|file| file.metadata().and_then(|metadata| metadata.modified()).ok());
+
         let on_loopback =
             |addr: &str| addr.replace("0.0.0.0", "127.0.0.1").replace("localhost", "127.0.0.1");
         let mut markers = files.iter().rev().filter_map(|file| Self::read(&file.path()));

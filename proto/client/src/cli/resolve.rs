@@ -1,4 +1,5 @@
-//! Resolves settings to the first value of flag, environment, context, file and default, and `@last` to the last upload.
+//! Resolves settings to the first value of flag, environment, context, file and default, and
+//! `@last` to the last upload.
 
 use std::{
     fs::File,
@@ -24,16 +25,13 @@ use super::{
     flags::{CommonArgs, Program},
     hints::HintTarget,
 };
-use crate::connect::{
-    channel::{Client, expect_cluster},
-    failover::FailoverClient,
-    tls::Credentials,
-};
+use crate::connect::{channel::expect_cluster, failover::FailoverClient, tls::Credentials};
 
 /// The name of the last upload.
 pub const LAST_VIDEO: &str = "@last";
 
-/// The id of the last upload for `@last`. Other names are left to the server, which knows ids, prefixes and titles.
+/// The id of the last upload for `@last`. Other names are left to the server, which knows ids,
+/// prefixes and titles.
 ///
 /// # Errors
 /// The server's, or `NotFound` when there is no video.
@@ -46,6 +44,7 @@ pub async fn resolve_video(
     if typed != LAST_VIDEO {
         return Ok(typed.to_owned());
     }
+
     let consistency = if stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
     let mut newest: Option<v1::Video> = None;
     let mut page_token = String::new();
@@ -58,18 +57,20 @@ pub async fn resolve_video(
             newest_first: true,
             words: Vec::new(),
         };
-        let ask = |client: Client, request| async move { client.meta().list_videos(request).await };
+        let ask = crate::rpc!(meta.list_videos);
         let page = cluster.query(deadline, request, ask).await?.value;
+
         if !page.uploaded_again.is_empty() {
             return Ok(page.uploaded_again);
         }
         newest = newest.into_iter().chain(page.items).max_by_key(|video| video.created_at_ms);
         page_token = page.next_page_token;
-        // a cluster that is not upgraded yet lists by id
+        // A cluster that is not upgraded yet lists by id, so all its pages have to be read.
         if page.newest_first || page_token.is_empty() {
             break;
         }
     }
+
     let empty = || {
         Failure::new(ErrorCode::NotFound, "there is no video yet")
             .hint("upload one: `vsctl upload FILE`")
@@ -95,7 +96,8 @@ pub struct ClientConfig {
     pub given_token: Option<(PathBuf, Token)>,
 }
 
-/// Where the argument with this id was given: on the command line, in the environment, or not at all.
+/// Where the argument with this id was given: on the command line, in the environment, or not at
+/// all.
 #[must_use]
 pub fn origin_of(matches: &ArgMatches, id: &str, variable: Option<&str>) -> Option<Origin> {
     match matches.value_source(id)? {
@@ -115,6 +117,7 @@ impl CommonArgs {
     pub fn resolve(&self, matches: &ArgMatches, program: Program) -> Result<ClientConfig, Failure> {
         let config = Config::load(program)?;
         let origin = |id: &str| origin_of(matches, id, program.env_var(id));
+
         let named = self.context.clone().zip(origin("context"));
         let context = match named {
             Some((value, origin)) => {
@@ -125,9 +128,17 @@ impl CommonArgs {
                 .current()?
                 .map(|name| Setting { value: name.to_owned(), origin: Origin::File }),
         };
+
         let name = context.as_ref().map(|context| context.value.as_str());
         let endpoint = self.endpoint.clone().map(|list| list.0).zip(origin("endpoint"));
         let stale = Some(self.stale).zip(origin("stale"));
+        let timeout = self.timeout.zip(origin("timeout"));
+        let color = self.color.zip(origin("color"));
+        let given_token = match &self.token_file {
+            Some(path) => Some((path.clone(), read_token(path)?)),
+            None => None,
+        };
+
         Ok(ClientConfig {
             endpoints: config.resolve(
                 endpoint,
@@ -135,24 +146,11 @@ impl CommonArgs {
                 |s| s.endpoints.clone(),
                 vec![local_endpoint()],
             ),
-            timeout: config.resolve(
-                self.timeout.zip(origin("timeout")),
-                name,
-                |s| s.timeout,
-                TIMEOUT,
-            ),
+            timeout: config.resolve(timeout, name, |s| s.timeout, TIMEOUT),
             stale: config.resolve(stale, name, |s| s.stale, false),
-            color: config.resolve(
-                self.color.zip(origin("color")),
-                name,
-                |s| s.color,
-                ColorWhen::Auto,
-            ),
+            color: config.resolve(color, name, |s| s.color, ColorWhen::Auto),
             verbose: self.verbose,
-            given_token: self
-                .token_file
-                .clone()
-                .zip(self.token_file.as_deref().map(read_token).transpose()?),
+            given_token,
             context,
             config,
         })
@@ -175,7 +173,8 @@ impl ClientConfig {
         }
     }
 
-    /// The cluster that the endpoints have to belong to, if they are from the file and it names one beside them.
+    /// The cluster that the endpoints have to belong to, if they are from the file and it names one
+    /// beside them.
     #[must_use]
     pub fn pinned_cluster(&self) -> Option<ClusterId> {
         match &self.endpoints.origin {
@@ -187,7 +186,8 @@ impl ClientConfig {
         }
     }
 
-    /// The context whose authority and token count. With `--endpoint` that is one that has such an endpoint, or one that was named.
+    /// The context whose authority and token count. With `--endpoint` that is one that has such an
+    /// endpoint, or one that was named.
     #[must_use]
     pub fn login_context(&self) -> Option<(&String, &ContextSettings)> {
         let contexts = self.config.contexts();
@@ -196,32 +196,41 @@ impl ClientConfig {
         if is_named || !matches!(self.endpoints.origin, Origin::Flag(_) | Origin::Environment(_)) {
             return current;
         }
+
         let has_endpoint = |(_, context): &(_, &ContextSettings)| {
             context.endpoints.iter().flatten().any(|addr| self.endpoints.value.contains(addr))
         };
         current.into_iter().chain(contexts).find(has_endpoint)
     }
 
+    /// The token of `--token-file`, or else that of the [login context](Self::login_context).
     #[must_use]
     pub fn token(&self) -> Option<Token> {
         self.given_token.as_ref().map(|(_, token)| *token).or_else(|| self.login_context()?.1.token)
     }
 
-    /// None if connections are plain. That of a context wins: it may have been accepted after the token was made.
+    /// The certificate authority to trust, or none if connections do not use TLS. That of a context
+    /// wins over that of the token, because it may have been accepted after the token was made.
     #[must_use]
     pub fn authority(&self) -> Option<Hash> {
-        let (token, context) = (self.token(), self.login_context().map(|(_, context)| context));
+        let token = self.token();
+        let context = self.login_context().map(|(_, context)| context);
+        // A context of another cluster says nothing about the authority of this token.
         let context = context
             .filter(|context| token.is_none_or(|token| context.cluster == Some(token.cluster)));
         context.and_then(|context| context.authority).or(token.map(|token| token.authority))
     }
 
-    /// Binds this process to the cluster: its calls go to no other one, and neither do the commands in its hints.
+    /// Binds this process to the cluster: its calls go to no other one, and neither do the commands
+    /// in its hints.
     pub fn bind_process(&self) {
-        self.pinned_cluster().into_iter().for_each(expect_cluster);
+        if let Some(cluster) = self.pinned_cluster() {
+            expect_cluster(cluster);
+        }
         if let Some(authority) = self.authority() {
             Credentials::of_client(authority, self.token().as_ref()).install();
         }
+
         let endpoints = self.endpoints.value.clone();
         let flag = match (&self.endpoints.origin, &self.context) {
             (Origin::Flag(_), _) => Some(("--endpoint", shell_quote(&endpoints.join(",")))),
@@ -230,10 +239,12 @@ impl ClientConfig {
             }
             _ => None,
         };
-        let for_both = |(flag, value): (_, String)| {
-            ["vsctl", "vsplay"].map(|program| (program, flag, value.clone()))
-        };
-        HintTarget { flags: flag.into_iter().flat_map(for_both).collect(), endpoints }.install();
+        let mut flags = Vec::new();
+        if let Some((flag, value)) = flag {
+            flags.push(("vsctl", flag, value.clone()));
+            flags.push(("vsplay", flag, value));
+        }
+        HintTarget { flags, endpoints }.install();
     }
 
     /// The name of the context in use.
@@ -242,6 +253,7 @@ impl ClientConfig {
         self.context.as_ref().map(|context| context.value.as_str())
     }
 
+    /// A client for the resolved endpoints. It connects on its first call.
     #[must_use]
     pub fn failover_client(&self) -> FailoverClient {
         FailoverClient::new(self.endpoints.value.clone())
@@ -263,6 +275,7 @@ pub fn read_token(path: &Path) -> Result<Token, Failure> {
         Failure::new(ErrorCode::Config, format!("cannot read the token file {}", path.display()))
             .because(error)
     })?;
+
     String::from_utf8_lossy(&bytes)
         .parse()
         .map_err(|failure: Failure| failure.because(format!("in {}", path.display())))
@@ -278,8 +291,9 @@ mod tests {
 
     use super::*;
 
-    const FILE: &str = "current = 'a'\n[defaults]\ntimeout = '5s'\nstale = true\n[contexts.a]\nendpoints = ['h:1']\n\
-                        stale = false\n[contexts.b]\nendpoints = ['h:2', 'h:3']\n";
+    const FILE: &str = "current = 'a'\n[defaults]\ntimeout = '5s'\nstale = \
+                        true\n[contexts.a]\nendpoints = ['h:1']\nstale = \
+                        false\n[contexts.b]\nendpoints = ['h:2', 'h:3']\n";
 
     #[test]
     fn the_first_source_with_a_value_wins() {

@@ -1,17 +1,23 @@
-//! Standard output that is about to get a secret.
+//! Protects a secret that is printed to a redirected standard output.
 
 use std::{
     fs::{File, Permissions},
-    io,
+    io::{self, Write},
     os::{fd::AsFd, unix::fs::PermissionsExt},
 };
 
-/// `> join.token` would make a file that every user can read. The token is shown also where this fails.
+/// If standard output is a file, lets only its owner read it: `> join.token` makes a file that
+/// every user can read. A failure is only a warning, so that the token is printed in any case.
 pub fn restrict_stdout() {
-    let file = io::stdout().as_fd().try_clone_to_owned().map(File::from);
-    if let Some(file) =
-        file.ok().filter(|file| file.metadata().is_ok_and(|metadata| metadata.is_file()))
+    let Ok(descriptor) = io::stdout().as_fd().try_clone_to_owned() else { return };
+    let file = File::from(descriptor);
+    if file.metadata().is_ok_and(|metadata| metadata.is_file())
+        && let Err(error) = file.set_permissions(Permissions::from_mode(0o600))
     {
-        let _ = file.set_permissions(Permissions::from_mode(0o600));
+        let _ = writeln!(
+            io::stderr(),
+            "warning: other users may be able to read the token: cannot change the mode of the \
+             output file: {error}"
+        );
     }
 }

@@ -18,9 +18,10 @@ use vs_core::{
 use vs_wire::{
     CLUSTER_KEY, CallId, MESSAGE_BYTES_MAX, failure_from_status,
     v1::{
-        access_client::AccessClient, admin_client::AdminClient, cluster_client::ClusterClient,
-        fault_client::FaultClient, meta_client::MetaClient, operations_client::OperationsClient,
-        supervisor_client::SupervisorClient, upload_client::UploadClient,
+        access_client::AccessClient, admin_client::AdminClient, backup_client::BackupClient,
+        cluster_client::ClusterClient, fault_client::FaultClient, meta_client::MetaClient,
+        operations_client::OperationsClient, supervisor_client::SupervisorClient,
+        upload_client::UploadClient,
     },
 };
 
@@ -38,7 +39,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 const STREAM_WINDOW_BYTES: u32 = 8 << 20;
 const CONNECTION_WINDOW_BYTES: u32 = 64 << 20;
 
-/// Programs replace it where they know of a real library.
+/// The hint when no node answers. `complete_hint` replaces it if it knows of a real library.
 pub(crate) const UNREACHABLE_HINT: &str =
     "start one with `vsd dev`, or name another with `--endpoint HOST:PORT`";
 
@@ -67,7 +68,7 @@ pub type SessionChannel = InterceptedService<Channel, CallIdInterceptor>;
 pub struct CallIdInterceptor {
     call_id: Option<CallId>,
     /// A token is never sent over a plain connection.
-    is_encrypted: bool,
+    uses_tls: bool,
 }
 
 impl Interceptor for CallIdInterceptor {
@@ -76,7 +77,7 @@ impl Interceptor for CallIdInterceptor {
             request.metadata_mut().insert(CLUSTER_KEY, cluster.clone());
         }
         if let Some(token) = Credentials::current()
-            .filter(|_| self.is_encrypted)
+            .filter(|_| self.uses_tls)
             .and_then(|tls| tls.authorization.clone())
         {
             request.metadata_mut().as_mut().insert(hyper::header::AUTHORIZATION, token);
@@ -94,7 +95,8 @@ impl Client {
     /// # Errors
     /// `Unreachable`, with a line for each endpoint, when none does.
     pub async fn connect(endpoints: &[String], deadline: Duration) -> Result<Self, Failure> {
-        // a frozen node accepts connections too, so where there is a choice it must also answer
+        // A frozen node accepts connections too, so where there is a choice, each node is pinged
+        // first. The ping only holds a frozen node back: errors are reported by `connect_one`.
         let pings = (endpoints.len() > 1).then(ChunkClient::new);
         let attempt = |(at, addr): (u32, String)| {
             let pings = pings.clone();
@@ -109,7 +111,9 @@ impl Client {
         };
         let mut attempts: FuturesUnordered<_> =
             (0..).zip(endpoints.iter().cloned()).map(attempt).collect();
-        let (mut errors, mut distrust) = (Vec::new(), None);
+
+        let mut errors = Vec::new();
+        let mut distrust = None;
         let first = async {
             while let Some((addr, connected)) = attempts.next().await {
                 match connected {
@@ -126,6 +130,8 @@ impl Client {
         if let Ok(Some(client)) = connected {
             return Ok(client);
         }
+
+        // An untrusted server explains more than the endpoints that did not answer.
         if let Some(failure) = distrust {
             return Err(failure);
         }
@@ -150,8 +156,9 @@ impl Client {
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
             .http2_keep_alive_interval(Duration::from_secs(10))
             .keep_alive_timeout(Duration::from_secs(10));
+
         let call_id =
-            CallIdInterceptor { call_id: None, is_encrypted: Credentials::current().is_some() };
+            CallIdInterceptor { call_id: None, uses_tls: Credentials::current().is_some() };
         let connector = Connector::new(HttpConnector::new(), CONNECT_TIMEOUT);
         let channel = endpoint.connect_with_connector(connector).await.map_err(|error| {
             distrust_in(&error).unwrap_or_else(|| unreachable(root_cause(&error)))
@@ -198,6 +205,12 @@ impl Client {
     #[must_use]
     pub fn operations(&self) -> OperationsClient<SessionChannel> {
         OperationsClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
+    }
+
+    #[must_use]
+    pub fn backup(&self) -> BackupClient<SessionChannel> {
+        BackupClient::with_interceptor(self.channel.clone(), self.call_id)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 

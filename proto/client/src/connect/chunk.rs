@@ -12,7 +12,7 @@ use hyper_util::{
     client::legacy::{Client as HttpClient, connect::HttpConnector},
     rt::{TokioExecutor, TokioTimer},
 };
-use tokio::time::timeout;
+use tokio::{task::spawn_blocking, time::timeout};
 use vs_core::{
     hash::{ChunkHash, Hash},
     id::{AssetId, NodeId},
@@ -26,17 +26,26 @@ use super::{
 
 /// How long a node may take to accept a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long a whole chunk may take, however steadily it trickles in. Four of [`CHUNK_BYTES_MAX`] at a time take 67 s over a
-/// link of 1 Mbit/s.
+/// How long a whole chunk may take, however steadily it trickles in. Four of [`CHUNK_BYTES_MAX`] at
+/// a time take 67 s over a link of 1 Mbit/s.
 const BODY_TIMEOUT: Duration = Duration::from_secs(90);
+/// How long a node may keep a reader waiting before another one is asked.
+const STALL_TIMEOUT: Duration = Duration::from_secs(5);
 /// Idle connections kept for each node.
 const IDLE_CONNECTIONS_MAX: usize = 16;
 /// How long they are kept: well below the time after which a node closes them.
 pub const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
-/// The sender's log index: garbage collection spares a chunk that somebody with a newer index has put.
+/// The sender's log index: garbage collection spares a chunk that somebody with a newer index has
+/// put.
 pub const INDEX_HEADER: &str = "vs-index";
 /// The node that the chunk is for. Another one may have its address by now.
 pub const NODE_HEADER: &str = "vs-node";
+/// 1 if the chunk replaces far more than it takes, so that a full disk should store it too.
+pub const FREES_SPACE_HEADER: &str = "vs-frees-space";
+
+/// Shorter chunks are hashed at once. For longer ones the change of thread is worth it, since
+/// several that arrive together are then hashed beside each other and beside the transfers.
+const INLINE_HASH_BYTES_MAX: usize = 64 << 10;
 
 type Body = Either<Full<Bytes>, Empty<Bytes>>;
 
@@ -64,6 +73,8 @@ pub struct PutHeaders {
     pub node: NodeId,
     /// The sender's log index.
     pub index: u64,
+    /// See [`FREES_SPACE_HEADER`].
+    pub frees_space: bool,
 }
 
 /// How a PUT ended. Both mean that the chunk is durable there.
@@ -77,6 +88,8 @@ pub enum PutStatus {
 #[derive(Clone, Debug)]
 pub struct ChunkClient {
     http: HttpClient<Connector, Body>,
+    /// How long a node may keep a reader of groups waiting before another one is asked.
+    pub(crate) stall_timeout: Duration,
 }
 
 impl Default for ChunkClient {
@@ -95,22 +108,29 @@ impl ChunkClient {
     #[must_use]
     pub fn with_local_address(ip: Option<IpAddr>) -> Self {
         let mut connector = HttpConnector::new();
-        // with one local address only that family of a name's addresses would be tried
+        // With a single local address, only that family of a name's addresses would be tried.
         match ip {
             Some(IpAddr::V4(ip)) => connector.set_local_addresses(ip, Ipv6Addr::UNSPECIFIED),
             Some(IpAddr::V6(ip)) => connector.set_local_addresses(Ipv4Addr::UNSPECIFIED, ip),
             None => {}
         }
+
         let http = HttpClient::builder(TokioExecutor::new())
             .pool_timer(TokioTimer::new())
             .pool_idle_timeout(IDLE_TIMEOUT)
             .pool_max_idle_per_host(IDLE_CONNECTIONS_MAX)
             .build(Connector::new(connector, CONNECT_TIMEOUT));
-        Self { http }
+        Self { http, stall_timeout: STALL_TIMEOUT }
     }
 
-    /// The verified bytes of a chunk. `stall` limits the wait for each piece of it. `on_progress` gets the number of bytes
-    /// received so far and the time to the first one.
+    /// The same client for a reader that gives up on a node after this long.
+    #[must_use]
+    pub fn with_stall_timeout(self, stall_timeout: Duration) -> Self {
+        Self { stall_timeout, ..self }
+    }
+
+    /// The verified bytes of a chunk. `stall` limits each wait for more bytes. `on_progress`
+    /// gets the number of bytes received so far and the time to the first one.
     ///
     /// # Errors
     /// When this node cannot deliver the chunk intact.
@@ -135,15 +155,18 @@ impl ChunkClient {
             }
             status => return Err(unavailable(addr, format!("answered {status}"))),
         }
+
         let first_byte = started.elapsed();
         let on_bytes = |bytes| on_progress(bytes, first_byte);
-        let bytes = read_body(response.into_body(), stall, BODY_TIMEOUT, on_bytes).await.map_err(
-            |error| match error {
-                BodyError::TooLong => ChunkError::Corrupt { addr: addr.to_owned(), hash },
-                error => unavailable(addr, error.to_string()),
-            },
-        )?;
-        if Hash::of(&bytes) == hash {
+        let bytes = match read_body(response.into_body(), stall, BODY_TIMEOUT, on_bytes).await {
+            Ok(bytes) => bytes,
+            Err(BodyError::TooLong) => {
+                return Err(ChunkError::Corrupt { addr: addr.to_owned(), hash });
+            }
+            Err(error) => return Err(unavailable(addr, error.to_string())),
+        };
+
+        if hash_of(bytes.clone()).await == hash {
             Ok(bytes)
         } else {
             Err(ChunkError::Corrupt { addr: addr.to_owned(), hash })
@@ -168,8 +191,11 @@ impl ChunkClient {
             .send(addr, Method::PUT, &chunk_path(asset, hash), Some(headers), body, deadline)
             .await?;
         let status = response.status();
-        // a connection is reused only after the whole response was read
+
+        // A connection is reused only after the whole response was read. The status alone tells the
+        // outcome, so an error here does not matter.
         let _ = timeout(deadline, response.into_body().collect()).await;
+
         match status {
             StatusCode::CREATED => Ok(PutStatus::Created),
             StatusCode::OK => Ok(PutStatus::AlreadyDurable),
@@ -217,16 +243,20 @@ impl ChunkClient {
         deadline: Duration,
     ) -> Result<Response<Incoming>, ChunkError> {
         let tls = Credentials::current();
-        // connections are pooled by scheme, so plain ones are left once a cluster has moved to TLS
+        // Connections are pooled by scheme, so plain ones are not reused after a move to TLS.
         let scheme = if tls.is_some() { "https" } else { "http" };
         let mut request = Request::builder().method(method).uri(format!("{scheme}://{addr}{path}"));
         if let Some(token) = tls.and_then(|tls| tls.authorization.clone()) {
             request = request.header(hyper::header::AUTHORIZATION, token);
         }
-        if let Some(PutHeaders { node, index }) = headers {
+        if let Some(PutHeaders { node, index, frees_space }) = headers {
             request = request.header(NODE_HEADER, node.0).header(INDEX_HEADER, index);
+            if frees_space {
+                request = request.header(FREES_SPACE_HEADER, 1);
+            }
         }
         let request = request.body(body).map_err(|error| unavailable(addr, error.to_string()))?;
+
         match timeout(deadline, self.http.request(request)).await {
             Ok(Ok(response)) => Ok(response),
             Ok(Err(error)) => Err(unavailable(addr, root_cause(&error))),
@@ -251,7 +281,8 @@ enum BodyError {
     Broken(String),
 }
 
-/// Reads a whole body. `stall` limits the wait for each piece, `limit` that for all of it; `on_bytes` gets the length so far.
+/// Reads a whole body. `stall` limits the wait for each frame, `limit` that for all of it;
+/// `on_bytes` gets the length so far.
 async fn read_body<B>(
     mut body: B,
     stall: Duration,
@@ -266,10 +297,8 @@ where
         while let Some(frame) =
             timeout(stall, body.frame()).await.map_err(|_| BodyError::Stalled)?
         {
-            let Ok(data) = frame.map_err(|error| BodyError::Broken(error.to_string()))?.into_data()
-            else {
-                continue;
-            };
+            let frame = frame.map_err(|error| BodyError::Broken(error.to_string()))?;
+            let Ok(data) = frame.into_data() else { continue };
             if bytes.len() + data.len() > CHUNK_BYTES_MAX {
                 return Err(BodyError::TooLong);
             }
@@ -279,6 +308,17 @@ where
         Ok(bytes.freeze())
     };
     timeout(limit, whole).await.unwrap_or(Err(BodyError::TooSlow))
+}
+
+/// The SHA-256 of a chunk, computed without blocking the threads that serve tasks.
+async fn hash_of(bytes: Bytes) -> Hash {
+    if bytes.len() <= INLINE_HASH_BYTES_MAX {
+        return Hash::of(&bytes);
+    }
+
+    // The task fails only while the runtime shuts down, which must not look like a wrong hash.
+    let moved = bytes.clone();
+    spawn_blocking(move || Hash::of(&moved)).await.unwrap_or_else(|_| Hash::of(&bytes))
 }
 
 fn no_body() -> Body {

@@ -1,5 +1,5 @@
-//! Connections to nodes. They are TCP or TLS, unless something stands in their way: in a node of `vsd dev` that is
-//! [`testing::faulty_link`](crate::testing::faulty_link), which delays, loses and holds back data.
+//! Connections to nodes, over TCP or TLS. In a node of `vsd dev` they pass through
+//! [`faulty_link`](crate::faulty_link), which delays, loses and holds back data.
 
 use std::{
     fmt,
@@ -40,14 +40,35 @@ pub fn inject_link_faults(proxy: Arc<dyn LinkProxy>) {
     let _ = LINK_PROXY.set(proxy);
 }
 
-/// Plain, encrypted or proxied.
+/// The address that this process advertises, and the one at which it reaches itself.
+static OWN_ADDRS: OnceLock<(String, Uri)> = OnceLock::new();
+
+/// For a node: its later connections to `advertised` go to `local`. Behind a router without hairpin
+/// NAT it cannot reach itself at the address that others use. Only the first call counts.
+pub fn reach_self_at(advertised: String, local: SocketAddr) {
+    if let Ok(local) = format!("http://{local}").parse() {
+        let _ = OWN_ADDRS.set((advertised, local));
+    }
+}
+
+/// The address to connect to: `uri`, unless that is this node's own advertised address.
+fn dialed_uri(uri: Uri) -> Uri {
+    let is_own =
+        |advertised: &str| uri.authority().is_some_and(|authority| authority == advertised);
+    match OWN_ADDRS.get() {
+        Some((advertised, local)) if is_own(advertised) => local.clone(),
+        _ => uri,
+    }
+}
+
+/// A byte stream to a node: TCP or TLS, direct or through the [`LinkProxy`].
 pub trait Stream: AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin {}
 
 impl<S: AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin> Stream for S {}
 
 pub type NodeStream = Box<dyn Stream>;
 
-/// Sends the preface over a new connection, and encrypts what follows if there are credentials.
+/// Sends the preface over a new connection, and then starts TLS if there are credentials.
 ///
 /// # Errors
 /// When it breaks, or the handshake fails.
@@ -153,17 +174,23 @@ impl Service<Uri> for Connector {
     }
 
     fn call(&mut self, uri: Uri) -> Connecting {
+        let uri = dialed_uri(uri);
         let peer = uri.authority().and_then(|authority| authority.as_str().parse().ok());
-        let (connecting, limit) = (self.http.call(uri), self.timeout);
+        let connecting = self.http.call(uri);
+        let limit = self.timeout;
+
         Box::pin(async move {
             if let Some(peer) = peer {
                 let waited = tokio::time::timeout(limit, wait_until_reachable(peer)).await;
                 waited.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))?;
             }
-            let (stream, tls) = (connecting.await?.into_inner(), Credentials::current());
+
+            let stream = connecting.await?.into_inner();
+            let tls = Credentials::current();
             let opened =
                 tokio::time::timeout(limit, open_stream(stream, &[], tls.as_deref())).await;
-            Ok(Pooled(TokioIo::new(opened.map_err(io::Error::from)??)))
+            let stream = opened.map_err(io::Error::from)??;
+            Ok(Pooled(TokioIo::new(stream)))
         })
     }
 }

@@ -1,8 +1,8 @@
-//! A client for the whole cluster: any node answers any call, and when one fails, the call is retried on another one as
-//! [`retry`](super::retry) decides.
+//! A client for the whole cluster: any node answers any call, and when one fails, the call is
+//! retried on another one as [`retry`](super::retry) decides.
 
 use std::{
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
 
@@ -11,6 +11,7 @@ use tonic::{Response, Status};
 use tracing::debug;
 use vs_core::{
     error::{ErrorCode, Failure},
+    sync::lock,
     unit::human_duration,
 };
 use vs_wire::{CallId, failure_from_status, is_from_node, leader_from_status};
@@ -20,7 +21,8 @@ use super::{
     retry::{CallError, RetryAction, RetryState},
 };
 
-/// A node that does not answer a call for this long counts as frozen if there is another one to ask.
+/// A node that does not answer a call for this long counts as frozen if there is another one to
+/// ask.
 pub const NODE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the next nodes may take to accept a connection.
 const RECONNECT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -55,8 +57,9 @@ pub(crate) struct CallOptions {
 }
 
 impl CallOptions {
+    /// For a call that may take `limit` in all, retries included.
     pub(crate) fn with_timeout(limit: Duration) -> Self {
-        // people may type limits beyond the range of the clock
+        // A user may give a limit beyond the range of the clock.
         let now = Instant::now();
         let deadline = now.checked_add(limit).unwrap_or(now + Duration::from_secs(86_400));
         Self { first_node: None, call_id: None, deadline, node_timeout: NODE_TIMEOUT }
@@ -134,7 +137,8 @@ impl FailoverClient {
     /// Makes a call that changes nothing, on another node if one cannot answer.
     ///
     /// # Errors
-    /// The server's. `NoQuorum` at once if all reachable nodes report it, otherwise the last failure when time is up.
+    /// The server's. `NoQuorum` at once if all reachable nodes report it, otherwise the last
+    /// failure when time is up.
     pub async fn query<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
         &self,
         limit: Duration,
@@ -161,6 +165,7 @@ impl FailoverClient {
         self.call_with_retry(CallOptions::without_node_timeout(limit), request, ask).await
     }
 
+    /// Makes a call, and retries it as [`RetryState`] decides until it succeeds or time is up.
     pub(crate) async fn call_with_retry<
         Q: Clone,
         T,
@@ -178,9 +183,11 @@ impl FailoverClient {
         let mut retry = RetryState::new(&self.endpoints());
         let mut failures =
             CallFailures { is_write: call.call_id.is_some(), ..CallFailures::default() };
+
         loop {
-            let others = retry.has_others(client.addr());
-            let limit = if others { call.left().min(call.node_timeout) } else { call.left() };
+            // The only node gets all the time that is left, because there is no other one to ask.
+            let has_others = retry.has_others(client.addr());
+            let limit = if has_others { call.left().min(call.node_timeout) } else { call.left() };
             let (error, leader) =
                 match timeout(limit, ask(client.with_call_id(call.call_id), request.clone())).await
                 {
@@ -192,6 +199,8 @@ impl FailoverClient {
                     Err(_) => (failures.timed_out(limit), None),
                 };
             debug!(addr = client.addr(), ?error, "call failed");
+
+            // Find the connection for the next attempt.
             let mut next =
                 retry.on_failure(client.addr(), error, leader.as_deref(), rand::random());
             client = loop {
@@ -205,6 +214,7 @@ impl FailoverClient {
                     return Err(failures.last());
                 }
                 sleep(wait).await;
+
                 let Some(addrs) = addrs else { break client };
                 match Client::connect(&addrs, call.left().min(RECONNECT_TIMEOUT)).await {
                     Ok(other) => break other,
@@ -226,7 +236,7 @@ impl FailoverClient {
     }
 
     fn lock<T>(&self, act: impl FnOnce(&mut Inner) -> T) -> T {
-        act(&mut self.inner.lock().unwrap_or_else(PoisonError::into_inner))
+        act(&mut lock(&self.inner))
     }
 }
 
@@ -248,12 +258,14 @@ impl CallFailures {
             ErrorCode::Unreachable => CallError::Disconnected,
             code => CallError::Answered(code),
         };
-        // a node of the right cluster says more than one of another
+
+        // `NoQuorum` from the right cluster explains more than a refusal by another cluster.
         if error.is_outside_quorum()
             && (self.no_quorum.is_none() || failure.code == ErrorCode::NoQuorum)
         {
             self.no_quorum = Some(failure.clone());
         }
+
         self.may_have_applied |= error.may_have_applied();
         self.last = Some(failure);
         error
@@ -270,7 +282,7 @@ impl CallFailures {
     }
 
     fn unreachable(&mut self, failure: Failure) {
-        // an answer says more than that others cannot be reached
+        // Keep an earlier answer: it explains more than that other nodes cannot be reached.
         if self.last.as_ref().is_none_or(|last| last.code == ErrorCode::Unreachable) {
             self.last = Some(failure);
         }
@@ -279,7 +291,7 @@ impl CallFailures {
     fn last(self) -> Failure {
         let failure =
             self.last.unwrap_or_else(|| Failure::new(ErrorCode::Timeout, "deadline exceeded"));
-        // attempts share their id, so a definite answer to the last one holds for all
+        // All attempts have the same call id, so a definite answer to the last holds for all.
         let is_unknown = self.is_write && self.may_have_applied && failure.code.is_retryable();
         with_unknown_outcome(failure, is_unknown)
     }

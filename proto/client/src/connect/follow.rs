@@ -19,26 +19,23 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const RECONNECT_DELAY: Duration = Duration::from_millis(250);
 
-/// Calls `on_state` with every state, and with a failure whenever a stream ends, until it breaks off. The next stream is from
-/// another node if there is one.
+/// Calls `on_state` with every state, and with a failure whenever a stream ends, until it returns
+/// `Break`. The next stream is from another node if there is one.
 pub async fn watch_cluster(
     cluster: &FailoverClient,
     mut on_state: impl FnMut(Result<ClusterState, Failure>) -> ControlFlow<()>,
 ) {
     let mut last: Option<String> = None;
     loop {
-        let ended = match Client::connect(
-            &rotate_past(cluster.endpoints(), last.as_deref()),
-            CONNECT_TIMEOUT,
-        )
-        .await
-        {
+        let endpoints = rotate_past(cluster.endpoints(), last.as_deref());
+        let ended = match Client::connect(&endpoints, CONNECT_TIMEOUT).await {
             Ok(client) => {
                 last = Some(client.addr().to_owned());
                 stream(&client, &mut on_state).await
             }
             Err(failure) => ControlFlow::Continue(failure),
         };
+
         match ended {
             ControlFlow::Break(()) => return,
             ControlFlow::Continue(failure) => {
@@ -61,6 +58,7 @@ async fn stream(
         Ok(states) => states,
         Err(failure) => return ControlFlow::Continue(failure),
     };
+
     loop {
         let lost = |why: &str| {
             let what = format!("lost the cluster state stream from {}", client.addr());

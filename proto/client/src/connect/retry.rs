@@ -1,8 +1,10 @@
-//! Decides which node to call next, after how long, and when to give up. It has no clock, random numbers or sockets of its own.
+//! Decides which node to call next, after how long, and when to give up. It has no clock, random
+//! numbers or sockets of its own.
 //!
 //! Invariants:
 //! - Only transient errors are retried: a broken connection, a timeout, and answers that say so.
-//! - A round asks every known endpoint. The one that failed is asked twice, unless it timed out or has no quorum.
+//! - A round asks every known endpoint. The one that failed is asked twice, unless it timed out or
+//!   has no quorum.
 //! - `NoQuorum` and `OtherCluster` are final when all reachable endpoints report one of them.
 
 use std::time::Duration;
@@ -96,7 +98,8 @@ impl RetryState {
         self.endpoints.iter().any(|endpoint| endpoint.addr != addr)
     }
 
-    /// After a call to `addr` failed. `leader` is the address in the answer, if any; `jitter` is random, from 0 to 1.
+    /// After a call to `addr` failed. `leader` is the address in the answer, if any; `jitter` is
+    /// random, from 0 to 1.
     pub fn on_failure(
         &mut self,
         addr: &str,
@@ -109,11 +112,14 @@ impl RetryState {
         if !error.is_transient() && !error.is_outside_quorum() {
             return RetryAction::GiveUp;
         }
+
+        // Go to the leader that the answer names, unless it has failed in this round too.
         if let Some(leader) = leader.filter(|leader| *leader != addr)
             && self.endpoint(leader).last_error.is_none()
         {
             return RetryAction::AnyNode { addrs: vec![leader.to_owned()], wait: Duration::ZERO };
         }
+
         let ask_again = error != CallError::TimedOut && !error.is_outside_quorum();
         if ask_again && earlier.is_none() {
             return RetryAction::SameNode { wait: self.wait(jitter) };
@@ -135,6 +141,7 @@ impl RetryState {
         if !addrs.is_empty() {
             return RetryAction::AnyNode { addrs, wait: Duration::ZERO };
         }
+
         let no_quorum = |error: Option<CallError>| error.is_some_and(CallError::is_outside_quorum);
         let is_unreachable = |error: Option<CallError>| {
             matches!(error, Some(CallError::Disconnected | CallError::TimedOut))
@@ -145,7 +152,11 @@ impl RetryState {
         {
             return RetryAction::NoQuorum;
         }
-        self.endpoints.iter_mut().for_each(|endpoint| endpoint.last_error = None);
+
+        // Every endpoint has failed, so a new round starts after a wait.
+        for endpoint in &mut self.endpoints {
+            endpoint.last_error = None;
+        }
         let addrs = self.endpoints.iter().map(|endpoint| endpoint.addr.clone()).collect();
         RetryAction::AnyNode { addrs, wait: self.wait(jitter) }
     }
@@ -157,6 +168,7 @@ impl RetryState {
         full.mul_f64(0.5 + jitter.clamp(0.0, 1.0) / 2.0)
     }
 
+    /// The entry of an address, which is added if it is new.
     fn endpoint(&mut self, addr: &str) -> &mut Endpoint {
         let at =
             self.endpoints.iter().position(|endpoint| endpoint.addr == addr).unwrap_or_else(|| {

@@ -1,7 +1,9 @@
-//! A client session numbers its changes, so that one with an unknown outcome can be retried and is applied once (CON-3).
+//! A client session numbers its changes, so that one with an unknown outcome can be retried and is
+//! applied once (CON-3).
 //!
 //! Invariants:
-//! - Calls go one at a time. A retry has the number of the first attempt, whichever node it goes to.
+//! - Calls go one at a time. A retry has the number of the first attempt, whichever node it goes
+//!   to.
 //! - The session is opened before its first change, and never if there is none.
 
 use std::time::Duration;
@@ -36,7 +38,8 @@ impl ClientSession {
         Self { cluster, id: Uuid::new_v4(), last_seq: Mutex::new(None) }
     }
 
-    /// Makes a change, and retries it with the same number until its outcome is known or time is up.
+    /// Makes a change, and retries it with the same number until its outcome is known or time is
+    /// up.
     ///
     /// # Errors
     /// As for [`FailoverClient::query`]. If the change may have taken effect, the failure says so.
@@ -91,21 +94,23 @@ impl ClientSession {
         request: Q,
         ask: impl Fn(Client, Q) -> F,
     ) -> Result<CallResponse<T>, Failure> {
-        // held until the answer, because the cluster remembers only the answer to the last number
+        // The lock is held until the answer, because the cluster remembers only the answer to the
+        // last number.
         let mut last = self.last_seq.lock().await;
-        let seq = match *last {
+        let previous = match *last {
             Some(seq) => seq,
             None => self.open(call.clone()).await?,
-        } + 1;
+        };
+        let seq = previous + 1;
         *last = Some(seq);
+
         let call_id = Some(CallId { client: self.id, seq });
         self.cluster.call_with_retry(CallOptions { call_id, ..call }, request, ask).await
     }
 
     async fn open(&self, call: CallOptions) -> Result<u64, Failure> {
         let request = v1::OpenClientRequest { client: self.id.to_string() };
-        let open =
-            |client: Client, request| async move { client.meta().open_client(request).await };
+        let open = crate::rpc!(meta.open_client);
         let seq = self.cluster.call_with_retry(call, request, open).await?.value.seq;
         debug!(client = %self.id, "session open");
         Ok(seq)
@@ -117,8 +122,7 @@ impl ClientSession {
             return;
         }
         let request = v1::CloseClientRequest { client: self.id.to_string() };
-        let close =
-            |client: Client, request| async move { client.meta().close_client(request).await };
+        let close = crate::rpc!(meta.close_client);
         if let Err(failure) = self.cluster.query(CLOSE_TIMEOUT, request, close).await {
             debug!(what = failure.what, "cannot close the session; it will expire");
         }

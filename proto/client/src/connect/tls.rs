@@ -1,11 +1,12 @@
-//! Whom this process trusts, and who it says it is. A process talks to one cluster, so all its connections share that.
+//! The TLS credentials of this process: the authority that it trusts, and its token or certificate.
+//! A process talks to one cluster, so all its connections share them.
 //!
-//! A node sends its certificate and that of the cluster's authority, which clients know by its SHA-256. Names and addresses of
-//! machines play no part, so they can change.
+//! A node sends its certificate and that of the cluster's authority, which clients know by its
+//! SHA-256. Names and addresses of machines play no part, so they can change.
 
 use std::{
     io,
-    sync::{Arc, LazyLock, OnceLock, PoisonError, RwLock},
+    sync::{Arc, LazyLock, OnceLock, RwLock},
     time::Duration,
 };
 
@@ -30,11 +31,13 @@ use tokio_rustls::{TlsConnector, client::TlsStream};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
+    sync::{read_lock, write_lock},
     token::Token,
     unit::human_duration,
 };
 
-/// What clients of V-Stack ask for, so that a node shows them the cluster's certificate and not a public one.
+/// The server name that clients of V-Stack ask for, so that a node shows them the cluster's
+/// certificate and not a public one.
 pub const CLUSTER_NAME: &str = "cluster.v-stack.invalid";
 
 /// The one cryptography provider. It is always passed explicitly.
@@ -44,6 +47,7 @@ pub static PROVIDER: LazyLock<Arc<CryptoProvider>> =
 
 static CREDENTIALS: RwLock<Option<Arc<Credentials>>> = RwLock::new(None);
 
+/// What is needed to open a TLS connection to a node and to authenticate there.
 #[derive(Debug)]
 pub struct Credentials {
     config: Arc<ClientConfig>,
@@ -51,27 +55,24 @@ pub struct Credentials {
 }
 
 impl Credentials {
+    /// For a client that trusts the authority with this hash, and sends the token if it has one.
     #[must_use]
     pub fn of_client(authority: Hash, token: Option<&Token>) -> Self {
         let mut authorization = token
             .and_then(|token| HeaderValue::try_from(format!("Bearer {}", token.reveal())).ok());
-        authorization.iter_mut().for_each(|value| value.set_sensitive(true));
-        Self {
-            authorization,
-            ..Self::new(
-                Arc::new(PinnedAuthority { hash: authority.into(), checks_dates: true }),
-                None,
-            )
+        if let Some(value) = &mut authorization {
+            value.set_sensitive(true);
         }
+
+        let verifier = Arc::new(PinnedAuthority { hash: authority.into(), checks_dates: true });
+        Self { authorization, ..Self::new(verifier, None) }
     }
 
     /// Nodes ignore the dates of certificates: a wrong clock must not split a cluster (TIME-1).
     #[must_use]
     pub fn of_node(authority: Hash, certificate: Option<Arc<CertifiedKey>>) -> Self {
-        Self::new(
-            Arc::new(PinnedAuthority { hash: authority.into(), checks_dates: false }),
-            certificate,
-        )
+        let verifier = Arc::new(PinnedAuthority { hash: authority.into(), checks_dates: false });
+        Self::new(verifier, certificate)
     }
 
     fn new(verifier: Arc<PinnedAuthority>, certificate: Option<Arc<CertifiedKey>>) -> Self {
@@ -87,37 +88,38 @@ impl Credentials {
             }
             None => builder.with_no_client_auth(),
         };
-        // all nodes have one name, and none knows the sessions of another
+
+        // All nodes have the same name, and none can resume the sessions of another.
         config.resumption = Resumption::disabled();
         Self { config: Arc::new(config), authorization: None }
     }
 
     /// All later connections of this process use them.
     pub fn install(self) {
-        *CREDENTIALS.write().unwrap_or_else(PoisonError::into_inner) = Some(Arc::new(self));
+        *write_lock(&CREDENTIALS) = Some(Arc::new(self));
     }
 
     /// None while connections are plain.
     #[must_use]
     pub fn current() -> Option<Arc<Self>> {
-        CREDENTIALS.read().unwrap_or_else(PoisonError::into_inner).clone()
+        read_lock(&CREDENTIALS).clone()
     }
 
+    /// Makes the TLS handshake over `stream`.
+    ///
     /// # Errors
-    /// When the handshake fails. [`distrust_in`] tells whether that is for the server's certificate.
+    /// When the handshake fails. [`distrust_in`] tells whether that is for the server's
+    /// certificate.
     pub async fn connect<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         stream: S,
     ) -> io::Result<TlsStream<S>> {
         let name = ServerName::try_from(CLUSTER_NAME).expect("it is a DNS name");
-        Box::pin(TlsConnector::from(self.config.clone()).connect(name, stream)).await.map_err(
-            |error| {
-                error
-                    .get_ref()
-                    .and_then(|cause| explain(cause.downcast_ref()?))
-                    .map_or(error, io::Error::other)
-            },
-        )
+        let handshake = Box::pin(TlsConnector::from(self.config.clone()).connect(name, stream));
+        handshake.await.map_err(|error| {
+            let distrust = error.get_ref().and_then(|cause| explain(cause.downcast_ref()?));
+            distrust.map_or(error, io::Error::other)
+        })
     }
 }
 
@@ -144,24 +146,38 @@ pub fn distrust_in(error: &(dyn std::error::Error + 'static)) -> Option<Failure>
     causes.find_map(|cause| cause.downcast_ref::<io::Error>()?.get_ref()?.downcast_ref().cloned())
 }
 
+/// The failure to report if a handshake error means that the server cannot be trusted.
 fn explain(error: &rustls::Error) -> Option<Failure> {
     let untrusted = |what: &str| Failure::new(ErrorCode::Untrusted, what);
     let dated = |what, a: &UnixTime, b: &UnixTime| {
         let off = human_duration(Duration::from_secs(a.as_secs().abs_diff(b.as_secs())));
         untrusted(what)
-            .because(format!("by {off}; nodes renew theirs daily, so this machine's clock or the server's is wrong"))
+            .because(format!(
+                "by {off}; nodes renew theirs daily, so this machine's clock or the server's is \
+                 wrong"
+            ))
             .hint("compare `date -u` on both; `timedatectl set-ntp true` sets a clock")
     };
+
     Some(match error {
         rustls::Error::InvalidCertificate(CertificateError::ExpiredContext { time, not_after }) => {
             dated("the certificate of the server has expired", time, not_after)
         }
-        rustls::Error::InvalidCertificate(CertificateError::NotValidYetContext { time, not_before }) => {
-            dated("the certificate of the server is not valid yet", time, not_before)
+        rustls::Error::InvalidCertificate(CertificateError::NotValidYetContext {
+            time,
+            not_before,
+        }) => dated("the certificate of the server is not valid yet", time, not_before),
+        rustls::Error::InvalidCertificate(_) => {
+            untrusted("the server is not of the expected cluster")
+                .because(
+                    "its certificate authority is not that of the token or context; no secret was \
+                     sent",
+                )
+                .hint(
+                    "use a token of this cluster; if its authority was replaced on purpose: \
+                     `vsctl context accept`",
+                )
         }
-        rustls::Error::InvalidCertificate(_) => untrusted("the server is not of the expected cluster")
-            .because("its certificate authority is not that of the token or context; no secret was sent")
-            .hint("use a token of this cluster; if its authority was replaced on purpose: `vsctl context accept`"),
         rustls::Error::InvalidMessage(_) => untrusted("the server does not speak TLS")
             .because("a library without accounts needs no token; no secret was sent")
             .hint("check the address; `vsctl cluster secure` gives a library accounts"),
@@ -186,6 +202,7 @@ pub fn ignoring_dates<T>(
     }
 }
 
+/// Accepts a server whose certificate is signed by the one authority with this hash.
 #[derive(Debug)]
 struct PinnedAuthority {
     /// If it is empty, the first authority that is shown.
@@ -206,12 +223,17 @@ impl ServerCertVerifier for PinnedAuthority {
             chain.last().filter(|last| *self.hash.get_or_init(|| Hash::of(last)) == Hash::of(last));
         let mut roots = RootCertStore::empty();
         roots.add(authority.ok_or(CertificateError::UnknownIssuer)?.clone())?;
-        let (node, algorithms) =
-            (ParsedCertificate::try_from(node)?, PROVIDER.signature_verification_algorithms.all);
+
+        let node = ParsedCertificate::try_from(node)?;
+        let algorithms = PROVIDER.signature_verification_algorithms.all;
         let verify =
             |at| verify_server_cert_signed_by_trust_anchor(&node, &roots, &[], at, algorithms);
-        if self.checks_dates { verify(now) } else { ignoring_dates(now, verify) }
-            .map(|()| ServerCertVerified::assertion())
+        if self.checks_dates {
+            verify(now)?;
+        } else {
+            ignoring_dates(now, verify)?;
+        }
+        Ok(ServerCertVerified::assertion())
     }
 
     fn verify_tls12_signature(

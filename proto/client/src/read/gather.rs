@@ -21,8 +21,6 @@ use crate::connect::{
     chunk::{ChunkClient, ChunkError},
 };
 
-/// How long a node may keep a reader waiting before another one is asked.
-pub const STALL_TIMEOUT: Duration = Duration::from_secs(5);
 /// Most reports of corrupt copies at a time. Scrubbing or later readers find the others.
 const REPORTS_MAX: usize = 4;
 const REPORT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -81,7 +79,7 @@ pub async fn fetch_chunk(
     asset: AssetId,
     chunk: ChunkHash,
 ) -> Result<Bytes, FetchError> {
-    chunks.get(addr, asset, chunk, STALL_TIMEOUT, |_, _| {}).await.map_err(|error| {
+    chunks.get(addr, asset, chunk, chunks.stall_timeout, |_, _| {}).await.map_err(|error| {
         debug!(%error, "chunk fetch failed, trying another node");
         let text = error.to_string();
         match error {
@@ -94,10 +92,12 @@ pub async fn fetch_chunk(
     })
 }
 
-/// Makes a node verify its copy of a chunk in the background, so that it lists a corrupt one as damaged. This may fail.
+/// Makes a node verify its copy of a chunk in the background, so that it lists a corrupt one as
+/// damaged. This may fail.
 pub fn report_corrupt(addr: String, asset: AssetId, hash: ChunkHash) {
     static REPORTS: Semaphore = Semaphore::const_new(REPORTS_MAX);
     let Ok(permit) = REPORTS.try_acquire() else { return };
+
     tokio::spawn(async move {
         let _permit = permit;
         let verify = async {
@@ -108,6 +108,7 @@ pub fn report_corrupt(addr: String, asset: AssetId, hash: ChunkHash) {
             verified.message().await.ok()?
         };
         let verified = timeout(REPORT_TIMEOUT, verify).await.ok().flatten();
-        debug!(addr, %hash, state = ?verified.map(|chunk| chunk.state()), "reported a corrupt copy");
+        let state = verified.map(|chunk| chunk.state());
+        debug!(addr, %hash, ?state, "reported a corrupt copy");
     });
 }

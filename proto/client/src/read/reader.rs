@@ -1,16 +1,18 @@
 //! Reads a video while the cluster moves its chunks or changes its redundancy.
 //!
-//! A [`VideoManifest`] is true when it is loaded. A change of scheme removes the parts of the old version at once, and data
-//! moves to epochs and nodes that the manifest does not list. So when a part or a chunk cannot be read, the reader loads the
-//! manifest again and retries with it.
+//! A [`VideoManifest`] is true when it is loaded. A change of scheme removes the parts of the old
+//! version at once, and data moves to epochs and nodes that the manifest does not list. So when a
+//! part or a chunk cannot be read, the reader loads the manifest again and retries with it.
 //!
 //! Invariants:
-//! - A failed read costs at most one load and one retry, and is reported if there is no newer manifest.
-//! - A manifest is only replaced by a newer one of the same asset, with the same bytes in the same segments.
+//! - A failed read costs at most one load and one retry, and is reported if there is no newer
+//!   manifest.
+//! - A manifest is only replaced by a newer one of the same asset.
+//! - Parts of a track are read only while it has the bytes and the segments that it had at first.
 
 use std::{
     collections::HashMap,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex},
     time::Duration,
 };
 
@@ -19,6 +21,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{Epoch, NodeId},
     manifest::{ChunkRef, Part, PartRef, Track, TrackKind},
+    sync::lock,
 };
 
 use super::video::VideoManifest;
@@ -31,6 +34,8 @@ const RELOAD_TIMEOUT: Duration = Duration::from_secs(10);
 #[derive(Debug)]
 pub struct VideoReader {
     manifest: Mutex<Arc<VideoManifest>>,
+    /// The manifest that the reader was made with.
+    first: Arc<VideoManifest>,
     /// Whether the manifest may come from a stale read.
     stale: bool,
     /// Held while the manifest is loaded, so that readers who fail together load it once.
@@ -40,8 +45,10 @@ pub struct VideoReader {
 impl VideoReader {
     #[must_use]
     pub fn new(manifest: VideoManifest, stale: bool) -> Self {
+        let first = Arc::new(manifest);
         Self {
-            manifest: Mutex::new(Arc::new(manifest)),
+            manifest: Mutex::new(first.clone()),
+            first,
             stale,
             loading: tokio::sync::Mutex::new(()),
         }
@@ -50,19 +57,19 @@ impl VideoReader {
     /// The newest known manifest.
     #[must_use]
     pub fn manifest(&self) -> Arc<VideoManifest> {
-        self.manifest.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        lock(&self.manifest).clone()
     }
 
     /// Part `no` of a track.
     ///
     /// # Errors
-    /// As for [`VideoManifest::part`].
+    /// As for [`VideoManifest::part`], and `Conflict` when the track was made anew meanwhile.
     pub async fn part(&self, track: &str, no: u32) -> Result<Part, Failure> {
         let manifest = self.manifest();
-        match part(&manifest, track, no).await {
+        match self.part_in(&manifest, track, no).await {
             Err(failure) if failure.code == ErrorCode::NotFound => {
                 match self.newer_than(&manifest).await {
-                    Some(newer) => part(&newer, track, no).await,
+                    Some(newer) => self.part_in(&newer, track, no).await,
                     None => Err(failure),
                 }
             }
@@ -85,6 +92,7 @@ impl VideoReader {
             Err(failure) => failure,
             read => return read,
         };
+
         let newer = self.newer_than(&manifest).await;
         let newest = newer.as_ref().unwrap_or(&manifest);
         if has_part(newest, of) {
@@ -93,7 +101,9 @@ impl VideoReader {
                 None => Err(failure),
             };
         }
-        match part(newest, &of.track, of.index).await {
+
+        // The part is of an earlier version. Its successor serves if it has the same segments.
+        match self.part_in(newest, &of.track, of.index).await {
             Ok(renewed) if renewed.segments == of.segments => {
                 newest.chunk(chunks, &renewed, chunk).await
             }
@@ -113,11 +123,14 @@ impl VideoReader {
         self.replace_if_newer(loaded)
     }
 
+    /// A manifest that places chunks differently from `known`, if there is one.
     async fn newer_than(&self, known: &Arc<VideoManifest>) -> Option<Arc<VideoManifest>> {
         let _guard = self.loading.lock().await;
+        // Another reader may have loaded it while this one waited for the lock.
         if placement_differs(&self.manifest(), known) {
             return Some(self.manifest());
         }
+
         let loaded = match known.reload(self.stale, RELOAD_TIMEOUT).await {
             Err(_) if !self.stale => known.reload(true, RELOAD_TIMEOUT).await,
             loaded => loaded,
@@ -125,31 +138,41 @@ impl VideoReader {
         self.replace_if_newer(loaded.ok()?).filter(|current| placement_differs(current, known))
     }
 
-    /// Replaces the manifest, unless the loaded one is older or of other bytes.
+    /// Replaces the manifest, unless the loaded one is older or of another asset.
     fn replace_if_newer(&self, loaded: VideoManifest) -> Option<Arc<VideoManifest>> {
-        let mut current = self.manifest.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut current = lock(&self.manifest);
         let is_older =
             loaded.version < current.version || newest_epoch(&loaded) < newest_epoch(&current);
-        if is_older || !has_same_bytes(&loaded, &current) {
+        if is_older || loaded.asset != current.asset {
             return None;
         }
         *current = Arc::new(loaded);
         Some(current.clone())
     }
-}
 
-async fn part(manifest: &VideoManifest, track: &str, no: u32) -> Result<Part, Failure> {
-    let found = manifest
-        .track(track)
-        .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no track `{track}`")))?;
-    manifest.part(found, no).await
+    async fn part_in(
+        &self,
+        manifest: &VideoManifest,
+        name: &str,
+        no: u32,
+    ) -> Result<Part, Failure> {
+        let track = manifest
+            .any_track(name)
+            .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no track `{name}`")))?;
+
+        if self.first.any_track(name).is_some_and(|first| !can_continue(first, track)) {
+            let what = format!("track {name} was made anew while it was read");
+            return Err(Failure::new(ErrorCode::Conflict, what).hint("run the command again"));
+        }
+        manifest.part(track, no).await
+    }
 }
 
 /// Whether the manifest has this very part, and not one of another version.
 fn has_part(manifest: &VideoManifest, part: &Part) -> bool {
     let named =
         |track: &Track| track.parts.get(usize::try_from(part.index).ok()?).map(|named| named.hash);
-    manifest.track(&part.track).and_then(named) == Some(part.encode().1)
+    manifest.any_track(&part.track).and_then(named) == Some(part.encode().1)
 }
 
 fn newest_epoch(manifest: &VideoManifest) -> Option<Epoch> {
@@ -171,19 +194,15 @@ fn placement_differs(a: &VideoManifest, b: &VideoManifest) -> bool {
     a.version != b.version || epochs(a) != epochs(b) || addrs(a) != addrs(b)
 }
 
-/// Tracks may come and go, but none has changed.
-fn has_same_bytes(a: &VideoManifest, b: &VideoManifest) -> bool {
+/// Whether somebody who has begun to read the track `first` may go on with `now`.
+fn can_continue(first: &Track, now: &Track) -> bool {
+    // Subtitles and posters may change: they are one segment, so no reader mixes two versions.
+    if matches!(now.kind, TrackKind::Subtitle | TrackKind::Poster) {
+        return true;
+    }
+
     let shape = |part: &PartRef| (part.first_segment, part.segments);
-    let same = |a: &Track, b: &Track| {
-        a.sha256 == b.sha256
-            && a.bytes == b.bytes
-            && a.parts.iter().map(shape).eq(b.parts.iter().map(shape))
-    };
-    // subtitles and posters are one segment, so no reader mixes two of them
-    let mut long = b
-        .tracks
-        .iter()
-        .filter(|track| !matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
-    a.asset == b.asset
-        && long.all(|track| a.track(&track.name).is_none_or(|other| same(other, track)))
+    first.sha256 == now.sha256
+        && first.bytes == now.bytes
+        && first.parts.iter().map(shape).eq(now.parts.iter().map(shape))
 }

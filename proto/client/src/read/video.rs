@@ -1,27 +1,73 @@
 //! The manifest of a video: its tracks, its parts, and which nodes have its chunks.
 
 use std::{
-    collections::HashMap,
-    sync::{Arc, Mutex, PoisonError},
+    collections::{BTreeMap, HashMap},
+    fmt::Debug,
+    sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
 
 use bytes::Bytes;
+use futures::{FutureExt, future::BoxFuture};
+use tokio::sync::OnceCell;
 use vs_core::{
+    derived::rebuild::{DerivedOriginal, StoredChunks},
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{AssetId, NodeId, Version, VideoId},
     layout::{Layout, Scheme},
     manifest::{ChunkRef, Part, PartRef, Track},
-    read::{ReadContext, ReadPlan},
+    read::{
+        ReadContext, ReadPlan,
+        chunk_list::{ChunkList, ListedChunk},
+    },
+    state::NodeState,
+    sync::lock,
 };
 use vs_wire::v1;
 
-use super::gather::read_group;
+use super::{derived::OriginalRebuilder, gather::read_group};
 use crate::connect::{channel::Client, chunk::ChunkClient, failover::FailoverClient};
 
 /// How long a node that did not answer is asked last.
 const UNRESPONSIVE_FOR: Duration = Duration::from_secs(30);
+
+/// Where manifests and their parts come from: the cluster over gRPC, or the node that this runs in.
+pub trait ManifestSource: Debug + Send + Sync {
+    /// As the RPC `GetManifest`.
+    fn load_manifest(
+        &self,
+        request: v1::GetManifestRequest,
+        deadline: Duration,
+    ) -> BoxFuture<'_, Result<v1::Manifest, Failure>>;
+
+    /// As the RPC `GetPart`.
+    fn load_part(
+        &self,
+        request: v1::GetPartRequest,
+        deadline: Duration,
+    ) -> BoxFuture<'_, Result<Vec<u8>, Failure>>;
+}
+
+impl ManifestSource for FailoverClient {
+    fn load_manifest(
+        &self,
+        request: v1::GetManifestRequest,
+        deadline: Duration,
+    ) -> BoxFuture<'_, Result<v1::Manifest, Failure>> {
+        let ask = crate::rpc!(meta.get_manifest);
+        Box::pin(async move { Ok(self.query(deadline, request, ask).await?.value) })
+    }
+
+    fn load_part(
+        &self,
+        request: v1::GetPartRequest,
+        deadline: Duration,
+    ) -> BoxFuture<'_, Result<Vec<u8>, Failure>> {
+        let ask = crate::rpc!(meta.get_part);
+        Box::pin(async move { Ok(self.query(deadline, request, ask).await?.value.part) })
+    }
+}
 
 /// The manifest of one video. Parts are read when they are needed.
 #[derive(Clone, Debug)]
@@ -32,15 +78,32 @@ pub struct VideoManifest {
     pub version: Version,
     pub scheme: Scheme,
     pub tracks: Vec<Track>,
+    /// Tracks that are stored only for a derived original.
+    pub hidden: Vec<Track>,
+    pub chapters: Vec<v1::Chapter>,
     /// From the epoch that places the asset to the current one.
     pub layouts: Vec<Layout>,
     pub nodes: HashMap<NodeId, v1::NodeInfo>,
     /// Of a stale read: how long ago the answering node was last in sync.
     pub age: Option<Duration>,
-    cluster: FailoverClient,
+    source: Arc<dyn ManifestSource>,
     deadline: Duration,
     /// Nodes that did not answer for a chunk, and when.
     unresponsive: Arc<Mutex<HashMap<NodeId, Instant>>>,
+    /// Loaded with the first chunk of a derived original.
+    rebuilder: Arc<OnceCell<OriginalRebuilder>>,
+}
+
+/// The stored chunks of a video, fetched from its nodes.
+struct FromNodes<'a> {
+    manifest: &'a VideoManifest,
+    chunks: &'a ChunkClient,
+}
+
+impl StoredChunks for FromNodes<'_> {
+    async fn read(&self, listed: &ListedChunk) -> Result<Bytes, Failure> {
+        self.manifest.stored_chunk(self.chunks, &listed.part, &listed.chunk).await
+    }
 }
 
 /// A chunk and its place in the video.
@@ -76,29 +139,48 @@ impl VideoManifest {
         stale: bool,
         deadline: Duration,
     ) -> Result<Self, Failure> {
+        Self::load_by(Arc::new(cluster.clone()), name, stale, deadline).await
+    }
+
+    async fn load_by(
+        source: Arc<dyn ManifestSource>,
+        name: &str,
+        stale: bool,
+        deadline: Duration,
+    ) -> Result<Self, Failure> {
         let consistency =
             if stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
         let request =
             v1::GetManifestRequest { video: name.to_owned(), consistency: consistency.into() };
-        let ask =
-            |client: Client, request| async move { client.meta().get_manifest(request).await };
-        let manifest = cluster.query(deadline, request, ask).await?.value;
+        let manifest = source.load_manifest(request, deadline).await?;
+        Self::from_wire(manifest, source, deadline)
+    }
+
+    /// Checks a manifest. Its parts and its later versions come from `source`.
+    ///
+    /// # Errors
+    /// `Integrity` when it is inconsistent.
+    pub fn from_wire(
+        manifest: v1::Manifest,
+        source: Arc<dyn ManifestSource>,
+        deadline: Duration,
+    ) -> Result<Self, Failure> {
         let invalid = |error: vs_wire::InvalidMessage| invalid_manifest(&error.to_string());
         let video =
             manifest.video.ok_or_else(|| invalid_manifest("a manifest without its video"))?;
-        let tracks = manifest
-            .tracks
-            .into_iter()
-            .chain(manifest.poster)
-            .map(Track::try_from)
-            .collect::<Result<_, _>>()
-            .map_err(invalid)?;
+
+        let parse_tracks = |tracks: Vec<v1::ManifestTrack>| {
+            tracks.into_iter().map(Track::try_from).collect::<Result<_, _>>().map_err(invalid)
+        };
+        let tracks = parse_tracks(manifest.tracks.into_iter().chain(manifest.poster).collect())?;
+        let hidden = parse_tracks(manifest.hidden)?;
         let layouts = manifest
             .layouts
             .into_iter()
             .map(Layout::try_from)
             .collect::<Result<_, _>>()
             .map_err(invalid)?;
+
         Ok(Self {
             id: video.id.parse().map_err(|_| invalid_manifest("a video without an id"))?,
             video,
@@ -106,24 +188,39 @@ impl VideoManifest {
             version: Version(manifest.version),
             scheme: vs_wire::scheme_from_wire(manifest.scheme).map_err(invalid)?,
             tracks,
+            hidden,
+            chapters: manifest.chapters,
             layouts,
             nodes: manifest.nodes.into_iter().map(|node| (NodeId(node.id), node)).collect(),
             age: manifest.age_ms.map(Duration::from_millis),
-            cluster: cluster.clone(),
+            source,
             deadline,
             unresponsive: Arc::default(),
+            rebuilder: Arc::default(),
         })
     }
 
     /// Loads the manifest again, and keeps which nodes did not answer lately.
     pub(crate) async fn reload(&self, stale: bool, deadline: Duration) -> Result<Self, Failure> {
-        let loaded = Self::load_from(&self.cluster, &self.id.to_string(), stale, deadline).await?;
+        let loaded =
+            Self::load_by(self.source.clone(), &self.id.to_string(), stale, deadline).await?;
         Ok(Self { deadline: self.deadline, unresponsive: self.unresponsive.clone(), ..loaded })
     }
 
     #[must_use]
     pub fn track(&self, name: &str) -> Option<&Track> {
         self.tracks.iter().find(|track| track.name == name)
+    }
+
+    /// The tracks whose chunks are on nodes: with the hidden ones, and without a derived original.
+    pub fn stored_tracks(&self) -> impl Iterator<Item = &Track> {
+        self.tracks.iter().chain(&self.hidden).filter(|track| !track.is_derived())
+    }
+
+    /// The track of this name, even if it is hidden.
+    #[must_use]
+    pub fn any_track(&self, name: &str) -> Option<&Track> {
+        self.track(name).or_else(|| self.hidden.iter().find(|track| track.name == name))
     }
 
     /// Part `no` of a track, checked against its hash in the manifest.
@@ -134,6 +231,7 @@ impl VideoManifest {
         let named = usize::try_from(no).ok().and_then(|no| track.parts.get(no));
         let PartRef { hash, .. } =
             *named.ok_or_else(|| invalid_manifest("a part beyond the track's end"))?;
+
         let request = v1::GetPartRequest {
             asset: self.asset.0,
             version: self.version.0,
@@ -141,8 +239,8 @@ impl VideoManifest {
             track: track.name.clone(),
             no,
         };
-        let ask = |client: Client, request| async move { client.meta().get_part(request).await };
-        let bytes = self.cluster.query(self.deadline, request, ask).await?.value.part;
+        let bytes = self.source.load_part(request, self.deadline).await?;
+
         if Hash::of(&bytes) != hash {
             let why = format!(
                 "part {no} of track {} does not match its hash in the manifest",
@@ -150,6 +248,7 @@ impl VideoManifest {
             );
             return Err(invalid_manifest(&why));
         }
+
         let part = Part::decode(&bytes).map_err(|error| invalid_manifest(&error.to_string()))?;
         if part.track != track.name || part.index != no {
             return Err(invalid_manifest(&format!(
@@ -160,27 +259,31 @@ impl VideoManifest {
         Ok(part)
     }
 
-    /// All chunks in play order, track by track. The parity of a part follows its segments.
+    /// All stored chunks in play order, track by track. The parity of a part follows its segments.
     ///
     /// # Errors
     /// As for [`part`](Self::part).
     pub async fn chunks(&self) -> Result<Vec<TrackChunk>, Failure> {
         let mut all = Vec::new();
-        for track in &self.tracks {
+        for track in self.stored_tracks() {
             for no in 0..u32::try_from(track.parts.len()).unwrap_or(u32::MAX) {
                 let part = self.part(track, no).await?;
-                let numbered = (part.first_segment..).zip(&part.segments);
-                let media = numbered.flat_map(|(no, segment)| {
-                    segment.chunks.iter().map(move |chunk| (Some(no), *chunk))
-                });
-                let parity = part
-                    .parity
-                    .iter()
-                    .flat_map(|stripe| &stripe.chunks)
-                    .map(|chunk| (None, *chunk));
-                let at =
-                    |(segment, chunk)| TrackChunk { track: track.name.clone(), segment, chunk };
-                all.extend(media.chain(parity).map(at));
+                for (number, segment) in (part.first_segment..).zip(&part.segments) {
+                    for chunk in &segment.chunks {
+                        all.push(TrackChunk {
+                            track: track.name.clone(),
+                            segment: Some(number),
+                            chunk: *chunk,
+                        });
+                    }
+                }
+                for chunk in part.parity.iter().flat_map(|stripe| &stripe.chunks) {
+                    all.push(TrackChunk {
+                        track: track.name.clone(),
+                        segment: None,
+                        chunk: *chunk,
+                    });
+                }
             }
         }
         Ok(all)
@@ -206,39 +309,78 @@ impl VideoManifest {
         ids
     }
 
-    /// Reads a chunk from any node that has it, or rebuilds it from its stripe.
+    /// Reads a chunk from any node that has it, or rebuilds it: from its stripe, or from the other
+    /// tracks if it is derived.
     ///
     /// # Errors
-    /// `Integrity` when too few intact members are left, `Unreachable` when nodes that may have them do not answer.
+    /// `Integrity` when too few intact members are left, `Unreachable` when nodes that may have
+    /// them do not answer.
     pub async fn chunk(
         &self,
         chunks: &ChunkClient,
         part: &Part,
         chunk: &ChunkRef,
     ) -> Result<Bytes, Failure> {
+        if !part.is_derived() {
+            return self.stored_chunk(chunks, part, chunk).await;
+        }
+
+        let rebuilder = self.rebuilder.get_or_try_init(|| self.load_rebuilder(&part.track)).await?;
+        rebuilder.chunk(*chunk, &FromNodes { manifest: self, chunks }).boxed().await
+    }
+
+    /// Loads the parts of a derived track, and of all that it is rebuilt from.
+    async fn load_rebuilder(&self, name: &str) -> Result<OriginalRebuilder, Failure> {
+        let find = |name: &str| {
+            self.any_track(name).ok_or_else(|| invalid_manifest(&format!("it has no track {name}")))
+        };
+        let original = find(name)?;
+
+        let mut lists = BTreeMap::new();
+        for name in DerivedOriginal::needed_tracks(original) {
+            let track = find(name)?;
+            let list: &mut ChunkList = lists.entry(name.to_owned()).or_default();
+            for no in 0..u32::try_from(track.parts.len()).unwrap_or(u32::MAX) {
+                list.push(self.part(track, no).await?);
+            }
+        }
+        OriginalRebuilder::new(original, &lists)
+    }
+
+    async fn stored_chunk(
+        &self,
+        chunks: &ChunkClient,
+        part: &Part,
+        chunk: &ChunkRef,
+    ) -> Result<Bytes, Failure> {
         let (group, member) = part.group_of(self.asset, self.scheme, chunk);
-        let (nodes, unavailable) = (self.node_ids(), self.unavailable_nodes());
+        let nodes = self.node_ids();
+        let unavailable = self.unavailable_nodes();
         let known = ReadContext {
             layouts: &self.layouts,
             nodes: &nodes,
             unavailable: &unavailable,
             misplaced: &part.misplaced,
         };
+
         let addr_of = |id| self.nodes.get(&id).map(|node| node.addr.clone());
         let gathered = read_group(chunks, self.asset, &group, &[member], &known, addr_of).await;
         self.mark_unresponsive(&gathered.unavailable);
         gathered.members.map(|members| members.into_iter().next().unwrap_or_default())
     }
 
-    /// Nodes that the cluster reports as down or removed, and those that did not answer here lately.
+    /// Nodes that the cluster reports as down or removed, and those that did not answer here
+    /// lately.
     #[must_use]
     pub fn unavailable_nodes(&self) -> Vec<NodeId> {
-        let unresponsive = self.unresponsive.lock().unwrap_or_else(PoisonError::into_inner);
+        let unresponsive = lock(&self.unresponsive);
         let is_unresponsive = |id: &NodeId| {
             unresponsive.get(id).is_some_and(|since| since.elapsed() < UNRESPONSIVE_FOR)
         };
-        let is_up =
-            |node: &v1::NodeInfo| !matches!(node.state.as_str(), "suspect" | "down" | "out");
+        let is_up = |node: &v1::NodeInfo| {
+            !matches!(node.status(), NodeState::Suspect | NodeState::Down | NodeState::Out)
+        };
+
         self.nodes
             .iter()
             .filter(|(id, node)| !is_up(node) || is_unresponsive(id))
@@ -247,7 +389,7 @@ impl VideoManifest {
     }
 
     fn mark_unresponsive(&self, nodes: &[NodeId]) {
-        let mut unresponsive = self.unresponsive.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut unresponsive = lock(&self.unresponsive);
         unresponsive.extend(nodes.iter().map(|id| (*id, Instant::now())));
     }
 }

@@ -15,7 +15,6 @@ use axum::{
 };
 use tokio::{net::TcpListener, sync::Notify, time::timeout};
 use vs_client::{connect::chunk::ChunkClient, read::gather::read_group};
-use vs_core::read::gather::GroupReadResult;
 use vs_core::{
     error::ErrorCode,
     group::ChunkGroup,
@@ -23,7 +22,7 @@ use vs_core::{
     id::{AssetId, Epoch, NodeId},
     layout::{DesiredState, Layout, LayoutNode},
     manifest::ChunkRef,
-    read::ReadContext,
+    read::{ReadContext, gather::GroupReadResult},
     stripe,
 };
 

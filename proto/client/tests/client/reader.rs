@@ -2,7 +2,7 @@
 
 use std::{
     collections::HashMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard},
     time::Duration,
 };
 
@@ -25,6 +25,7 @@ use vs_core::{
     id::{Epoch, NodeId},
     layout::{DesiredState, Layout, LayoutNode, Scheme},
     manifest::{ChunkRef, MisplacedReplica, Part, Segment},
+    sync::lock,
 };
 use vs_wire::{
     scheme_to_wire, status_from_failure,
@@ -45,6 +46,8 @@ struct MetadataState {
     version: u64,
     parts: Vec<Part>,
     gone: Vec<u32>,
+    /// What the SHA-256 of the track is made of.
+    content: u8,
     /// Ids and addresses of nodes.
     nodes: Vec<(u64, String)>,
     /// How often the manifest was asked for.
@@ -56,7 +59,7 @@ struct Metadata(Arc<Mutex<MetadataState>>);
 
 impl Metadata {
     fn state(&self) -> MutexGuard<'_, MetadataState> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 
     fn loads(&self) -> usize {
@@ -96,6 +99,7 @@ fn part(no: u32) -> Part {
         segments: vec![Segment { start_us: 0, duration_us: 1, chunks: vec![chunk] }],
         parity: vec![],
         misplaced: vec![],
+        recipes: None,
     }
 }
 
@@ -179,6 +183,16 @@ async fn chunks_are_found_on_nodes_that_came_later() {
     assert_eq!(reader.manifest().nodes.len(), 2);
 }
 
+#[tokio::test]
+async fn a_track_that_was_made_anew_is_not_continued_but_its_manifest_is_taken() {
+    let (metadata, reader) = start().await;
+    metadata.state().content = 1;
+    metadata.recode();
+
+    assert_eq!(code(reader.part("v0", 1).await), ErrorCode::Conflict);
+    assert_eq!(reader.manifest().version.0, 2, "other tracks are read by the new one");
+}
+
 type Answer<T> = Result<Response<T>, Status>;
 
 fn unused<T>() -> Answer<T> {
@@ -199,7 +213,7 @@ impl Meta for Metadata {
         let info = v1::TrackInfo {
             name: "v0".to_owned(),
             kind: "video".to_owned(),
-            sha256: vec![0; 32],
+            sha256: vec![state.content; 32],
             ..v1::TrackInfo::default()
         };
         let parts = state.parts.iter().map(named).collect();
@@ -242,6 +256,13 @@ impl Meta for Metadata {
         &self,
         _: Request<v1::AddTrackRequest>,
     ) -> Result<Response<v1::AddTrackResponse>, Status> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
+    async fn reprocess_video(
+        &self,
+        _: Request<v1::VideoRef>,
+    ) -> Result<Response<v1::ReprocessVideoResponse>, Status> {
         Err(Status::unimplemented("not needed here"))
     }
 

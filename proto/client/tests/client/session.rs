@@ -2,7 +2,7 @@
 
 use std::{
     collections::HashSet,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex},
     time::Duration,
 };
 
@@ -14,7 +14,10 @@ use tokio::{
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status, transport::Server};
 use vs_client::connect::{Client, ClientSession, FailoverClient};
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    sync::lock,
+};
 use vs_wire::{
     CallId, status_from_failure,
     v1::{
@@ -56,10 +59,6 @@ struct Node {
     /// Cuts every connection to this node.
     cut: Arc<Notify>,
     addr: String,
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Node {
@@ -242,6 +241,13 @@ impl Meta for Node {
         &self,
         _: Request<v1::AddTrackRequest>,
     ) -> Result<Response<v1::AddTrackResponse>, Status> {
+        Err(Status::unimplemented("not needed here"))
+    }
+
+    async fn reprocess_video(
+        &self,
+        _: Request<v1::VideoRef>,
+    ) -> Result<Response<v1::ReprocessVideoResponse>, Status> {
         Err(Status::unimplemented("not needed here"))
     }
 

@@ -1,9 +1,9 @@
 //! Hands MessagePack to serde.
 //!
-//! rmp-serde writes these bytes and could read them too. But its whole parser is generic, and was compiled again for
-//! each of 400 stored types and names of fields, which was more than half of the code of `vsd-core`. Here only the last
-//! step is generic, and a struct, a name and an enum are each accepted only in the form in which they are written. The
-//! tests compare the two readers.
+//! rmp-serde writes these bytes and could read them too. But its whole parser is generic, and was
+//! compiled again for each of 400 stored types and names of fields, which was more than half of the
+//! code of `vsd-core`. Here only the last step is generic, and a struct, a name and an enum are
+//! each accepted only in the form in which they are written. The tests compare the two readers.
 
 use std::fmt::Display;
 
@@ -27,6 +27,7 @@ impl de::Error for Malformed {
     }
 }
 
+/// A serde deserializer over the bytes of one value.
 #[derive(Debug)]
 pub(super) struct Decoder<'de> {
     tokens: Tokens<'de>,

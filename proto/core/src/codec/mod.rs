@@ -5,8 +5,9 @@
 //! | 0 | format, 1 |
 //! | 1.. | one MessagePack value, structs as maps with named fields |
 //!
-//! With named fields a later release can add a field with a default and still read everything that was written before.
-//! A field is never renamed and never changes its meaning. Unknown formats are refused.
+//! With named fields a later release can add a field with a default and still read everything that
+//! was written before. A field is never renamed and never changes its meaning. Unknown formats are
+//! refused.
 
 mod decoder;
 #[cfg(test)]
@@ -19,6 +20,7 @@ use self::decoder::Decoder;
 
 const FORMAT: u8 = 1;
 
+/// Why stored bytes cannot be decoded.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DecodeError {
     #[error("written by a newer release (format {0}, this one reads {FORMAT})")]

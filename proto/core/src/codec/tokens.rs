@@ -30,6 +30,7 @@ pub(super) struct Tokens<'a> {
 }
 
 impl<'a> Tokens<'a> {
+    /// Reads the next token.
     pub(super) fn read(&mut self) -> Result<Token<'a>, Malformed> {
         let [marker] = self.take()?;
 
@@ -76,7 +77,8 @@ impl<'a> Tokens<'a> {
             Marker::Map16 => Token::Map(self.take_u16()?),
             Marker::Map32 => Token::Map(self.take_u32()?),
 
-            // The rest are extension types, which no release writes, and one byte that MessagePack does not use.
+            // The rest are extension types, which no release writes, and one byte that MessagePack
+            // does not use.
             _ => return Err(Malformed(format!("no value begins with the byte {marker:#04x}"))),
         })
     }

@@ -2,6 +2,8 @@
 
 /// Fields of a visual sample entry before its boxes.
 const VISUAL_ENTRY_BYTES: usize = 78;
+/// The same of an audio sample entry. They end with the sample rate, in 16.16 bits.
+pub const AUDIO_ENTRY_BYTES: usize = 28;
 
 /// The boxes directly inside `parent`, with their contents. Stops at the first invalid one.
 pub fn boxes(parent: &[u8]) -> impl Iterator<Item = ([u8; 4], &[u8])> {
@@ -23,11 +25,17 @@ pub fn find<'a>(parent: &'a [u8], kind: &[u8; 4]) -> Option<&'a [u8]> {
 /// A box that describes the codec or the colours of a video track, such as `avcC`.
 #[must_use]
 pub fn find_in_visual_entry<'a>(trak: &'a [u8], kind: &[u8; 4]) -> Option<&'a [u8]> {
-    let stsd = [b"mdia", b"minf", b"stbl", b"stsd"].into_iter().try_fold(trak, find)?;
-    let (_, entry) = boxes(stsd.get(8..)?).next()?;
-    find(entry.get(VISUAL_ENTRY_BYTES..)?, kind)
+    find(sample_entry(trak)?.get(VISUAL_ENTRY_BYTES..)?, kind)
 }
 
+/// The content of the box that describes the samples of a track.
+#[must_use]
+pub fn sample_entry(trak: &[u8]) -> Option<&[u8]> {
+    let stsd = [b"mdia", b"minf", b"stbl", b"stsd"].into_iter().try_fold(trak, find)?;
+    boxes(stsd.get(8..)?).next().map(|(_, entry)| entry)
+}
+
+/// The big-endian number at a byte offset; none if the data is too short.
 #[must_use]
 pub fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
     bytes.get(at..)?.first_chunk().copied().map(u32::from_be_bytes)

@@ -1,6 +1,8 @@
-//! The fragment index of a video or audio track: where each fragment begins, when, and whether playing can start there.
+//! The fragment index of a video or audio track: where each fragment begins, when, and whether
+//! playing can start there.
 //!
-//! It is stored in pages beside the manifest, and depends only on the bytes of the track (`formats.md#fragment-index`).
+//! It is stored in pages beside the manifest, and depends only on the bytes of the track
+//! (`formats.md#fragment-index`).
 
 use serde::{Deserialize, Serialize};
 
@@ -18,7 +20,7 @@ pub enum FragmentStart {
     /// The start of an open GOP or of a gradual refresh. ffmpeg can start here, browsers cannot.
     #[serde(rename = "r")]
     RecoveryPoint,
-    /// An IDR picture, a key frame of another codec, or sound.
+    /// An IDR picture, a keyframe of another codec, or audio.
     #[serde(rename = "k")]
     Key,
 }
@@ -34,6 +36,7 @@ impl FragmentStart {
     }
 }
 
+/// The entry of one fragment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FragmentRef {
     /// Bytes of the segment before its `moof`.
@@ -46,6 +49,7 @@ pub struct FragmentRef {
     pub start: FragmentStart,
 }
 
+/// The entries of up to [`PAGE_SEGMENTS`] consecutive segments.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IndexPage {
     /// The SHA-256 of the track.

@@ -1,7 +1,10 @@
 //! What the daemon and its clients both know about the inside of a track.
 
 pub mod boxes;
+pub mod details;
 pub mod index;
+pub mod language;
+pub mod menu;
 pub mod mp4;
 pub mod picture;
 pub mod rendition;

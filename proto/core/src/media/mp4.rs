@@ -1,8 +1,9 @@
-//! Reads a fragmented MP4 stream (ISO/IEC 14496-12) as ffmpeg writes it to a pipe: the init segment, then fragments
-//! with their time and whether they start on a keyframe.
+//! Reads a fragmented MP4 stream (ISO/IEC 14496-12) as ffmpeg writes it to a pipe: the init
+//! segment, then fragments with their time and whether they start on a keyframe.
 //!
 //! Invariants:
-//! - The bytes of all pieces are the bytes of the stream, without its `mfra`, `sidx` and `free` boxes.
+//! - The init segment and the fragments together are the bytes of the stream, without its `mfra`,
+//!   `sidx` and `free` boxes.
 //! - At most one fragment is buffered, and it is at most [`FRAGMENT_BYTES_MAX`] long.
 
 use bytes::{Bytes, BytesMut};
@@ -15,9 +16,10 @@ use crate::{
     },
 };
 
-/// 2 s at 256 Mbit/s.
+/// The longest fragment that is accepted: 2 s at 256 Mbit/s.
 pub const FRAGMENT_BYTES_MAX: usize = 64 << 20;
 
+/// Why a stream is not valid fragmented MP4.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Mp4Error {
     #[error("{0} box too long: {1} bytes")]
@@ -26,8 +28,11 @@ pub enum Mp4Error {
     Broken(&'static str),
     #[error("the stream ends inside a box")]
     Truncated,
+    #[error("a fragment or init segment does not end within {0} bytes")]
+    Unending(usize),
 }
 
+/// What a [`Splitter`] returns: the init segment or one fragment.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Mp4Piece {
     /// `ftyp` and `moov`.
@@ -46,39 +51,38 @@ pub struct Fragment {
     /// The sum of its decode durations.
     pub duration_us: u64,
     pub start: FragmentStart,
-    /// How much of the fragment's start an edit list hides. Players of fragmented files show it anyway.
+    /// How much of the fragment's start an edit list hides. Players of fragmented files show it
+    /// anyway.
     pub hidden_us: u64,
     /// The duration of its first frame.
     pub frame_us: u64,
 }
 
-/// Splits a stream into its pieces.
+/// Splits a stream into its init segment and its fragments.
 #[derive(Debug, Default)]
 pub struct Splitter {
     pending: BytesMut,
-    /// Boxes of the incomplete piece.
-    piece: BytesMut,
+    /// The complete boxes of the init segment or fragment that is being read.
+    collected: BytesMut,
     header: Option<Header>,
     moof: Option<Moof>,
 }
 
 impl Splitter {
-    /// Adds bytes of the stream. Returns the pieces that they complete.
+    /// Adds bytes of the stream. Returns the init segment and the fragments that they complete.
     ///
     /// # Errors
     /// When the stream is not a fragmented MP4 with one track.
     pub fn push(&mut self, bytes: &[u8]) -> Result<Vec<Mp4Piece>, Mp4Error> {
         self.pending.extend_from_slice(bytes);
-        let mut pieces = Vec::new();
+        let mut completed = Vec::new();
         while let Some(whole) = self.next_box()? {
-            if let Some(piece) = self.take(&whole)? {
-                pieces.push(piece);
-            }
+            completed.extend(self.take(&whole)?);
         }
-        Ok(pieces)
+        Ok(completed)
     }
 
-    /// The stream has ended.
+    /// Checks that the stream may end here.
     ///
     /// # Errors
     /// When it ended inside a box, or between a `moof` and its `mdat`.
@@ -90,15 +94,16 @@ impl Splitter {
         }
     }
 
-    /// Bytes of the incomplete piece.
+    /// Bytes that were pushed and not returned yet.
     pub fn buffered_bytes(&self) -> usize {
-        self.pending.len() + self.piece.len()
+        self.pending.len() + self.collected.len()
     }
 
     /// The next complete box.
     fn next_box(&mut self) -> Result<Option<Mp4Box>, Mp4Error> {
         let Some(&[a, b, c, d, ref name @ ..]) = self.pending.get(..8) else { return Ok(None) };
         let kind = fourcc(name);
+        // A length of 1 means that the real length follows, in 64 bits.
         let (header_bytes, length) = match u32::from_be_bytes([a, b, c, d]) {
             1 => match self.pending.get(8..16) {
                 Some(large) => (16, be_u64(large)),
@@ -106,6 +111,7 @@ impl Splitter {
             },
             length => (8, length.into()),
         };
+
         let length_max = if &kind == b"moov" { INIT_BYTES_MAX } else { FRAGMENT_BYTES_MAX };
         let fits = usize::try_from(length)
             .ok()
@@ -113,30 +119,33 @@ impl Splitter {
         let Some(length) = fits else {
             return Err(Mp4Error::TooLong(String::from_utf8_lossy(&kind).into_owned(), length));
         };
+
         if self.pending.len() < length {
             return Ok(None);
         }
         Ok(Some(Mp4Box { kind, header_bytes, bytes: self.pending.split_to(length).freeze() }))
     }
 
+    /// Adds a box. A `moov` completes the init segment, and an `mdat` a fragment.
     fn take(&mut self, whole: &Mp4Box) -> Result<Option<Mp4Piece>, Mp4Error> {
         let body = &whole.bytes[whole.header_bytes..];
         match &whole.kind {
-            b"ftyp" => self.piece.extend_from_slice(&whole.bytes),
+            b"ftyp" => self.collect(whole)?,
             b"moov" => {
                 self.header = Some(Header::read(body)?);
-                self.piece.extend_from_slice(&whole.bytes);
-                return Ok(Some(Mp4Piece::Init(self.piece.split().freeze())));
+                self.collect(whole)?;
+                return Ok(Some(Mp4Piece::Init(self.collected.split().freeze())));
             }
             b"moof" => {
                 let header = self.header.as_ref().ok_or(Mp4Error::Broken("moof before moov"))?;
                 self.moof = Some(Moof::read(body, header)?);
-                self.piece.extend_from_slice(&whole.bytes);
+                self.collect(whole)?;
             }
             b"mdat" => {
                 let moof = self.moof.take().ok_or(Mp4Error::Broken("mdat without moof"))?;
-                self.piece.extend_from_slice(&whole.bytes);
-                let bytes = self.piece.split().freeze();
+                self.collect(whole)?;
+                let bytes = self.collected.split().freeze();
+
                 let Moof { start_us, end_us, duration_us, keyframe, hidden_us, frame_us } = moof;
                 let start = match self.header.as_ref().and_then(|header| header.nal_format) {
                     _ if !keyframe => FragmentStart::Dependent,
@@ -150,6 +159,16 @@ impl Splitter {
             _ => {}
         }
         Ok(None)
+    }
+
+    /// Keeps a box for the init segment or fragment that is being read. The sum is limited too,
+    /// because a stream may repeat `ftyp` or `moof` and never complete anything.
+    fn collect(&mut self, whole: &Mp4Box) -> Result<(), Mp4Error> {
+        if self.collected.len() + whole.bytes.len() > FRAGMENT_BYTES_MAX {
+            return Err(Mp4Error::Unending(FRAGMENT_BYTES_MAX));
+        }
+        self.collected.extend_from_slice(&whole.bytes);
+        Ok(())
     }
 }
 
@@ -173,7 +192,8 @@ pub struct Header {
     nal_format: Option<NalFormat>,
 }
 
-/// H.264 and HEVC, whose sync samples may be recovery points. A sample is a list of units, each behind its length.
+/// H.264 and HEVC, whose sync samples may be recovery points. A sample is a list of units, each
+/// behind its length.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct NalFormat {
     is_hevc: bool,
@@ -182,6 +202,7 @@ struct NalFormat {
 
 impl NalFormat {
     fn read(trak: &[u8]) -> Option<Self> {
+        // The two lowest bits of one byte of the codec's box are the size of a length, less one.
         let format = |kind, at: usize, is_hevc| {
             Some(Self {
                 is_hevc,
@@ -195,7 +216,9 @@ impl NalFormat {
     fn starts_with_idr(self, mut samples: &[u8]) -> bool {
         while let Some((length, rest @ [header, ..])) = samples.split_at_checked(self.length_bytes)
         {
-            match (self.is_hevc, if self.is_hevc { header >> 1 & 0x3f } else { header & 0x1f }) {
+            let unit_type = if self.is_hevc { (header >> 1) & 0x3f } else { header & 0x1f };
+            // The first arm has the types of IDR slices, the second those of all other slices.
+            match (self.is_hevc, unit_type) {
                 (false, 5) | (true, 19 | 20) => return true,
                 (false, 1..=4) | (true, 0..=31) => return false,
                 _ => samples = rest.get(be_u32(length) as usize..).unwrap_or_default(),
@@ -206,6 +229,7 @@ impl NalFormat {
 }
 
 impl Header {
+    /// Reads an init segment; none if it has no valid `moov`.
     pub fn of_init(init: &[u8]) -> Option<Self> {
         Self::read(find(init, b"moov")?).ok()
     }
@@ -216,12 +240,14 @@ impl Header {
         let mdia = find(trak, b"mdia").ok_or(broken.clone())?;
         let timescale =
             find(mdia, b"mdhd").and_then(timescale_of).filter(|ticks| *ticks > 0).ok_or(broken)?;
+
         let movie_timescale = find(moov, b"mvhd").and_then(timescale_of).unwrap_or(1000).max(1);
         let edits = find(trak, b"edts").and_then(|edts| find(edts, b"elst"));
         let trex = find(moov, b"mvex").and_then(|mvex| find(mvex, b"trex"));
         let trex = |at: usize| trex.and_then(|trex| u32_at(trex, at)).unwrap_or(0);
         let (shift, shown_from) =
             edits.map_or((0, 0), |elst| edits_of(elst, timescale, movie_timescale));
+
         Ok(Self {
             timescale,
             default_duration: trex(12),
@@ -238,12 +264,13 @@ fn timescale_of(full_box: &[u8]) -> Option<u32> {
     u32_at(full_box, if full_box.first() == Some(&1) { 20 } else { 12 })
 }
 
-/// What an edit list adds to decode times, and the media time of the first visible frame: an empty edit delays the
-/// track, and the media time of the first other edit skips its start.
+/// What an edit list adds to decode times, and the media time of the first visible frame: an empty
+/// edit delays the track, and the media time of the first other edit skips its start.
 fn edits_of(elst: &[u8], timescale: u32, movie_timescale: u32) -> (i64, i64) {
     let wide = elst.first() == Some(&1);
     let entry_bytes = if wide { 20 } else { 12 };
     let entries = elst.get(8..).unwrap_or_default().chunks_exact(entry_bytes);
+
     let mut shift = 0i64;
     for entry in entries.take(4) {
         let (duration, media_time) = if wide {
@@ -251,6 +278,7 @@ fn edits_of(elst: &[u8], timescale: u32, movie_timescale: u32) -> (i64, i64) {
         } else {
             (be_u32(&entry[..4]).into(), i64::from(be_u32(&entry[4..8]).cast_signed()))
         };
+        // A media time of -1 marks an empty edit.
         if media_time != -1 {
             return (shift.saturating_sub(media_time), media_time);
         }
@@ -260,6 +288,7 @@ fn edits_of(elst: &[u8], timescale: u32, movie_timescale: u32) -> (i64, i64) {
     (shift, 0)
 }
 
+/// What a `moof` says about its fragment. The fields are as in [`Fragment`].
 #[derive(Debug)]
 struct Moof {
     start_us: u64,
@@ -282,7 +311,8 @@ impl Moof {
         };
         let start = start.ok_or(Mp4Error::Broken("tfdt"))?;
 
-        let (mut duration, mut end) = (0u64, 0);
+        let mut duration = 0u64;
+        let mut end = 0;
         let mut first: Option<FirstSample> = None;
         for (_, trun) in boxes(traf).filter(|(kind, _)| kind == b"trun") {
             let run = Run::read(trun, &defaults).ok_or(Mp4Error::Broken("trun"))?;
@@ -290,6 +320,7 @@ impl Moof {
             duration = duration.saturating_add(run.duration);
             first = first.or(run.first);
         }
+
         let earliest =
             first.as_ref().map_or(0, |first| first.earliest).saturating_add_unsigned(start);
         let hidden = u64::try_from(header.shown_from.saturating_sub(earliest)).unwrap_or(0);
@@ -311,7 +342,23 @@ impl Moof {
     }
 }
 
+/// A bit in the flags of a sample.
 const SAMPLE_IS_NON_SYNC: u32 = 0x1_0000;
+
+// The flags of a `tfhd` that say which fields it has, in the order of those fields.
+const TFHD_BASE_DATA_OFFSET: u32 = 0x1;
+const TFHD_DESCRIPTION_INDEX: u32 = 0x2;
+const TFHD_DURATION: u32 = 0x8;
+const TFHD_SIZE: u32 = 0x10;
+const TFHD_FLAGS: u32 = 0x20;
+
+// The same for a `trun`. The last four fields are repeated for each sample.
+const TRUN_DATA_OFFSET: u32 = 0x1;
+const TRUN_FIRST_SAMPLE_FLAGS: u32 = 0x4;
+const TRUN_DURATION: u32 = 0x100;
+const TRUN_SIZE: u32 = 0x200;
+const TRUN_FLAGS: u32 = 0x400;
+const TRUN_TIME_OFFSET: u32 = 0x800;
 
 /// Values for samples that their run does not list.
 #[derive(Debug)]
@@ -324,20 +371,26 @@ impl Defaults {
     fn read(tfhd: &[u8], header: &Header) -> Self {
         let present = u32_at(tfhd, 0).unwrap_or(0);
         let mut at = 8;
-        let mut optional = |bit: u32, bytes: usize| {
-            let value = (present & bit != 0).then(|| u32_at(tfhd, at)).flatten();
-            at += if present & bit != 0 { bytes } else { 0 };
+        let mut next_field = |bit: u32, bytes: usize| {
+            if present & bit == 0 {
+                return None;
+            }
+            let value = u32_at(tfhd, at);
+            at += bytes;
             value
         };
-        optional(0x1, 8);
-        optional(0x2, 4);
-        let duration = optional(0x8, 4).unwrap_or(header.default_duration);
-        optional(0x10, 4);
-        let flags = optional(0x20, 4).unwrap_or(header.default_flags);
+
+        // Fields that are not needed are read to skip them.
+        next_field(TFHD_BASE_DATA_OFFSET, 8);
+        next_field(TFHD_DESCRIPTION_INDEX, 4);
+        let duration = next_field(TFHD_DURATION, 4).unwrap_or(header.default_duration);
+        next_field(TFHD_SIZE, 4);
+        let flags = next_field(TFHD_FLAGS, 4).unwrap_or(header.default_flags);
         Self { duration, flags }
     }
 }
 
+/// The samples of one `trun`, with times in ticks of the track.
 #[derive(Debug)]
 struct Run {
     duration: u64,
@@ -347,7 +400,8 @@ struct Run {
     first: Option<FirstSample>,
 }
 
-/// The run's first sample in decoding order, and the first presentation time, counted from the run's start.
+/// The run's first sample in decoding order, and the first presentation time, counted from the
+/// run's start.
 #[derive(Debug)]
 struct FirstSample {
     flags: u32,
@@ -359,13 +413,23 @@ impl Run {
     fn read(trun: &[u8], defaults: &Defaults) -> Option<Self> {
         let present = u32_at(trun, 0)?;
         let samples = u32_at(trun, 4)?;
-        let mut at = 8 + if present & 0x1 != 0 { 4 } else { 0 };
-        let explicit_first = (present & 0x4 != 0).then(|| u32_at(trun, at)).flatten();
-        at += if present & 0x4 != 0 { 4 } else { 0 };
-        let fields = [0x100, 0x200, 0x400, 0x800].map(|bit| present & bit != 0);
+        let mut at = 8;
+        if present & TRUN_DATA_OFFSET != 0 {
+            at += 4;
+        }
+        let mut explicit_first = None;
+        if present & TRUN_FIRST_SAMPLE_FLAGS != 0 {
+            explicit_first = u32_at(trun, at);
+            at += 4;
+        }
+
+        // The entry of a sample has four bytes for each of these fields that is present.
+        let fields =
+            [TRUN_DURATION, TRUN_SIZE, TRUN_FLAGS, TRUN_TIME_OFFSET].map(|bit| present & bit != 0);
         let place = |field: usize| 4 * fields[..field].iter().filter(|field| **field).count();
-        let stride = place(4);
+        let stride = place(fields.len());
         if stride == 0 {
+            // There are no entries, so all samples have the default duration.
             let flags = explicit_first.unwrap_or(defaults.flags);
             let first = (samples > 0).then_some(FirstSample {
                 flags,
@@ -375,19 +439,23 @@ impl Run {
             let duration = u64::from(samples) * u64::from(defaults.duration);
             return Some(Self { duration, end: i64::try_from(duration).ok()?, first });
         }
+
         let samples = usize::try_from(samples).ok()?;
         let entries = trun.get(at..)?.chunks_exact(stride).take(samples);
         if entries.len() != samples {
             return None;
         }
-        let (mut run, mut latest) = (Self { duration: 0, end: 0, first: None }, 0);
+
+        let mut run = Self { duration: 0, end: 0, first: None };
+        let mut latest = 0;
         for entry in entries {
             let field = |field: usize| fields[field].then(|| u32_at(entry, place(field))).flatten();
             let duration = field(0).unwrap_or(defaults.duration);
-            // signed since version 1 of the box; values of version 0 are always small
+            // The offset is signed since version 1 of the box. Those of version 0 are small.
             let offset = i64::from(field(3).unwrap_or(0).cast_signed());
             let shown = i64::try_from(run.duration).ok()?.saturating_add(offset);
             let flags = explicit_first.or(field(2)).unwrap_or(defaults.flags);
+
             let first = run.first.get_or_insert(FirstSample { flags, duration, earliest: shown });
             first.earliest = first.earliest.min(shown);
             run.duration += u64::from(duration);
@@ -476,6 +544,24 @@ mod tests {
             Splitter::default().push(&[0, 0, 0, 3, b'm', b'd', b'a', b't']),
             Err(Mp4Error::TooLong(..))
         ));
+    }
+
+    #[test]
+    fn repeated_boxes_without_mdat_are_limited() {
+        let fragment = fragment(0, true);
+        let moof_bytes = be_u32(&fragment[..4]) as usize;
+        let moof = fragment[..moof_bytes].to_vec();
+
+        for repeated in [boxed(b"ftyp", &[0; 1_000]), moof] {
+            let mut splitter = Splitter::default();
+            splitter.push(&init()).expect("a valid init segment");
+            for _ in 0..FRAGMENT_BYTES_MAX / repeated.len() {
+                splitter.push(&repeated).expect("below the limit");
+            }
+
+            assert_eq!(splitter.push(&repeated), Err(Mp4Error::Unending(FRAGMENT_BYTES_MAX)));
+            assert!(splitter.buffered_bytes() <= FRAGMENT_BYTES_MAX);
+        }
     }
 
     proptest! {

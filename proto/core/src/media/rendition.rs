@@ -1,4 +1,5 @@
-//! Renditions: tracks that are encoded from other tracks of a video. The name of the track says which one it is.
+//! Renditions: tracks that are encoded from other tracks of a video. The name of the track says
+//! which one it is.
 
 use std::fmt;
 
@@ -7,6 +8,7 @@ use crate::error::{ErrorCode, Failure};
 /// The quality ladder: lines of the picture, and the highest bitrate in kbit/s.
 pub const LADDER: [(u32, u64); 4] = [(360, 500), (480, 1_000), (720, 2_500), (1_080, 5_000)];
 
+/// A kind of rendition. It is displayed as the name of its track.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Rendition {
     /// `a0-aac`: an audio track as AAC, with two channels at most.
@@ -16,16 +18,14 @@ pub enum Rendition {
 }
 
 impl Rendition {
+    /// The rendition that a track of this name is, if it is one.
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
-        match name.strip_suffix("-aac") {
-            Some(source) => source
-                .strip_prefix('a')?
-                .parse::<u8>()
-                .ok()
-                .map(|_| Self::Aac { source: source.to_owned() }),
-            None => Some(Self::H264 { lines: name.strip_suffix('p')?.parse().ok()? }),
+        if let Some(source) = name.strip_suffix("-aac") {
+            let is_audio_track = source.strip_prefix('a')?.parse::<u8>().is_ok();
+            return is_audio_track.then(|| Self::Aac { source: source.to_owned() });
         }
+        Some(Self::H264 { lines: name.strip_suffix('p')?.parse().ok()? })
     }
 
     /// Reads `none`, `auto` or a list such as `720p,480`.
@@ -33,20 +33,26 @@ impl Rendition {
     /// # Errors
     /// When the list has something else than a step of the ladder or the AAC of an audio track.
     pub fn parse_list(text: &str) -> Result<Vec<Self>, Failure> {
-        let ladder = LADDER.map(|(lines, _)| Self::H264 { lines });
-        let parse = |name: &str| {
-            let named = Self::from_name(name).or_else(|| Self::from_name(&format!("{name}p")));
-            named.filter(|named| matches!(named, Self::Aac { .. }) || ladder.contains(named)).ok_or_else(|| {
-                Failure::new(ErrorCode::Invalid, format!("`{name}` is not a rendition"))
-                    .because("there are 1080p, 720p, 480p and 360p, and a0-aac for the audio track a0")
-                    .hint("`auto` makes all sizes up to that of the video")
-            })
-        };
         match text {
             "" | "none" => Ok(Vec::new()),
-            "auto" => Ok(ladder.to_vec()),
-            list => list.split(',').map(str::trim).map(parse).collect(),
+            "auto" => Ok(Self::ladder().to_vec()),
+            list => list.split(',').map(str::trim).map(Self::parse_item).collect(),
         }
+    }
+
+    /// Reads one item of a list. The `p` of a size may be left out.
+    fn parse_item(name: &str) -> Result<Self, Failure> {
+        match Self::from_name(name).or_else(|| Self::from_name(&format!("{name}p"))) {
+            Some(aac @ Self::Aac { .. }) => Ok(aac),
+            Some(step) if Self::ladder().contains(&step) => Ok(step),
+            _ => Err(Failure::new(ErrorCode::Invalid, format!("`{name}` is not a rendition"))
+                .because("there are 1080p, 720p, 480p and 360p, and a0-aac for the audio track a0")
+                .hint("`auto` makes all sizes up to that of the video")),
+        }
+    }
+
+    fn ladder() -> [Self; LADDER.len()] {
+        LADDER.map(|(lines, _)| Self::H264 { lines })
     }
 }
 

@@ -1,16 +1,17 @@
 //! Balances the slot table at the least cost, by a minimum-cost flow.
 //!
-//! The vertices of the graph are the nodes. An edge from `a` to `b` is a slot in which `b` may get the place of `a`;
-//! its cost is the added crowding and the added moves. One more vertex has edges to nodes above their quota and from
-//! nodes below it, with a cost so low that they always pay off. A cycle of negative cost improves the table; without
-//! one the table is optimal for this step (Klein, 1967).
+//! The vertices of the graph are the nodes. An edge from `a` to `b` is a slot in which `b` may get
+//! the place of `a`; its cost is the added crowding and the added moves. One more vertex has edges
+//! to nodes above their quota and from nodes below it, with a cost so low that they always pay off.
+//! A cycle of negative cost improves the table; without one the table is optimal for this step
+//! (Klein, 1967).
 
 use std::{cmp::Reverse, collections::BinaryHeap};
 
 use super::table::SlotTable;
 
-/// Cost of one node above the limit of its zone, where moving a place costs 1: in the prefix that is being decided, and
-/// in a shorter one, where a later step can still separate them.
+/// Cost of one node above the limit of its zone, where moving a place costs 1: in the prefix that
+/// is being decided, and in a shorter one, where a later step can still separate them.
 const CROWDING_COST: i64 = 1 << 12;
 const SHORTER_CROWDING_COST: i64 = 1 << 6;
 /// Cost of a place above the quota: more than any crowding along a cycle.
@@ -29,7 +30,8 @@ enum BalanceStep {
     Last(usize),
 }
 
-/// Slots by cost, cheapest first, with the version of the slot. Outdated entries are dropped when they come up.
+/// Slots by cost, cheapest first, with the version of the slot. Outdated entries are dropped when
+/// they come up.
 type CandidateMoves = BinaryHeap<Reverse<(i64, usize, u32)>>;
 
 struct MinCostFlow<'a> {
@@ -45,30 +47,45 @@ struct MinCostFlow<'a> {
 
 /// Balances the table and returns its slots: every prefix has its quotas, as far as possible.
 pub(crate) fn balance(mut table: SlotTable, preferences: &[Vec<u16>]) -> Vec<Vec<u16>> {
-    if table.width() > 0 {
-        for index in 0..table.width() {
-            table.fill(index, preferences);
-            solve(&mut table, BalanceStep::Next(index));
-        }
-        solve(&mut table, BalanceStep::Members);
-        (1..table.width()).rev().for_each(|index| solve(&mut table, BalanceStep::Last(index)));
-        table.fill_unassigned();
+    if table.width() == 0 {
+        return table.lists;
     }
+
+    // From the front: step 3 of the algorithm.
+    for index in 0..table.width() {
+        table.fill(index, preferences);
+        solve(&mut table, BalanceStep::Next(index));
+    }
+
+    // From the back: step 4.
+    solve(&mut table, BalanceStep::Members);
+    for index in (1..table.width()).rev() {
+        solve(&mut table, BalanceStep::Last(index));
+    }
+
+    table.fill_unassigned();
     table.lists
 }
 
 /// Applies cycles until none improves the table.
 fn solve(table: &mut SlotTable, step: BalanceStep) {
     let holders = usize::from(table.unassigned) + 1;
-    let (slots, vertices) = (table.lists.len(), holders + 1);
+    let slots = table.lists.len();
+    let vertices = holders + 1;
     let offers = vec![vec![CandidateMoves::new(); holders]; holders];
     let best = vec![vec![None; vertices]; vertices];
     let mut flow = MinCostFlow { table, step, versions: vec![0; slots], offers, best };
     if flow.is_optimal() {
         return;
     }
-    (0..slots).for_each(|slot| flow.add_edges(slot));
-    (0..holders).for_each(|holder| flow.refresh(holder));
+
+    for slot in 0..slots {
+        flow.add_edges(slot);
+    }
+    for holder in 0..holders {
+        flow.refresh(holder);
+    }
+
     for _ in 0..CYCLES_MAX {
         let Some(cycle) = flow.negative_cycle() else { return };
         flow.apply_cycle(&cycle);
@@ -110,7 +127,8 @@ impl MinCostFlow<'_> {
     /// The cost of a slot with this node at a place.
     fn cost(&self, slot: usize, place: usize, node: u16) -> i64 {
         let (crowding, moved) = self.table.after(slot, place, node);
-        let (shorter, decided) = (&crowding[..self.decided() - 1], crowding[self.decided() - 1]);
+        let shorter = &crowding[..self.decided() - 1];
+        let decided = crowding[self.decided() - 1];
         CROWDING_COST * decided + SHORTER_CROWDING_COST * shorter.iter().sum::<i64>() + moved
     }
 
@@ -156,16 +174,19 @@ impl MinCostFlow<'_> {
             self.best[holder][candidate] =
                 offers.peek().map(|Reverse((cost, slot, _))| (*cost, *slot));
         }
-        let (quota, excess) = (self.quota_vertex(), self.excess(holder));
+
+        let quota = self.quota_vertex();
+        let excess = self.excess(holder);
         self.best[quota][holder] = (excess > 0).then_some((-QUOTA_COST, 0));
         self.best[holder][quota] = (excess < 0).then_some((-QUOTA_COST, 0));
     }
 
-    /// Finds a cycle of negative cost, as pairs of holder and candidate, by the Bellman-Ford algorithm from all
-    /// vertices at once.
+    /// Finds a cycle of negative cost, as pairs of holder and candidate, by the Bellman-Ford
+    /// algorithm from all vertices at once.
     fn negative_cycle(&self) -> Option<Vec<(usize, usize)>> {
         let vertices = self.best.len();
-        let (mut distance, mut before) = (vec![0i64; vertices], vec![None; vertices]);
+        let mut distance = vec![0i64; vertices];
+        let mut before = vec![None; vertices];
         let mut last = None;
         for _ in 0..vertices {
             last = None;
@@ -173,18 +194,22 @@ impl MinCostFlow<'_> {
                 for (to, edge) in edges.iter().enumerate() {
                     let Some((cost, _)) = edge else { continue };
                     if distance[from] + cost < distance[to] {
-                        (distance[to], before[to], last) =
-                            (distance[from] + cost, Some(from), Some(to));
+                        distance[to] = distance[from] + cost;
+                        before[to] = Some(from);
+                        last = Some(to);
                     }
                 }
             }
+            // A round that improves nothing shows that there is no negative cycle.
             last?;
         }
+
         // A vertex whose distance still fell in the last round is on a cycle or behind one.
         let mut on_cycle = last?;
         for _ in 0..vertices {
             on_cycle = before[on_cycle]?;
         }
+
         let mut cycle = Vec::new();
         let mut at = on_cycle;
         loop {
@@ -201,11 +226,12 @@ impl MinCostFlow<'_> {
     fn apply_cycle(&mut self, cycle: &[(usize, usize)]) {
         let mut changed = Vec::new();
         for &(holder, candidate) in cycle {
-            let Some((_, slot)) = self.best[holder][candidate]
-                .filter(|_| ![holder, candidate].contains(&self.quota_vertex()))
-            else {
+            // An edge of the quota vertex stands for no slot.
+            if holder == self.quota_vertex() || candidate == self.quota_vertex() {
                 continue;
-            };
+            }
+            let Some((_, slot)) = self.best[holder][candidate] else { continue };
+
             // Another edge of the cycle may have changed the slot.
             let place = self.table.lists[slot].iter().position(|&held| usize::from(held) == holder);
             if let Some(place) = place.filter(|_| self.can_take(slot, number(candidate))) {
@@ -214,11 +240,17 @@ impl MinCostFlow<'_> {
                 changed.push(slot);
             }
         }
-        changed.into_iter().for_each(|slot| self.add_edges(slot));
-        (0..self.quota_vertex()).for_each(|vertex| self.refresh(vertex));
+
+        for slot in changed {
+            self.add_edges(slot);
+        }
+        for vertex in 0..self.quota_vertex() {
+            self.refresh(vertex);
+        }
     }
 }
 
+/// A vertex as the number by which the table knows the node.
 fn number(node: usize) -> u16 {
     u16::try_from(node).unwrap_or(u16::MAX)
 }

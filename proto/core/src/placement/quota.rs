@@ -10,18 +10,20 @@ pub(crate) struct EligibleNode {
     pub(crate) zone: usize,
 }
 
-/// For each prefix length, how many slots each node gets within the prefix: its share by weight, rounded up or down,
-/// but never more than there are slots. `held` has the numbers before: a node that holds one slot more than its
-/// rounded-down share keeps it.
+/// For each prefix length, how many slots each node gets within the prefix: its share by weight,
+/// rounded up or down, but never more than there are slots. `held` has the numbers before: a node
+/// that holds one slot more than its rounded-down share keeps it.
 pub(crate) fn quotas(nodes: &[EligibleNode], slots: u64, held: &[Vec<u64>]) -> Vec<Vec<u64>> {
     let mut before = vec![0; nodes.len()];
-    let prefixes = (1..).zip(held).map(|(length, held)| {
+    let mut all = Vec::new();
+    for (length, held) in (1..).zip(held) {
         before = prefix_quotas(nodes, slots, length, held, &before);
-        before.clone()
-    });
-    prefixes.collect()
+        all.push(before.clone());
+    }
+    all
 }
 
+/// The quotas within the prefix of this length. `before` has those of the next shorter prefix.
 fn prefix_quotas(
     nodes: &[EligibleNode],
     slots: u64,
@@ -33,9 +35,12 @@ fn prefix_quotas(
     // A longer prefix has at least the slots of a shorter one, also after rounding.
     let mut quotas: Vec<u64> =
         shares.iter().zip(before).map(|(share, &before)| share.whole.max(before)).collect();
+
+    // Nodes that hold a slot more already are rounded up first, then the largest remainders.
     let mut order: Vec<usize> = (0..nodes.len()).collect();
     let keeps = |at: usize| held[at] > shares[at].whole;
     order.sort_by_key(|&at| (!keeps(at), std::cmp::Reverse(shares[at].remainder), at));
+
     let total = slots * length;
     let mut sum: u64 = quotas.iter().sum();
     // Rounding changes each quota by at most one, unless the quotas of shorter prefixes need more.
@@ -43,7 +48,8 @@ fn prefix_quotas(
     while sum < total {
         for &at in &order {
             if sum < total && quotas[at] < slots && quotas[at] <= shares[at].whole + slack {
-                (quotas[at], sum) = (quotas[at] + 1, sum + 1);
+                quotas[at] += 1;
+                sum += 1;
             }
         }
         slack += 1;
@@ -51,7 +57,8 @@ fn prefix_quotas(
     while sum > total {
         for &at in order.iter().rev() {
             if sum > total && quotas[at] > before[at] && quotas[at] + slack > shares[at].whole {
-                (quotas[at], sum) = (quotas[at] - 1, sum - 1);
+                quotas[at] -= 1;
+                sum -= 1;
             }
         }
         slack += 1;
@@ -59,13 +66,15 @@ fn prefix_quotas(
     quotas
 }
 
-/// A share of the slots: whole slots, and the remainder of the division. All remainders have the same divisor.
+/// A share of the slots: whole slots, and the remainder of the division. All remainders have the
+/// same divisor.
 struct Share {
     whole: u64,
     remainder: u64,
 }
 
-/// Shares by weight. A node that would get more than all slots gets all, and the others share the rest.
+/// Shares by weight. A node that would get more than all slots gets all, and the others share the
+/// rest.
 fn shares(nodes: &[EligibleNode], slots: u64, length: u64) -> Vec<Share> {
     let mut capped = vec![false; nodes.len()];
     loop {
@@ -76,6 +85,7 @@ fn shares(nodes: &[EligibleNode], slots: u64, length: u64) -> Vec<Share> {
         let is_over = |node: &EligibleNode| left * u64::from(node.weight_milli) > slots * weights;
         let over: Vec<bool> =
             nodes.iter().zip(&capped).map(|(node, capped)| !capped && is_over(node)).collect();
+
         if !over.contains(&true) {
             let share = |(node, capped): (&EligibleNode, &bool)| match capped {
                 true => Share { whole: slots, remainder: 0 },
@@ -86,6 +96,9 @@ fn shares(nodes: &[EligibleNode], slots: u64, length: u64) -> Vec<Share> {
             };
             return nodes.iter().zip(&capped).map(share).collect();
         }
-        capped.iter_mut().zip(over).for_each(|(capped, over)| *capped |= over);
+
+        for (capped, over) in capped.iter_mut().zip(over) {
+            *capped |= over;
+        }
     }
 }

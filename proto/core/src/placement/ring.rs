@@ -5,11 +5,12 @@ use crate::{hash::Hash, layout::LayoutNode, limit::DEFAULT_WEIGHT_MILLI};
 
 /// Virtual nodes of a node with the default weight.
 const VIRTUAL_NODES: u32 = 150;
-/// Most virtual nodes of one node. The ring only decides preference; the quota decides how many slots a node gets.
+/// Most virtual nodes of one node. The ring only decides preference; the quota decides how many
+/// slots a node gets.
 const VIRTUAL_NODES_MAX: u32 = 10 * VIRTUAL_NODES;
 
-/// For each slot the eligible nodes in order of preference: as a walk along the ring meets them, from the point where
-/// the slot's part of the key space begins.
+/// For each slot the eligible nodes in order of preference: as a walk along the ring meets them,
+/// from the point where the slot's part of the key space begins.
 pub(crate) fn preference_lists(
     nodes: &[LayoutNode],
     eligible: &[EligibleNode],

@@ -10,6 +10,7 @@ pub(crate) fn unassigned(nodes: &[EligibleNode]) -> u16 {
     u16::try_from(nodes.len()).unwrap_or(u16::MAX)
 }
 
+/// The lists of all slots, and how far each node is from its quotas.
 #[derive(Debug)]
 pub(crate) struct SlotTable {
     pub(crate) unassigned: u16,
@@ -43,10 +44,12 @@ impl SlotTable {
         }
     }
 
+    /// How many nodes each slot has.
     pub(crate) fn width(&self) -> usize {
         self.excess.len()
     }
 
+    /// How many slots a node holds at an index above its quota; negative below it.
     pub(crate) fn excess(&self, index: usize, node: u16) -> i64 {
         self.excess[index][usize::from(node)]
     }
@@ -73,6 +76,7 @@ impl SlotTable {
         if self.zone_count == 1 {
             return crowding;
         }
+
         for (index, &node) in list.iter().enumerate().filter(|(_, node)| **node != self.unassigned)
         {
             let nth = 1 + list[..index].iter().filter(|&&other| zone(other) == zone(node)).count();
@@ -83,10 +87,11 @@ impl SlotTable {
         crowding
     }
 
-    /// How many nodes the prefixes of this length have above the limits of their zones, without those that are
-    /// unavoidable because a zone holds too many slots.
+    /// How many nodes the prefixes of this length have above the limits of their zones, without
+    /// those that are unavoidable because a zone holds too many slots.
     pub(crate) fn avoidable_crowding(&self, length: usize) -> i64 {
         let crowding: i64 = self.lists.iter().map(|list| self.crowding(list)[length - 1]).sum();
+
         let mut held = vec![0; self.zone_count];
         for node in self
             .lists
@@ -101,8 +106,8 @@ impl SlotTable {
         crowding - forced.cast_signed() as i64
     }
 
-    /// The crowding of a slot's prefixes, and how many of its places would differ from the previous table, after giving
-    /// a place to a node.
+    /// The crowding of a slot's prefixes, and how many of its places would differ from the previous
+    /// table, after giving a place to a node.
     pub(crate) fn after(
         &self,
         slot: usize,
@@ -116,6 +121,7 @@ impl SlotTable {
             list[other] = list[index];
         }
         list[index] = node;
+
         let moved = list
             .iter()
             .zip(&self.previous[slot])
@@ -124,15 +130,18 @@ impl SlotTable {
         (self.crowding(list), moved)
     }
 
-    /// Moves places from nodes above their quota to nodes below it, by preference, where that does not crowd a zone.
+    /// Moves places from nodes above their quota to nodes below it, by preference, where that does
+    /// not crowd a zone.
     pub(crate) fn fill(&mut self, index: usize, preferences: &[Vec<u16>]) {
         for rank in 0..usize::from(self.unassigned) {
             for (slot, preference) in preferences.iter().enumerate() {
-                let (holder, node) = (self.lists[slot][index], preference[rank]);
+                let holder = self.lists[slot][index];
+                let node = preference[rank];
                 let can_move = self.excess(index, node) < 0 && self.excess(index, holder) > 0;
                 if !can_move || self.lists[slot].contains(&node) {
                     continue;
                 }
+
                 let crowding = |node| self.after(slot, index, node).0.iter().sum::<i64>();
                 if crowding(node) <= crowding(holder) {
                     self.put(slot, index, node);
@@ -149,7 +158,9 @@ impl SlotTable {
                     let free = (0..self.unassigned).filter(|node| !self.lists[slot].contains(node));
                     let neediest =
                         free.max_by_key(|&node| Reverse((self.excess(index, node), node)));
-                    neediest.inspect(|&node| self.put(slot, index, node));
+                    if let Some(node) = neediest {
+                        self.put(slot, index, node);
+                    }
                 }
             }
         }
@@ -162,6 +173,8 @@ fn excess(nodes: &[EligibleNode], lists: &[Vec<u16>], width: usize) -> Vec<Vec<i
     for (index, &node) in lists.iter().flat_map(|list| list.iter().enumerate()) {
         held[index][usize::from(node)] += 1;
     }
+
+    // Quotas are computed for prefixes. That of an index is the difference of two of them.
     let within = |length: usize, at: usize| held[..length].iter().map(|held| held[at]).sum();
     let prefixes = |length| (0..nodes.len()).map(|at| within(length, at)).collect();
     let quotas =
@@ -171,6 +184,7 @@ fn excess(nodes: &[EligibleNode], lists: &[Vec<u16>], width: usize) -> Vec<Vec<i
         Some(shorter) => quotas[index][at] - quotas[shorter][at],
         None => quotas[index][at],
     };
+
     let excess =
         |index: usize, at: usize| held[index][at].cast_signed() - quota(index, at).cast_signed();
     (0..width).map(|index| (0..=nodes.len()).map(|at| excess(index, at)).collect()).collect()

@@ -7,8 +7,8 @@ use proptest::{collection::vec, prelude::*};
 use super::*;
 use crate::{hash::Hasher, limit::DEFAULT_WEIGHT_MILLI};
 
-/// How much more than the minimum may move when one of several equal nodes is added or removed: in one zone, and in
-/// several, where places also move to separate the zones.
+/// How much more than the minimum may move when one of several equal nodes is added or removed: in
+/// one zone, and in several, where places also move to separate the zones.
 const MOVED_MAX: f64 = 1.1;
 const MOVED_MAX_ZONES: f64 = 1.8;
 /// Part of the slots that may be crowded without need if weights differ much.
@@ -52,8 +52,8 @@ fn shares(layout: &Layout, length: usize) -> Vec<f64> {
     of(high).collect()
 }
 
-/// How many nodes the prefixes of all slots have above the limits of their zones, and how many of these are
-/// unavoidable.
+/// How many nodes the prefixes of all slots have above the limits of their zones, and how many of
+/// these are unavoidable.
 fn crowded(layout: &Layout, length: usize) -> (usize, usize) {
     let mut zones: BTreeMap<&str, usize> = BTreeMap::new();
     let mut crowded = 0;
@@ -225,8 +225,8 @@ proptest! {
     }
 }
 
-/// If this test fails, this release computes other tables than earlier ones. That is allowed, because tables are data,
-/// but it moves data, so it must be intended.
+/// If this test fails, this release computes other tables than earlier ones. That is allowed,
+/// because tables are data, but it moves data, so it must be intended.
 #[test]
 fn tables_match_earlier_releases() {
     let digest = |layouts: &[Layout]| {
@@ -271,7 +271,8 @@ fn full_node_releases_unwritten_slots_first() {
         nodes[4].weight_milli = weight_milli;
         compute_layout_with_full_nodes(Epoch(3), Some(&previous), nodes, full_nodes)
     };
-    // With three replicas: slots that have the full node in their first three places and did not before.
+    // With three replicas: slots that have the full node in their first three places and did not
+    // before.
     let unwritten = |layout: &Layout| {
         let is_new = |slot: &usize| {
             ids(layout, *slot, 3).contains(&full) && !ids(&older, *slot, 3).contains(&full)

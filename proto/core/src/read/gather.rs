@@ -35,7 +35,8 @@ pub enum FetchError {
 
 /// The I/O that reading needs.
 pub trait ChunkSource: Send + Sync {
-    /// Fetches a chunk of an asset from a node. Bytes that do not match its hash are [`FetchError::Corrupt`].
+    /// Fetches a chunk of an asset from a node. Bytes that do not match its hash are
+    /// [`FetchError::Corrupt`].
     fn get(
         &self,
         node: NodeId,
@@ -46,7 +47,8 @@ pub trait ChunkSource: Send + Sync {
     /// Asks the node to check its copy of a chunk, in the background. It may fail.
     fn report_corrupt(&self, node: NodeId, asset: AssetId, chunk: ChunkHash);
 
-    /// Runs long computations (hashing, coding) outside the async threads; none if they were aborted.
+    /// Runs long computations (hashing, coding) outside the async threads; none if they were
+    /// aborted.
     fn run_blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -66,8 +68,8 @@ pub struct GroupReadResult {
 
 /// Reads the `wanted` members of a group.
 ///
-/// The failure is `Unreachable` if no copy was corrupt and a node that did not answer may have the chunk, otherwise
-/// `Integrity`. It has a line for each failed request.
+/// The failure is `Unreachable` if no copy was corrupt and a node that did not answer may have the
+/// chunk, otherwise `Integrity`. It has a line for each failed request.
 pub async fn read_group(
     source: &impl ChunkSource,
     asset: AssetId,
@@ -84,6 +86,7 @@ pub async fn read_group(
         let hash = group.members[request.member].hash;
         async move { (request, source.get(request.node, asset, hash).await) }
     };
+
     let is_complete = loop {
         match read.next_step() {
             ReadStep::Request(requests) => in_flight.extend(requests.into_iter().map(fetch)),
@@ -97,12 +100,15 @@ pub async fn read_group(
             },
             ReadStep::Lost => break false,
         }
+
         let Some((request, result)) = in_flight.next().await else { continue };
         read.handle_response(request, response(&result));
         match result {
-            Ok(bytes) => read
-                .identical_members(request.member)
-                .for_each(|member| members[member] = Some(bytes.clone())),
+            Ok(bytes) => {
+                for member in read.identical_members(request.member) {
+                    members[member] = Some(bytes.clone());
+                }
+            }
             Err(error) => {
                 match &error {
                     FetchError::Corrupt(_) => source.report_corrupt(
@@ -117,6 +123,7 @@ pub async fn read_group(
             }
         }
     };
+
     let received: Option<Vec<_>> = wanted.iter().map(|member| members[*member].clone()).collect();
     let corrupt_copies = read.corrupt_copies().to_vec();
     let members = received.filter(|_| is_complete).ok_or_else(|| {
@@ -153,13 +160,15 @@ async fn rebuild_missing(
 ) -> Option<Vec<Option<Bytes>>> {
     let missing: Vec<_> =
         wanted.iter().copied().filter(|member| members[*member].is_none()).collect();
-    let (group, mut members) = (group.clone(), members.to_vec());
+    let group = group.clone();
+    let mut members = members.to_vec();
+
     let compute = move || {
+        // The caller answers an error here by reading the wanted members themselves.
         let rebuilt = group.rebuild(&members, &missing).ok()?;
-        missing
-            .into_iter()
-            .zip(rebuilt)
-            .for_each(|(member, bytes)| members[member] = Some(bytes.into()));
+        for (member, bytes) in missing.into_iter().zip(rebuilt) {
+            members[member] = Some(bytes.into());
+        }
         Some(members)
     };
     source.run_blocking(compute).await.flatten()

@@ -3,7 +3,8 @@
 //! Invariants:
 //! - A node is asked for a chunk at most once, so every read ends.
 //! - A read fails only after every known node was asked for every member that could have helped.
-//! - Nodes that should not hold a chunk are asked only if those that should cannot provide enough members.
+//! - Nodes that should not hold a chunk are asked only if those that should cannot provide enough
+//!   members.
 //! - Members received and requested are never more than are needed to rebuild the others.
 
 use super::plan::{ReadContext, ReadPlan};
@@ -16,6 +17,7 @@ pub struct MemberRequest {
     pub node: NodeId,
 }
 
+/// How a node answered a [`MemberRequest`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MemberResponse {
     /// Bytes that match the member's hash.
@@ -79,6 +81,7 @@ impl GroupRead {
             pending: None,
             is_held: false,
         };
+
         let mut read = Self {
             data_count: group.data_count,
             members: (0..group.members.len()).map(member).collect(),
@@ -88,16 +91,18 @@ impl GroupRead {
             is_inconsistent: false,
             corrupt_copies: Vec::new(),
         };
-        wanted.iter().for_each(|member| read.add_wanted(*member));
+        for member in wanted {
+            read.add_wanted(*member);
+        }
         read
     }
 
-    /// The caller already has this member.
+    /// Records that the caller already has this member.
     pub fn mark_held(&mut self, member: usize) {
         self.members[self.first[member]].is_held = true;
     }
 
-    /// The caller sent this request before without success: it is not repeated.
+    /// Keeps a request from being repeated that the caller has already sent without success.
     pub fn exclude(&mut self, request: MemberRequest) {
         let MemberRead { plan, asked_count, .. } = &mut self.members[self.first[request.member]];
         if let Some(at) =
@@ -137,6 +142,7 @@ impl GroupRead {
         }
     }
 
+    /// Records the answer to a request of [`next_step`](Self::next_step).
     pub fn handle_response(&mut self, request: MemberRequest, response: MemberResponse) {
         let member = &mut self.members[request.member];
         if member.pending == Some(request.node) {
@@ -148,8 +154,8 @@ impl GroupRead {
         }
     }
 
-    /// A rebuilt member does not match its hash, so the stripe was written wrongly: from now on only the wanted members
-    /// themselves are read.
+    /// A rebuilt member does not match its hash, so the stripe was written wrongly: from now on
+    /// only the wanted members themselves are read.
     pub fn mark_inconsistent(&mut self) {
         self.is_inconsistent = true;
     }
@@ -183,11 +189,14 @@ impl GroupRead {
     /// Whether the members held and requested will be enough.
     fn can_succeed(&self) -> bool {
         let is_expected = |member: &MemberRead| member.is_held || member.pending.is_some();
-        self.wanted.iter().all(|member| is_expected(&self.members[*member]))
-            || !self.is_inconsistent && self.count(is_expected) >= self.data_count
+        let expects_all_wanted =
+            self.wanted.iter().all(|member| is_expected(&self.members[*member]));
+        let can_rebuild = !self.is_inconsistent && self.count(is_expected) >= self.data_count;
+        expects_all_wanted || can_rebuild
     }
 
-    /// Requests wanted members, and others if no node is left for the wanted ones, until that can be enough.
+    /// Requests wanted members, and others if no node is left for the wanted ones, until that can
+    /// be enough.
     fn add_requests(&mut self, requests: &mut Vec<MemberRequest>) {
         while !self.can_succeed() {
             let wanted =
@@ -210,6 +219,7 @@ impl GroupRead {
         others.min_by_key(|(_, node)| is_busy(*node)).map(|(member, _)| member)
     }
 
+    /// The node to ask next for a member; none if it is held or requested, or no node is left.
     fn next_node(&self, member: usize) -> Option<NodeId> {
         let MemberRead { plan, asked_count, pending, is_held } = &self.members[member];
         let allowed = if self.is_last_resort { plan.nodes.len() } else { plan.likely_count };

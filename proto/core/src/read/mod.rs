@@ -1,5 +1,7 @@
 //! Reads chunks from the nodes that hold them: one procedure for players, downloads and repair.
 
+pub mod cache;
+pub mod chunk_list;
 pub mod gather;
 mod group_read;
 mod plan;

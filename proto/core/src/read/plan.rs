@@ -1,6 +1,6 @@
 //! The order in which nodes are asked for a chunk.
 
-use crate::{group::ChunkGroup, id::NodeId, injected, layout::Layout, manifest::MisplacedReplica};
+use crate::{group::ChunkGroup, id::NodeId, layout::Layout, manifest::MisplacedReplica};
 
 /// What a reader knows about the cluster.
 #[derive(Clone, Copy, Debug)]
@@ -24,10 +24,12 @@ pub struct ReadPlan {
 }
 
 impl ReadPlan {
-    /// The nodes assigned by the placement epoch, handoff nodes, those assigned by newer epochs, then all others.
+    /// The nodes assigned by the placement epoch, handoff nodes, those assigned by newer epochs,
+    /// then all others.
     #[must_use]
     pub fn new(group: &ChunkGroup, member: usize, known: &ReadContext<'_>) -> Self {
         let hash = group.members[member].hash;
+
         // Identical members are one chunk, so any of their locations will do.
         let is_identical = |other: &usize| group.members[*other].hash == hash;
         let indexes: Vec<_> = (0..group.members.len())
@@ -38,13 +40,13 @@ impl ReadPlan {
             let nodes = layout.nodes_for(&group.key, group.width);
             indexes.iter().filter_map(|index| nodes.get(*index).copied()).collect::<Vec<_>>()
         };
+
         let misplaced = known.misplaced.iter().filter(|replica| replica.chunk == hash);
-        let oldest =
-            if injected!(OldEpochNotRead) { known.layouts.len().saturating_sub(1) } else { 0 };
-        let layouts = &known.layouts[oldest..];
-        let mut holders = layouts.first().map(assigned).unwrap_or_default();
+        let mut holders = known.layouts.first().map(assigned).unwrap_or_default();
         holders.extend(misplaced.filter_map(|replica| replica.handoff));
-        holders.extend(layouts.iter().skip(1).flat_map(assigned));
+        holders.extend(known.layouts.iter().skip(1).flat_map(assigned));
+
+        // Nodes that are up come before those that may not be, and holders first among each.
         let mut nodes = Vec::new();
         let mut push = |ids: &[NodeId], is_up: bool| {
             for id in ids {
@@ -55,11 +57,10 @@ impl ReadPlan {
             nodes.len()
         };
         let likely_count = push(&holders, true);
-        if !injected!(OldEpochNotRead) {
-            push(known.nodes, true);
-            push(&holders, false);
-            push(known.nodes, false);
-        }
+
+        push(known.nodes, true);
+        push(&holders, false);
+        push(known.nodes, false);
         Self { nodes, likely_count }
     }
 }

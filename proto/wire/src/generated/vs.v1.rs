@@ -39,7 +39,7 @@ pub struct LoginRequest {
     #[prost(bytes = "vec", tag = "3")]
     pub secret_sha256: ::prost::alloc::vec::Vec<u8>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Account {
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
@@ -55,6 +55,9 @@ pub struct Account {
     pub used_bytes: u64,
     #[prost(uint64, tag = "6")]
     pub created_at_ms: u64,
+    /// Only in the answer to a change of its password: its links, which that does not end.
+    #[prost(message, repeated, tag = "7")]
+    pub open_links: ::prost::alloc::vec::Vec<TokenInfo>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListAccountsRequest {}
@@ -141,7 +144,7 @@ pub struct TokenInfo {
     /// api, session, join or link.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
-    /// valid, expired, revoked or used.
+    /// valid, expired, revoked or used. A link is suspended while its account may not share its video.
     #[prost(string, tag = "3")]
     pub state: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
@@ -157,6 +160,9 @@ pub struct TokenInfo {
     /// Of a link.
     #[prost(string, tag = "9")]
     pub video: ::prost::alloc::string::String,
+    /// Only in the answer to a revocation: the ids of the links that end with it.
+    #[prost(string, repeated, tag = "10")]
+    pub ended_links: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTokensRequest {}
@@ -173,6 +179,9 @@ pub struct RevokeTokenRequest {
     pub id: ::prost::alloc::string::String,
     #[prost(bool, tag = "2")]
     pub dry_run: bool,
+    /// Whether the links that it has made end too. Absent: yes, unless a session ends itself, which is a log-out.
+    #[prost(bool, optional, tag = "3")]
+    pub ends_links: ::core::option::Option<bool>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SetViewersRequest {
@@ -189,6 +198,24 @@ pub struct SetViewersRequest {
 pub struct SetViewersResponse {
     #[prost(string, tag = "1")]
     pub title: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetOwnerRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    /// The name of an account.
+    #[prost(string, tag = "2")]
+    pub owner: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetOwnerResponse {
+    #[prost(string, tag = "1")]
+    pub title: ::prost::alloc::string::String,
+    /// Links that stop working, and a quota that is exceeded.
+    #[prost(string, repeated, tag = "2")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListAuditRequest {
@@ -563,6 +590,27 @@ pub mod access_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "SetViewers"));
             self.inner.unary(req, path, codec).await
         }
+        pub async fn set_owner(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetOwnerRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SetOwnerResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Access/SetOwner");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Access", "SetOwner"));
+            self.inner.unary(req, path, codec).await
+        }
         pub async fn list_audit(
             &mut self,
             request: impl tonic::IntoRequest<super::ListAuditRequest>,
@@ -657,6 +705,13 @@ pub mod access_server {
             request: tonic::Request<super::SetViewersRequest>,
         ) -> std::result::Result<
             tonic::Response<super::SetViewersResponse>,
+            tonic::Status,
+        >;
+        async fn set_owner(
+            &self,
+            request: tonic::Request<super::SetOwnerRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SetOwnerResponse>,
             tonic::Status,
         >;
         async fn list_audit(
@@ -1269,6 +1324,49 @@ pub mod access_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Access/SetOwner" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetOwnerSvc<T: Access>(pub Arc<T>);
+                    impl<T: Access> tonic::server::UnaryService<super::SetOwnerRequest>
+                    for SetOwnerSvc<T> {
+                        type Response = super::SetOwnerResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SetOwnerRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Access>::set_owner(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetOwnerSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/vs.v1.Access/ListAudit" => {
                     #[allow(non_camel_case_types)]
                     struct ListAuditSvc<T: Access>(pub Arc<T>);
@@ -1472,6 +1570,9 @@ pub struct BeginRequest {
     /// For operators: the id of the video, to restore it from a backup.
     #[prost(string, tag = "15")]
     pub video: ::prost::alloc::string::String,
+    /// For the gateway: the header `Upload-Metadata` of tus.
+    #[prost(string, tag = "16")]
+    pub tus_metadata: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BeginResponse {
@@ -1518,6 +1619,20 @@ pub struct Sidecar {
     /// Of subtitles, if known.
     #[prost(string, tag = "2")]
     pub language: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub details: ::core::option::Option<TrackDetails>,
+}
+/// What tells an audio or subtitle track from others of its kind.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrackDetails {
+    #[prost(string, tag = "1")]
+    pub title: ::prost::alloc::string::String,
+    /// BCP 47, such as `pt-BR`.
+    #[prost(string, tag = "2")]
+    pub language_tag: ::prost::alloc::string::String,
+    /// default, forced, hearing_impaired, commentary or audio_description. Others are ignored.
+    #[prost(string, repeated, tag = "3")]
+    pub flags: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SessionRef {
@@ -1597,9 +1712,15 @@ pub struct Session {
     /// The SHA-256 of each subtitle track and poster of the finished video.
     #[prost(bytes = "vec", repeated, tag = "27")]
     pub sidecar_hashes: ::prost::alloc::vec::Vec<::prost::alloc::vec::Vec<u8>>,
-    /// Sound or picture that is damaged, or is in the original only.
+    /// Audio, video or bitmap subtitles that are damaged, or are in the original only.
     #[prost(string, repeated, tag = "28")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The log lists the video, and it survives the loss of a node. Until then the client should keep its file.
+    #[prost(bool, tag = "29")]
+    pub stored: bool,
+    /// What is still to be done although the video is ready, such as a rendition for browsers.
+    #[prost(string, repeated, tag = "30")]
+    pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListSessionsRequest {
@@ -1655,12 +1776,12 @@ pub enum SessionState {
     Receiving = 1,
     /// Probing the file's format.
     Probing = 2,
-    /// Writing the original's chunks.
+    /// Writing the first chunks: those of the original, or those of the tracks if no original is kept. Only the spool has the file.
     Storing = 3,
     /// The original is stored on a quorum; segmenting tracks.
     Processing = 4,
     Ready = 5,
-    /// The file was rejected; nothing is kept.
+    /// The file was rejected, or lost with its node; nothing is kept.
     Rejected = 6,
     /// The original is kept, but there are no tracks.
     Failed = 7,
@@ -2390,7 +2511,19 @@ pub struct RemoveTrackRequest {
     pub dry_run: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RemoveTrackResponse {}
+pub struct RemoveTrackResponse {
+    /// The original is rebuilt from the track, so the track is only hidden and nothing is freed.
+    #[prost(bool, tag = "1")]
+    pub hidden: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReprocessVideoResponse {
+    #[prost(message, optional, tag = "1")]
+    pub video: ::core::option::Option<Video>,
+    /// Absent in a dry run.
+    #[prost(uint64, optional, tag = "2")]
+    pub job: ::core::option::Option<u64>,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CountViewRequest {
     /// The full id.
@@ -2569,6 +2702,9 @@ pub struct Video {
     pub private: bool,
     #[prost(string, repeated, tag = "27")]
     pub viewers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// When it was recorded: by its container, else by the name of its file, else `file_modified_ms`. 0 if unknown.
+    #[prost(uint64, tag = "28")]
+    pub recorded_at_ms: u64,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Reclaim {
@@ -2649,6 +2785,22 @@ pub struct VideoDetail {
     pub sha256: ::prost::alloc::vec::Vec<u8>,
     #[prost(uint64, optional, tag = "6")]
     pub age_ms: ::core::option::Option<u64>,
+    /// As in Manifest.
+    #[prost(message, repeated, tag = "7")]
+    pub hidden: ::prost::alloc::vec::Vec<TrackInfo>,
+    #[prost(message, repeated, tag = "8")]
+    pub chapters: ::prost::alloc::vec::Vec<Chapter>,
+    /// As in Session.
+    #[prost(string, repeated, tag = "9")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// It lasts until the next one begins.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Chapter {
+    #[prost(string, tag = "1")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub start_ms: u64,
 }
 /// Probe results for the uploaded file.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2684,11 +2836,11 @@ pub struct SourceStream {
     #[prost(string, tag = "9")]
     pub note: ::prost::alloc::string::String,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TrackInfo {
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
-    /// original, video, audio, subtitle or poster.
+    /// original, video, audio, subtitle, poster or hidden.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
@@ -2723,6 +2875,18 @@ pub struct TrackInfo {
     /// PQ, HLG or empty.
     #[prost(string, tag = "17")]
     pub hdr: ::prost::alloc::string::String,
+    /// Of a derived original, which is not stored: the tracks that it is rebuilt from.
+    #[prost(message, repeated, tag = "18")]
+    pub sources: ::prost::alloc::vec::Vec<SourceTrack>,
+    #[prost(message, optional, tag = "19")]
+    pub details: ::core::option::Option<TrackDetails>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SourceTrack {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(bytes = "vec", tag = "2")]
+    pub sha256: ::prost::alloc::vec::Vec<u8>,
 }
 /// Health of a video's chunks, as their nodes report it now.
 /// Counted in data chunks; all chunks of a stripe have the state of the stripe.
@@ -2795,6 +2959,11 @@ pub struct Manifest {
     /// Not among `tracks`, because earlier clients refuse kinds that they do not know.
     #[prost(message, optional, tag = "10")]
     pub poster: ::core::option::Option<ManifestTrack>,
+    /// Tracks that are stored only for a derived original. They have the kind `hidden`.
+    #[prost(message, repeated, tag = "11")]
+    pub hidden: ::prost::alloc::vec::Vec<ManifestTrack>,
+    #[prost(message, repeated, tag = "12")]
+    pub chapters: ::prost::alloc::vec::Vec<Chapter>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ManifestTrack {
@@ -2927,7 +3096,7 @@ pub struct NodeInfo {
     /// Chunks known to be damaged.
     #[prost(uint64, tag = "15")]
     pub damaged: u64,
-    /// Changes whenever a data directory is added, removed, found damaged or stops taking writes.
+    /// Changes whenever a chunk directory is added, removed, found damaged or stops taking writes.
     #[prost(uint64, tag = "16")]
     pub dirs_changed: u64,
     /// Bytes used by chunks only.
@@ -2950,6 +3119,28 @@ pub struct NodeInfo {
     /// It was removed, and an operator does not want it in lists.
     #[prost(bool, tag = "23")]
     pub hidden: bool,
+    /// Absent until the node has reported, and for a node of an earlier release.
+    #[prost(message, optional, tag = "24")]
+    pub report: ::core::option::Option<NodeReport>,
+}
+/// What a node says of itself that other nodes show or warn of.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NodeReport {
+    /// Chunk directories of its configuration that it cannot use.
+    #[prost(string, repeated, tag = "1")]
+    pub unusable_dirs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// What keeps a chunk directory from working, as sentences.
+    #[prost(string, repeated, tag = "2")]
+    pub storage_faults: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// What else should be looked at.
+    #[prost(string, repeated, tag = "3")]
+    pub storage_warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// It has a key for encryption at rest.
+    #[prost(bool, tag = "4")]
+    pub encrypts: bool,
+    /// Links that are made through it begin with this. If it is empty, they begin with its own address.
+    #[prost(string, tag = "5")]
+    pub gateway_url: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -3237,6 +3428,30 @@ pub mod meta_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "RemoveTrack"));
             self.inner.unary(req, path, codec).await
         }
+        /// Opens a job that makes the tracks anew from the original. Added subtitles and the poster stay.
+        pub async fn reprocess_video(
+            &mut self,
+            request: impl tonic::IntoRequest<super::VideoRef>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReprocessVideoResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Meta/ReprocessVideo",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "ReprocessVideo"));
+            self.inner.unary(req, path, codec).await
+        }
         pub async fn get_manifest(
             &mut self,
             request: impl tonic::IntoRequest<super::GetManifestRequest>,
@@ -3467,6 +3682,14 @@ pub mod meta_server {
             request: tonic::Request<super::RemoveTrackRequest>,
         ) -> std::result::Result<
             tonic::Response<super::RemoveTrackResponse>,
+            tonic::Status,
+        >;
+        /// Opens a job that makes the tracks anew from the original. Added subtitles and the poster stay.
+        async fn reprocess_video(
+            &self,
+            request: tonic::Request<super::VideoRef>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReprocessVideoResponse>,
             tonic::Status,
         >;
         async fn get_manifest(
@@ -3947,6 +4170,49 @@ pub mod meta_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Meta/ReprocessVideo" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReprocessVideoSvc<T: Meta>(pub Arc<T>);
+                    impl<T: Meta> tonic::server::UnaryService<super::VideoRef>
+                    for ReprocessVideoSvc<T> {
+                        type Response = super::ReprocessVideoResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::VideoRef>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Meta>::reprocess_video(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReprocessVideoSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/vs.v1.Meta/GetManifest" => {
                     #[allow(non_camel_case_types)]
                     struct GetManifestSvc<T: Meta>(pub Arc<T>);
@@ -4377,7 +4643,8 @@ pub struct LibrarySpace {
     /// Sizes of the uploaded files.
     #[prost(uint64, tag = "1")]
     pub uploaded_bytes: u64,
-    /// The part of `logical_bytes` that is kept originals; the rest is playable tracks.
+    /// The part of `logical_bytes` that is stored only for originals: those that are not derived, and
+    /// the recipes and hidden tracks of those that are. The rest is playable tracks.
     #[prost(uint64, tag = "2")]
     pub original_bytes: u64,
     /// The part of `physical_bytes` that only videos in the trash need.
@@ -4389,6 +4656,12 @@ pub struct LibrarySpace {
     /// As `delay_ms` of Reclaim.
     #[prost(uint64, tag = "5")]
     pub reclaim_delay_ms: u64,
+    /// About how much of `physical_bytes` comes back when all stored originals are derived.
+    #[prost(uint64, tag = "6")]
+    pub shrinkable_bytes: u64,
+    /// What that waits for.
+    #[prost(enumeration = "ShrinkState", tag = "7")]
+    pub shrink_state: i32,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListNodesRequest {
@@ -4452,6 +4725,9 @@ pub struct RemoveNodeResponse {
     pub lost_videos: ::prost::alloc::vec::Vec<Video>,
     #[prost(uint64, tag = "5")]
     pub lost_videos_total: u64,
+    /// What else ends with the node: uploads that only its spool has, and links that name its address.
+    #[prost(string, repeated, tag = "6")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DrainNodeRequest {
@@ -4910,6 +5186,9 @@ pub struct Job {
     /// The job's reads that failed and were retried on another node. Absent if not counted.
     #[prost(uint64, optional, tag = "17")]
     pub reads_failed: ::core::option::Option<u64>,
+    /// What holds up a move, a drain or a removal. Set only when a single job is requested.
+    #[prost(string, repeated, tag = "18")]
+    pub waiting: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct JobLine {
@@ -4973,7 +5252,7 @@ pub struct ChunkInfo {
     pub state: i32,
     #[prost(uint32, tag = "4")]
     pub bytes: u32,
-    /// The chunk's data directory.
+    /// The chunk's chunk directory.
     #[prost(uint64, tag = "5")]
     pub dir: u64,
     #[prost(uint32, tag = "6")]
@@ -5062,7 +5341,7 @@ pub struct GetCareRequest {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct GetCareResponse {
-    /// One for each data directory.
+    /// One for each chunk directory.
     #[prost(message, repeated, tag = "1")]
     pub items: ::prost::alloc::vec::Vec<CareStatus>,
     #[prost(uint64, tag = "2")]
@@ -5171,6 +5450,43 @@ pub struct CareRun {
     /// Whether it ran to completion.
     #[prost(bool, tag = "8")]
     pub whole: bool,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ShrinkState {
+    Unspecified = 0,
+    Running = 1,
+    Paused = 2,
+    /// The setting `originals.derive` is off.
+    Off = 3,
+    /// The cluster version has not been raised yet.
+    AwaitsUpgrade = 4,
+}
+impl ShrinkState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SHRINK_STATE_UNSPECIFIED",
+            Self::Running => "SHRINK_STATE_RUNNING",
+            Self::Paused => "SHRINK_STATE_PAUSED",
+            Self::Off => "SHRINK_STATE_OFF",
+            Self::AwaitsUpgrade => "SHRINK_STATE_AWAITS_UPGRADE",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SHRINK_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "SHRINK_STATE_RUNNING" => Some(Self::Running),
+            "SHRINK_STATE_PAUSED" => Some(Self::Paused),
+            "SHRINK_STATE_OFF" => Some(Self::Off),
+            "SHRINK_STATE_AWAITS_UPGRADE" => Some(Self::AwaitsUpgrade),
+            _ => None,
+        }
+    }
 }
 /// The desired state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -5361,7 +5677,7 @@ impl ChunkState {
         }
     }
 }
-/// Background maintenance of every data directory.
+/// Background maintenance of every chunk directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum CareJob {
@@ -6061,7 +6377,7 @@ pub mod admin_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Admin", "CheckChunks"));
             self.inner.unary(req, path, codec).await
         }
-        /// Scrub or compaction status of each data directory.
+        /// Scrub or compaction status of each chunk directory.
         pub async fn get_care(
             &mut self,
             request: impl tonic::IntoRequest<super::GetCareRequest>,
@@ -6290,7 +6606,7 @@ pub mod admin_server {
             tonic::Response<super::CheckChunksResponse>,
             tonic::Status,
         >;
-        /// Scrub or compaction status of each data directory.
+        /// Scrub or compaction status of each chunk directory.
         async fn get_care(
             &self,
             request: tonic::Request<super::GetCareRequest>,
@@ -7814,6 +8130,572 @@ pub mod cluster_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedAccount {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub role: ::prost::alloc::string::String,
+    /// Argon2id, in the PHC string format.
+    #[prost(string, optional, tag = "3")]
+    pub password_hash: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(uint64, optional, tag = "4")]
+    pub quota_bytes: ::core::option::Option<u64>,
+    #[prost(uint64, tag = "5")]
+    pub created_at_ms: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedLink {
+    #[prost(bytes = "vec", tag = "1")]
+    pub secret_sha256: ::prost::alloc::vec::Vec<u8>,
+    #[prost(string, tag = "2")]
+    pub account: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(bool, tag = "4")]
+    pub download: bool,
+    #[prost(string, tag = "5")]
+    pub label: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "6")]
+    pub created_at_ms: u64,
+    #[prost(uint64, optional, tag = "7")]
+    pub expires_at_ms: ::core::option::Option<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SaveAccessRequest {
+    #[prost(string, tag = "1")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SaveAccessResponse {
+    /// On the first page only.
+    #[prost(message, repeated, tag = "1")]
+    pub accounts: ::prost::alloc::vec::Vec<SavedAccount>,
+    #[prost(message, repeated, tag = "2")]
+    pub links: ::prost::alloc::vec::Vec<SavedLink>,
+    #[prost(string, tag = "3")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// By the clock of the server.
+    #[prost(uint64, tag = "4")]
+    pub saved_at_ms: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RestoreAccessRequest {
+    /// The library that they were saved from, and when.
+    #[prost(string, tag = "1")]
+    pub cluster_id: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub saved_at_ms: u64,
+    /// At most 1,000 of each. The account of a link comes no later than the link.
+    #[prost(message, repeated, tag = "3")]
+    pub accounts: ::prost::alloc::vec::Vec<SavedAccount>,
+    #[prost(message, repeated, tag = "4")]
+    pub links: ::prost::alloc::vec::Vec<SavedLink>,
+    /// Names of accounts to add although this library has had them.
+    #[prost(string, repeated, tag = "5")]
+    pub removed_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Nothing of this backup follows.
+    #[prost(bool, tag = "6")]
+    pub is_last: bool,
+    #[prost(bool, tag = "7")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreAccessResponse {
+    #[prost(string, repeated, tag = "1")]
+    pub accounts_added: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The library has accounts with these names, which stay as they are.
+    #[prost(string, repeated, tag = "2")]
+    pub accounts_present: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// They were removed from this library.
+    #[prost(string, repeated, tag = "3")]
+    pub accounts_removed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint64, tag = "4")]
+    pub links_added: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreVideoDetailsRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub created_at_ms: u64,
+    /// 0 if unknown.
+    #[prost(uint64, tag = "3")]
+    pub file_modified_ms: u64,
+    #[prost(uint64, tag = "4")]
+    pub views: u64,
+    /// 0 if unknown.
+    #[prost(uint64, tag = "5")]
+    pub viewed_at_ms: u64,
+    /// Names of accounts.
+    #[prost(string, tag = "6")]
+    pub owner: ::prost::alloc::string::String,
+    #[prost(bool, tag = "7")]
+    pub private: bool,
+    #[prost(string, repeated, tag = "8")]
+    pub viewers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Accounts that were removed and have been restored. Any other with the name of a removed one is somebody else.
+    #[prost(string, repeated, tag = "9")]
+    pub restored_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreVideoDetailsResponse {
+    /// Owner and viewers that this library has no account for. They are left out.
+    #[prost(string, repeated, tag = "1")]
+    pub missing_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Generated client implementations.
+pub mod backup_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct BackupClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl BackupClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> BackupClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> BackupClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            BackupClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// The accounts, and a page of the links that are open.
+        pub async fn save_access(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SaveAccessRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SaveAccessResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/SaveAccess");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveAccess"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Adds accounts and links. It replaces none, and adds none again that this library has had. It may be repeated.
+        pub async fn restore_access(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RestoreAccessRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreAccessResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/RestoreAccess",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreAccess"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// For a video that was uploaded again and not changed since. It may be repeated.
+        pub async fn restore_video_details(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RestoreVideoDetailsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreVideoDetailsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/RestoreVideoDetails",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreVideoDetails"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod backup_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with BackupServer.
+    #[async_trait]
+    pub trait Backup: std::marker::Send + std::marker::Sync + 'static {
+        /// The accounts, and a page of the links that are open.
+        async fn save_access(
+            &self,
+            request: tonic::Request<super::SaveAccessRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SaveAccessResponse>,
+            tonic::Status,
+        >;
+        /// Adds accounts and links. It replaces none, and adds none again that this library has had. It may be repeated.
+        async fn restore_access(
+            &self,
+            request: tonic::Request<super::RestoreAccessRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreAccessResponse>,
+            tonic::Status,
+        >;
+        /// For a video that was uploaded again and not changed since. It may be repeated.
+        async fn restore_video_details(
+            &self,
+            request: tonic::Request<super::RestoreVideoDetailsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreVideoDetailsResponse>,
+            tonic::Status,
+        >;
+    }
+    #[derive(Debug)]
+    pub struct BackupServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> BackupServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for BackupServer<T>
+    where
+        T: Backup,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/vs.v1.Backup/SaveAccess" => {
+                    #[allow(non_camel_case_types)]
+                    struct SaveAccessSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::SaveAccessRequest>
+                    for SaveAccessSvc<T> {
+                        type Response = super::SaveAccessResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SaveAccessRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::save_access(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SaveAccessSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/RestoreAccess" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestoreAccessSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::RestoreAccessRequest>
+                    for RestoreAccessSvc<T> {
+                        type Response = super::RestoreAccessResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RestoreAccessRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::restore_access(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestoreAccessSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/RestoreVideoDetails" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestoreVideoDetailsSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::RestoreVideoDetailsRequest>
+                    for RestoreVideoDetailsSvc<T> {
+                        type Response = super::RestoreVideoDetailsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RestoreVideoDetailsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::restore_video_details(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestoreVideoDetailsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for BackupServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "vs.v1.Backup";
+    impl<T> tonic::server::NamedService for BackupServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DescribeFaultsRequest {}
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8934,7 +9816,7 @@ pub struct Line {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CheckRequest {
-    /// Also mend what can be mended safely.
+    /// Also fix what can be fixed safely.
     #[prost(bool, tag = "1")]
     pub fix: bool,
 }

@@ -1,5 +1,5 @@
-//! AVL-1: the side of a partition without a majority rejects writes and linearizable reads with the reason, and
-//! continues to serve chunks and stale reads.
+//! AVL-1: the side of a partition without a majority rejects writes and linearizable reads with the
+//! reason, and continues to serve chunks and stale reads.
 
 use std::{sync::Arc, time::Duration};
 

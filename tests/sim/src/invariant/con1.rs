@@ -1,5 +1,5 @@
-//! CON-1: reads are linearizable. A read that starts after a client learned that a video exists shows it, and one that
-//! starts after a client learned that it is deleted does not.
+//! CON-1: reads are linearizable. A read that starts after a client learned that a video exists
+//! shows it, and one that starts after a client learned that it is deleted does not.
 
 use std::{sync::Arc, time::Duration};
 

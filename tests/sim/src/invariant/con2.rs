@@ -1,5 +1,5 @@
-//! CON-2: same log, same state. After an entry every replica has the same digest, whatever its speed, restarts and
-//! clock.
+//! CON-2: same log, same state. After an entry every replica has the same digest, whatever its
+//! speed, restarts and clock.
 
 use vs_core::id::NodeId;
 

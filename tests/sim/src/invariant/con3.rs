@@ -1,5 +1,5 @@
-//! CON-3: a command that is sent twice is applied once, and not at all after the end of its session. Views are
-//! counters, so they tell how often they were applied.
+//! CON-3: a command that is sent twice is applied once, and not at all after the end of its
+//! session. Views are counters, so they tell how often they were applied.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! DSK-1: a disk has everything that it stored durably after every restart, except what hardware lost, what its node
-//! deleted, and what is in doubt after a failed fsync.
+//! DSK-1: a disk has everything that it stored durably after every restart, except what hardware
+//! lost, what its node deleted, and what is in doubt after a failed fsync.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +24,8 @@ pub(crate) fn taken(world: &World, machine: &Machine, key: &ChunkKey) {
     }
 }
 
-/// A disk was opened that may have been in use before. `is_blind` is whether it cannot list all its chunks.
+/// A disk was opened that may have been in use before. `is_blind` is whether it cannot list all its
+/// chunks.
 pub(crate) fn opened(
     world: &World,
     machine: usize,

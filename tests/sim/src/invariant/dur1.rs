@@ -1,5 +1,5 @@
-//! DUR-1: committed parts were durable on a write quorum of distinct nodes, and live assets are readable as long as no
-//! more hardware fails than their scheme tolerates.
+//! DUR-1: committed parts were durable on a write quorum of distinct nodes, and live assets are
+//! readable as long as no more hardware fails than their scheme tolerates.
 //!
 //! The simulated hardware respects that limit, so no live asset may ever be lost.
 

@@ -1,5 +1,5 @@
-//! DUR-2 for moves and repairs: when an asset is placed by a new epoch, every location of that epoch has its member,
-//! before any other replica is deleted.
+//! DUR-2 for moves and repairs: when an asset is placed by a new epoch, every location of that
+//! epoch has its member, before any other replica is deleted.
 
 use std::sync::Arc;
 

@@ -1,10 +1,11 @@
-//! Requirements after the end of all faults: uploads are finished, every asset is placed by the current epoch with all
-//! its members, and no other work is left.
+//! Requirements after the end of all faults: uploads are finished, every asset is placed by the
+//! current epoch with all its members, and no other work is left.
 
 use std::sync::Arc;
 
 use vs_core::limit::PAGE_ITEMS_MAX;
 use vsd_core::{
+    derive::policy::{is_deriving_on, shrinkable_bytes},
     meta::{
         View,
         table::{AssetRecord, UploadPhase},
@@ -54,6 +55,9 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
                     "{id} is placed by {} and not by {current}, or has misplaced members",
                     asset.placement_epoch
                 ));
+            }
+            if is_deriving_on(&view) == Ok(true) && shrinkable_bytes(&asset).is_some() {
+                left.push(format!("{id} has not shrunk"));
             }
             if asset.damaged {
                 left.push(format!("{id} is damaged"));

@@ -1,4 +1,5 @@
-//! INT-1: a client never uses bytes that differ from the uploaded ones. It gets the video or nothing.
+//! INT-1: a client never uses bytes that differ from the uploaded ones. It gets the video or
+//! nothing.
 //!
 //! A node never serves damaged bytes, and never reports them as verified.
 
@@ -48,19 +49,19 @@ pub(crate) fn taken(world: &World, machine: &Machine, rot: Option<Rot>) {
     }
 }
 
-/// A video that was ready has all its tracks as soon as it has any but the original. Until then it may be processed
-/// again.
+/// A video that was ready has all its tracks as soon as it has any but the original. Until then it
+/// may be processed again.
 pub(crate) fn tracks(world: &World, video: VideoId, promise: &Promise, tracks: &[Track]) {
-    let kept = promise.keeps_original.then(|| ORIGINAL_TRACK.to_owned());
-    let made = promise.file.tracks().into_iter().map(str::to_owned);
-    let (named, expected): (Vec<_>, Vec<_>) = (
-        tracks.iter().map(|track| track.name.clone()).collect(),
-        kept.into_iter().chain(made).collect(),
-    );
-    if named != expected && named != [ORIGINAL_TRACK] {
+    let names: Vec<_> = tracks.iter().map(|track| &track.name).collect();
+    let has_original = names.first().is_some_and(|name| *name == ORIGINAL_TRACK);
+    let is_whole =
+        has_original == promise.keeps_original && world.oracle.are_all_tracks(promise.file, tracks);
+
+    if !is_whole && names != [ORIGINAL_TRACK] {
+        let expected = promise.file.tracks();
         world.violated(
             "INT-1",
-            format!("video {} has {named:?} and not {expected:?}", video.short()),
+            format!("video {} has {names:?} and not {expected:?}", video.short()),
         );
     }
 }

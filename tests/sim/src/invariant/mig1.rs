@@ -1,5 +1,5 @@
-//! MIG-1: when a version replaces another, all its members are at their computed locations, and its content is the
-//! same.
+//! MIG-1: when a version replaces another, all its members are at their computed locations, and its
+//! content is the same.
 
 use std::sync::Arc;
 

@@ -1,9 +1,9 @@
-//! MIG-2: the written chunks of a pending version are kept while it is pending, because its verified parts rely on
-//! them.
+//! MIG-2: the written chunks of a pending version are kept while it is pending, because its
+//! verified parts rely on them.
 
 use vs_core::{
     id::NodeId,
-    manifest::{Part, Track},
+    manifest::{Part, REST_TRACK},
 };
 use vsd_core::{
     meta::{
@@ -21,9 +21,10 @@ pub(crate) fn dropped(world: &World, node: NodeId, key: &ChunkKey) {
     let needs_it = with_view(&world.log.truth(), |view| {
         let asset = view.asset(key.asset).ok()??;
         let pending = asset.pending?;
-        asset
-            .tracks
-            .iter()
+        // A version that shrinks its asset adds the track of the recipes.
+        let tracks = asset.tracks.iter().map(|track| track.name.as_str());
+        tracks
+            .chain([REST_TRACK])
             .any(|track| names(&view, &asset, pending, track, node, key))
             .then_some(pending)
     });
@@ -40,13 +41,12 @@ fn names(
     view: &View<'_>,
     asset: &AssetRecord,
     pending: PendingVersion,
-    track: &Track,
+    track: &str,
     node: NodeId,
     key: &ChunkKey,
 ) -> bool {
     let Ok(Some(layout)) = view.layout(pending.epoch) else { return false };
-    let part =
-        |no| view.part(asset.id, pending.version, asset.ballot, &track.name, no).ok().flatten();
+    let part = |no| view.part(asset.id, pending.version, asset.ballot, track, no).ok().flatten();
     let parts = (0..).map_while(part).filter_map(|part| Part::decode(&part).ok());
     let groups = parts.flat_map(|part| part.groups(asset.id, pending.scheme).collect::<Vec<_>>());
     groups.into_iter().any(|group| {

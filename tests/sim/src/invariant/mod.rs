@@ -1,5 +1,5 @@
-//! Invariants, one file each. Those of a single log entry are checked when it is committed, the others at intervals and
-//! at the end.
+//! Invariants, one file each. Those of a single log entry are checked when it is committed, the
+//! others at intervals and at the end.
 
 use std::{sync::Arc, time::Duration};
 

@@ -1,5 +1,6 @@
-//! PLACE-1: locations are computed, and exceptions are recorded. Every location of a live asset has its member, unless
-//! it is recorded as missing or on a handoff node, which then has it, or hardware lost it.
+//! PLACE-1: locations are computed, and exceptions are recorded. Every location of a live asset has
+//! its member, unless it is recorded as missing or on a handoff node, which then has it, or
+//! hardware lost it.
 
 use std::sync::Arc;
 
@@ -23,8 +24,8 @@ pub(crate) fn check(world: &Arc<World>, truth: &Replica, copies: &Replicas<'_>) 
     }
 }
 
-/// A part is committed: no node has two members of a group. Repeated chunks of a part are ignored, because they cannot
-/// be distinguished.
+/// A part is committed: no node has two members of a group. Repeated chunks of a part are ignored,
+/// because they cannot be distinguished.
 pub(crate) fn part_named(
     world: &World,
     after: &Replica,

@@ -1,5 +1,5 @@
-//! PLAN-1: an executor changes nothing after its successor started, so the terms of accepted commands never decrease.
-//! PLAN-2: an asset does not move while a version is pending.
+//! PLAN-1: an executor changes nothing after its successor started, so the terms of accepted
+//! commands never decrease. PLAN-2: an asset does not move while a version is pending.
 
 use vs_core::id::AssetId;
 use vsd_core::meta::{Command, table::LeaderTerm};

@@ -1,4 +1,5 @@
-//! PLAY-1: after the end of all faults a video plays to its end, and the player outputs every byte once and in order.
+//! PLAY-1: after the end of all faults a video plays to its end, and the player outputs every byte
+//! once and in order.
 
 use vs_core::id::VideoId;
 use vsplay_core::event::{ChunkIndex, EndReason};

@@ -1,4 +1,5 @@
-//! READ-1: while all nodes are up, every promised video is readable, also during moves, repairs and migrations.
+//! READ-1: while all nodes are up, every promised video is readable, also during moves, repairs and
+//! migrations.
 
 use std::{sync::Arc, time::Duration};
 

@@ -53,8 +53,8 @@ impl<'a> Replicas<'a> {
             .is_some_and(|machine| machine.drives().iter().any(|drive| drive.is_sure(&key)))
     }
 
-    /// Whether a replica is missing because of a hardware fault or an operator who gave the node up, since the node
-    /// last confirmed it.
+    /// Whether a replica is missing because of a hardware fault or an operator who gave the node
+    /// up, since the node last confirmed it.
     #[must_use]
     pub fn is_excused(
         &self,

@@ -1,4 +1,5 @@
-//! SHOW-1: the content of a video exists as long as any video uses it, also in the trash, and is deleted after that.
+//! SHOW-1: the content of a video exists as long as any video uses it, also in the trash, and is
+//! deleted after that.
 
 use std::sync::Arc;
 

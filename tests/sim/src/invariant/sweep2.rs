@@ -1,5 +1,6 @@
-//! SWEEP-2: after a node confirmed a replica, it does not delete it by older metadata, because the requester relies on
-//! it. Nor does it start to delete chunks of an asset when it received one from a sender with newer metadata.
+//! SWEEP-2: after a node confirmed a replica, it does not delete it by older metadata, because the
+//! requester relies on it. Nor does it start to delete chunks of an asset when it received one from
+//! a sender with newer metadata.
 
 use vs_core::id::NodeId;
 use vsd_core::storage::ChunkKey;

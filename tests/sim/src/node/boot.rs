@@ -1,4 +1,5 @@
-//! Starts a node: it joins the cluster if it is new, opens its disks, reports them, and starts its background tasks.
+//! Starts a node: it joins the cluster if it is new, opens its disks, reports them, and starts its
+//! background tasks.
 
 use std::{sync::Arc, time::Duration};
 

@@ -9,11 +9,12 @@ use vs_core::{
     id::{AssetId, NodeId},
     read::gather::{ChunkSource, FetchError},
     state::ReplicaState,
+    sync::lock,
 };
 use vsd_core::{
     cluster::{
-        ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, RepairEvent,
-        Unavailable,
+        ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, PutTerms,
+        RepairEvent, Unavailable,
     },
     meta::{
         Command, LayoutCache,
@@ -23,7 +24,8 @@ use vsd_core::{
 
 use super::{KnownLeader, Node};
 use crate::{
-    kernel::{Kernel, lock},
+    invariant::int1,
+    kernel::Kernel,
     message::{NotProposed, Refused, Reply, Request},
     net::Endpoint,
     replica::Snapshot,
@@ -58,8 +60,8 @@ impl Node {
         }
     }
 
-    /// Commits a command, with or without a client session. A command without a session is repeated if its outcome is
-    /// unknown, which all commands of nodes allow.
+    /// Commits a command, with or without a client session. A command without a session is repeated
+    /// if its outcome is unknown, which all commands of nodes allow.
     pub(super) async fn propose_for(
         &self,
         client: Option<(ClientId, u64)>,
@@ -275,18 +277,24 @@ impl NodeHost for Node {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        index: u64,
+        terms: PutTerms,
         within: Duration,
     ) -> Result<(), PutError> {
         let silent = |why: &str| PutError::Failed(format!("{node} {why}"));
         let Some(machine) = self.machine_of(node) else { return Err(silent("has no address")) };
-        let request = Request::Put { to: node, asset, chunk, bytes, index };
+        let request = Request::Put { to: node, asset, chunk, bytes, terms };
         match self.world.call(self.end(), machine, request, within).await {
             Ok(Reply::Put(Ok(()))) => Ok(()),
             Ok(Reply::Put(Err(Refused::Full))) => Err(PutError::Full(format!("{node} is full"))),
             Ok(_) => Err(silent("refused it")),
             Err(_) => Err(silent("does not answer")),
         }
+    }
+
+    async fn read_own_copy(&self, asset: AssetId, chunk: ChunkHash) -> Option<Bytes> {
+        let bytes = self.store()?.get(asset, chunk).await.ok()?;
+        int1::served(&self.world, self.machine.at, chunk, &bytes);
+        Some(bytes)
     }
 
     fn report_full_nodes(&self, found: FullNodeReport) {

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
-use vs_core::{id::NodeId, placement, state::NodeState};
+use vs_core::{id::NodeId, placement, state::NodeState, sync::lock};
 use vsd_core::{
     cluster::{MetaState, NodeHost, view::DiskUsage},
     layout::next_layout::{LayoutPlanner, NextLayout, NodeObservation},
@@ -17,7 +17,6 @@ use vsd_core::{
 };
 
 use super::{Node, millis, shared_node::SharedNode};
-use crate::kernel::lock;
 
 /// The interval of ticks while something waits for one, and otherwise.
 const TICK: Duration = Duration::from_secs(1);

@@ -1,10 +1,10 @@
-//! Leadership as this node knows it, the leader's heartbeats, which announce commits, and the node's view of the
-//! cluster.
+//! Leadership as this node knows it, the leader's heartbeats, which announce commits, and the
+//! node's view of the cluster.
 
 use std::{collections::BTreeMap, pin::pin, sync::Arc, time::Duration};
 
 use futures::future::{Either, select};
-use vs_core::{id::NodeId, state::NodeState};
+use vs_core::{id::NodeId, state::NodeState, sync::lock};
 use vsd_core::{
     cluster::{ClusterNode, ClusterView, MetaState, health::FailureDetector},
     meta::table::{LeaderTerm, NodeRecord},
@@ -13,7 +13,6 @@ use vsd_core::{
 
 use super::{KnownLeader, Node, SILENCE_MAX, millis};
 use crate::{
-    kernel::lock,
     message::{Reply, Request},
     net::Endpoint,
 };
@@ -23,7 +22,8 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(450);
 const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Entries that are applied at once.
 const APPLIED_MAX: u64 = 64;
-/// Further machines copy what an entry has changed: one process cannot do the work of 1,000. Seeds draw fewer.
+/// Further machines copy what an entry has changed: one process cannot do the work of 1,000. Seeds
+/// draw fewer.
 const APPLYING_MACHINES_MAX: usize = 32;
 
 impl Node {

@@ -2,6 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
+use vs_core::sync::lock;
 use vsd_core::{
     maintenance::{
         CompactionConfig, MaintenanceAction, MaintenanceCheckpoint, MaintenanceConfig,
@@ -14,7 +15,7 @@ use vsd_core::{
 };
 
 use super::store::{Dir, READ_MAX, Store};
-use crate::{kernel::lock, machine::Drive, world::World};
+use crate::{machine::Drive, world::World};
 
 /// The daemon checks every chunk within 30 days, a case within a part of its length.
 const SCRUB: ScrubConfig = ScrubConfig { interval_ms: 120_000, bytes_per_s: 64 << 20 };

@@ -1,5 +1,5 @@
-//! A simulated node. Replaces the daemon around the real code: it connects messages, clocks and disks, and makes no
-//! decisions of its own.
+//! A simulated node. Replaces the daemon around the real code: it connects messages, clocks and
+//! disks, and makes no decisions of its own.
 
 pub(crate) mod boot;
 mod gc;
@@ -18,18 +18,21 @@ use std::{
     time::Duration,
 };
 
-use vs_core::id::{NodeId, UploadId};
+use vs_core::{
+    id::{NodeId, UploadId},
+    sync::lock,
+};
 use vsd_core::{
     cluster::{ClusterNode, ClusterView, FullNodeReport, health::FailureDetector},
     meta::{LayoutCache, table::LeaderTerm},
     timing::Timing,
-    upload::lease::DeclinedUploads,
+    upload::{host::ProcessingStage, lease::DeclinedUploads},
 };
 
 pub use self::store::Store;
 
 use crate::{
-    kernel::{Kernel, ProcessId, Watched, lock},
+    kernel::{Kernel, ProcessId, Watched},
     machine::{Machine, machine_at},
     random::Stream,
     replica::{Replica, Snapshot},
@@ -79,6 +82,8 @@ pub struct Node {
     store: OnceLock<Arc<Store>>,
     /// Uploads that are processed here, and those that were declined.
     finishing: Mutex<BTreeSet<UploadId>>,
+    /// What this node is doing with them.
+    upload_stages: Mutex<BTreeMap<UploadId, ProcessingStage>>,
     left: Mutex<DeclinedUploads>,
     rng: Mutex<Stream>,
 }
@@ -113,6 +118,7 @@ impl Node {
             layouts: LayoutCache::default(),
             store: OnceLock::new(),
             finishing: Mutex::default(),
+            upload_stages: Mutex::default(),
             left: Mutex::default(),
             rng: Mutex::new(rng),
         }

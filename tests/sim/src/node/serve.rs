@@ -7,6 +7,7 @@ use vs_core::{
     hash::{ChunkHash, Hash},
     id::{AssetId, Ballot, NodeId, UploadId, Version, VideoId},
     state::ReplicaState,
+    sync::lock,
 };
 use vsd_core::{
     cluster::{MetaState, NodeHost, Unavailable},
@@ -15,12 +16,13 @@ use vsd_core::{
         table::{ClientId, Response},
     },
     storage::ChunkKey,
+    upload::state::UploadState,
 };
 
 use super::{KnownLeader, Node};
 use crate::{
     invariant::{dsk1, int1},
-    message::{NotProposed, Refused, Reply, Request, VideoInfo},
+    message::{NotProposed, Refused, Reply, Request, UploadStatus, VideoInfo},
     reader::Consistency,
     replica::Snapshot,
 };
@@ -43,10 +45,11 @@ impl Node {
             {
                 Reply::Misdirected
             }
-            Request::Put { asset, chunk, bytes, index, .. } => {
+            Request::Put { asset, chunk, bytes, terms, .. } => {
+                let index = terms.log_index;
                 let Some(store) = self.store() else { return Reply::Put(Err(Refused::Failed)) };
                 store.on_newer_index(asset, index);
-                let stored = store.put(asset, chunk, bytes).await;
+                let stored = store.put(asset, chunk, bytes, terms.frees_space).await;
                 self.say(|| {
                     format!("stores {asset} {} at index {index}: {stored:?}", chunk.short())
                 });
@@ -149,12 +152,13 @@ impl Node {
         Reply::Ordered(self.propose(received).await)
     }
 
-    async fn upload(
-        &self,
-        upload: UploadId,
-    ) -> Result<Option<Box<vsd_core::meta::table::UploadRecord>>, Unavailable> {
+    async fn upload(&self, upload: UploadId) -> Result<Option<Box<UploadStatus>>, Unavailable> {
         let state = self.linearizable_state().await?;
-        Ok(state.view().upload(upload)?.map(Box::new))
+        let Some(record) = state.view().upload(upload)? else { return Ok(None) };
+
+        let stage = lock(&self.upload_stages).get(&upload).copied();
+        let state = UploadState::of(&state.view(), &record, stage)?;
+        Ok(Some(Box::new(UploadStatus { record, state })))
     }
 
     async fn order(

@@ -11,7 +11,8 @@ use vs_core::{
 };
 use vsd_core::{
     cluster::{
-        ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, RepairEvent, Unavailable,
+        ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutTerms, RepairEvent,
+        Unavailable,
     },
     meta::{
         Command, LayoutCache,
@@ -104,10 +105,14 @@ impl NodeHost for SharedNode {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        index: u64,
+        terms: PutTerms,
         within: Duration,
     ) -> Result<(), PutError> {
-        self.0.put_chunk(node, asset, chunk, bytes, index, within).await
+        self.0.put_chunk(node, asset, chunk, bytes, terms, within).await
+    }
+
+    async fn read_own_copy(&self, asset: AssetId, chunk: ChunkHash) -> Option<Bytes> {
+        self.0.read_own_copy(asset, chunk).await
     }
 
     fn report_full_nodes(&self, found: FullNodeReport) {

@@ -1,8 +1,10 @@
-//! The node's chunks: the real engine on simulated disks with one writer each, and the real delete guard.
+//! The node's chunks: the real engine on simulated disks with one writer each, and the real delete
+//! guard.
 //!
-//! A disk call takes time before and after its effect. So if the process is killed or stopped meanwhile, the call may
-//! or may not have happened, without an answer. A change takes most of its time before the effect, and killing the
-//! process then leaves any part of it ([`Dir::write_partly`]).
+//! A disk call takes time before and after its effect. So if the process is killed or stopped
+//! meanwhile, the call may or may not have happened, without an answer. A change takes most of its
+//! time before the effect, and killing the process then leaves any part of it
+//! ([`Dir::write_partly`]).
 
 use std::{
     collections::{BTreeSet, VecDeque},
@@ -18,6 +20,7 @@ use vs_core::{
     id::{AssetId, DirId, NodeId},
     limit::DISK_FULL_PERCENT,
     state::ReplicaState,
+    sync::lock,
 };
 use vsd_core::{
     gc::fence::{DeleteDecision, GcFence},
@@ -33,7 +36,7 @@ use vsd_core::{
 
 use crate::{
     invariant::{int1, mig2, sweep2},
-    kernel::{Watched, lock},
+    kernel::Watched,
     machine::Machine,
     message::Refused,
     random::Stream,
@@ -151,8 +154,8 @@ impl Dir {
         lock(&self.engine).read_only_reason().cloned()
     }
 
-    /// After a crash: the change in progress reaches the disk up to this many calls. Returns whether that was only a
-    /// part of it.
+    /// After a crash: the change in progress reaches the disk up to this many calls. Returns
+    /// whether that was only a part of it.
     pub(crate) fn write_partly(&self, disk: &SimDisk, calls: usize) -> bool {
         let ops = std::mem::take(&mut *lock(&self.under_way));
         if ops.is_empty() {
@@ -346,15 +349,17 @@ impl Store {
         self.world.kernel.timeout(SETTLE_MAX, settled).await.is_some()
     }
 
-    /// Stores a chunk durably. Tries the directories one after the other, starting with those that have it.
+    /// Stores a chunk durably. Tries the directories one after the other, starting with those that
+    /// have it.
     pub(super) async fn put(
         &self,
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
+        frees_space: bool,
     ) -> Result<WriteOutcome, Refused> {
         let Ok(chunk) = VerifiedChunk::verify(bytes, chunk) else { return Err(Refused::Corrupt) };
-        let put = Put { asset, chunk };
+        let put = Put { asset, chunk, frees_space };
         let key = put.key();
         let mut refused = Refused::Failed;
         for dir in self.candidates(&key) {
@@ -475,8 +480,8 @@ impl Store {
         all.into_iter().collect()
     }
 
-    /// Deletes these replicas, unless newer metadata has arrived since the decision. All writers get their deletes at
-    /// once.
+    /// Deletes these replicas, unless newer metadata has arrived since the decision. All writers
+    /// get their deletes at once.
     pub(super) async fn delete_garbage(
         &self,
         keys: &[ChunkKey],

@@ -6,11 +6,12 @@ use bytes::{Bytes, BytesMut};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
+    sync::lock,
 };
 use vsd_core::{
     cluster::{MetaState, NodeHost},
     upload::{
-        host::{ProcessError, Program, TrackHost, UploadEvent, UploadHost},
+        host::{MediaHost, ProcessError, Program, TrackHost, UploadEvent, UploadHost},
         lease::scan_uploads,
         process::{self, UploadOutcome},
         sidecar::Sidecar,
@@ -19,11 +20,7 @@ use vsd_core::{
 };
 
 use super::Node;
-use crate::{
-    kernel::{Watched, lock},
-    media_file::MediaFile,
-    random::Stream,
-};
+use crate::{kernel::Watched, media_file::MediaFile, random::Stream};
 
 /// How often it checks for uploads to process.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -31,6 +28,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 const SPOOL_FULL_PERCENT: u64 = 85;
 /// How often ffmpeg is killed.
 const KILLED_PERMILLE: u64 = 15;
+/// How often the spool is read with a flipped bit. Only the hash of the whole file shows that.
+const MISREAD_PERMILLE: u64 = 30;
 /// Length of ffmpeg's outputs.
 const OUTPUT_BYTES: (u64, u64) = (500, 8_000);
 
@@ -72,6 +71,7 @@ impl Node {
             UploadOutcome::Cancelled => {}
         }
         lock(&self.finishing).remove(&upload);
+        lock(&self.upload_stages).remove(&upload);
     }
 }
 
@@ -101,13 +101,8 @@ fn killed() -> ProcessError {
 impl UploadHost for SimUploadHost {
     type UploadSlot = ();
     type SpoolWriter = BytesMut;
-    type MediaProcess = SimProcess;
 
     async fn acquire_slot(&self) {}
-
-    async fn cancelled(&self) {
-        self.is_stopped.wait_for(|is_stopped| *is_stopped).await;
-    }
 
     fn cancel(&self) {
         self.is_stopped.change(|is_stopped| *is_stopped = true);
@@ -133,14 +128,6 @@ impl UploadHost for SimUploadHost {
         }
     }
 
-    async fn read_spool(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
-        let at = usize::try_from(at).unwrap_or(usize::MAX);
-        let kept = self.node.machine.kept();
-        let file = kept.spool.get(&self.upload).filter(|file| at + bytes <= file.len());
-        file.map(|file| file.slice(at..at + bytes))
-            .ok_or_else(|| Failure::new(ErrorCode::Internal, "it ends before"))
-    }
-
     async fn create_spool(&self) -> Result<BytesMut, Failure> {
         self.node.machine.kept().spool.remove(&self.upload);
         Ok(BytesMut::new())
@@ -156,16 +143,37 @@ impl UploadHost for SimUploadHost {
         Ok(())
     }
 
+    async fn read_sidecars(&self) -> Result<Vec<Sidecar>, Failure> {
+        Ok(Vec::new())
+    }
+}
+
+impl MediaHost for SimUploadHost {
+    type MediaProcess = SimProcess;
+
+    async fn cancelled(&self) {
+        self.is_stopped.wait_for(|is_stopped| *is_stopped).await;
+    }
+
+    async fn read_file(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
+        let at = usize::try_from(at).unwrap_or(usize::MAX);
+        let kept = self.node.machine.kept();
+        let file = kept.spool.get(&self.upload).filter(|file| at + bytes <= file.len());
+        let file = file.ok_or_else(|| Failure::new(ErrorCode::Internal, "it ends before"))?;
+
+        let mut read = file[at..at + bytes].to_vec();
+        if at == 0 && self.rng("spool").permille(MISREAD_PERMILLE) {
+            read[0] ^= 1;
+        }
+        Ok(read.into())
+    }
+
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
         if self.rng("probe").permille(KILLED_PERMILLE) {
             return Err(killed());
         }
         let output = self.file().map_err(ProcessError::NotRunnable)?.probe();
         plan_media(output.as_bytes()).map_err(|why| ProcessError::Failed(why.to_string()))
-    }
-
-    async fn read_sidecars(&self) -> Result<Vec<Sidecar>, Failure> {
-        Ok(Vec::new())
     }
 
     async fn start_process(
@@ -208,6 +216,9 @@ impl TrackHost for SimUploadHost {
 
     fn on_event(&self, news: UploadEvent<'_>) {
         self.node.say(|| format!("upload {}: {news:?}", self.upload.short()));
+        if let UploadEvent::StageStarted { stage, .. } = news {
+            lock(&self.node.upload_stages).insert(self.upload, stage);
+        }
     }
 }
 

@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use clap::Subcommand;
-use vs_client::{cli::flags::positive_duration, connect::Client, json::values::non_empty};
+use vs_client::{cli::flags::positive_duration, rpc};
 use vs_core::{error::Exit, limit::PAGE_ITEMS_MAX};
+use vs_json::values::non_empty;
 use vs_wire::v1;
 
 use crate::{
@@ -45,17 +46,17 @@ pub(crate) enum AuditCommand {
     },
 }
 
-pub(crate) async fn run(
-    AuditCommand::Ls { user, refused, since, limit, page_token }: AuditCommand,
-    app: &App,
-) -> anyhow::Result<Exit> {
+/// Runs `vsctl audit ls`.
+pub(crate) async fn run(command: AuditCommand, app: &App) -> anyhow::Result<Exit> {
+    let AuditCommand::Ls { user, refused, since, limit, page_token } = command;
     AUDIT.check(&app.style)?;
-    let (who, since_ms) = (
-        user.unwrap_or_default(),
-        since.map_or(0, |since| app.style.now_ms.saturating_sub(millis(since))),
-    );
-    let (mut rows, mut left, mut next) =
-        (Vec::new(), app.list_limit(limit), Some(page_token.unwrap_or_default()));
+    let who = user.unwrap_or_default();
+    let since_ms = since.map_or(0, |since| app.style.now_ms.saturating_sub(millis(since)));
+
+    let mut rows = Vec::new();
+    let mut left = app.list_limit(limit);
+    // An empty token asks for the first page. After the last page there is no token.
+    let mut next = Some(page_token.unwrap_or_default());
     while left > 0
         && let Some(page_token) = next
     {
@@ -67,14 +68,11 @@ pub(crate) async fn run(
             since_ms,
         };
         left -= request.limit;
-        let page = app
-            .query("ListAudit", request, |client: Client, request| async move {
-                client.access().list_audit(request).await
-            })
-            .await?;
+        let page = app.query("ListAudit", request, rpc!(access.list_audit)).await?;
         rows.extend(page.items.iter().map(AuditRow::new));
         next = non_empty(&page.next_page_token);
     }
+
     output::list(&app.style, &AUDIT, &rows, next.as_deref())?;
     app.print_next_page(next.as_deref());
     Ok(Exit::Ok)

@@ -1,4 +1,5 @@
-//! `vsctl login` and `vsctl logout`. Invariant: no secret goes to a server whose authority was not checked.
+//! `vsctl login` and `vsctl logout`. Invariant: no secret goes to a server whose authority was not
+//! checked.
 
 use std::path::Path;
 
@@ -10,10 +11,8 @@ use vs_client::{
         flags::{self, Endpoints},
         read_token,
     },
-    connect::{
-        Client,
-        tls::{Credentials, offered_authority},
-    },
+    connect::tls::{Credentials, offered_authority},
+    rpc,
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -38,7 +37,7 @@ Examples:
 Without --user it takes a token: from --token-file, a prompt or a pipe. It is
 kept in a context, which becomes the current one, also for vsplay.";
 
-/// In the name of a new context.
+/// The name of a new context has at most this many characters of the host.
 const HOST_CHARS_MAX: usize = 40;
 
 /// Log in to a library, with a token or a password
@@ -67,6 +66,7 @@ pub(crate) struct LoginArgs {
 #[command(after_help = "Examples:\n  vsctl logout\n  vsctl logout --context home")]
 pub(crate) struct LogoutArgs {}
 
+/// Runs `vsctl login`.
 pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
     TOKENS.check(&app.style)?;
     let addrs = args.addrs.map_or_else(|| app.connection.endpoints.value.clone(), |addrs| addrs.0);
@@ -79,25 +79,19 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
         ));
         return Ok(Exit::Ok);
     }
+
     let (token, identity) = match args.user {
         Some(user) => {
             let authority = match args.authority.or(known.authority) {
                 Some(pinned) => pinned,
                 None => confirm_authority(&addrs, app).await?,
             };
-            let password = if args.password_stdin {
-                prompt::stdin_line().await?
-            } else {
-                prompt::ask("Password", app).await?
-            };
+            let password = prompt::password("Password", args.password_stdin, app).await?;
             with_password(user, password, authority, &app.for_background(&addrs)).await?
         }
         None => {
-            let token = match &app.connection.given_token {
-                Some((_, token)) => *token,
-                None if app.can_prompt => prompt::ask("Token", app).await?.parse()?,
-                None => read_token(Path::new("-"))?,
-            };
+            let token = given_or_asked_token(app).await?;
+            // The authority that the context has pinned counts only for the same cluster.
             let pinned = known.authority.filter(|_| known.cluster == Some(token.cluster));
             let token =
                 Token { authority: args.authority.or(pinned).unwrap_or(token.authority), ..token };
@@ -112,24 +106,52 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
             token.cluster.short()
         ));
     }
-    let has_all = known.endpoints.filter(|all| addrs.iter().all(|addr| all.contains(addr)));
-    let (mut endpoints, info) = (has_all.unwrap_or(addrs), identity.token.unwrap_or_default());
+
+    // The context keeps its own endpoints if they include all that were named.
+    let mut endpoints = match known.endpoints {
+        Some(all) if addrs.iter().all(|addr| all.contains(addr)) => all,
+        _ => addrs,
+    };
+    let info = identity.token.unwrap_or_default();
     Credentials::of_client(token.authority, Some(&token)).install();
-    // others would get a refusal into the audit log
+    // A token that is only for metrics would be refused the members, and the audit log would note
+    // that.
     if info.scopes.iter().any(|scope| scope != "metrics") {
         endpoints = with_members(&endpoints, app).await;
     }
     save_login(&name, &endpoints, &token)?;
-    // the plain port is for links, not for passwords
-    let node = || format!("https://{}", endpoints.first().map_or("", String::as_str));
-    let url = Some(identity.web_url).filter(|url| url.starts_with("https:")).unwrap_or_else(node);
-    let (account, scopes) = (&info.account, info.scopes.join(", "));
+
+    let account = &info.account;
+    let scopes = info.scopes.join(", ");
+    let url = browser_url(identity.web_url, &endpoints);
     app.print_message(&format!(
         "✓ logged in as {account} ({scopes}), in context {name}\n  in a browser: {url}"
     ));
-    output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)).map(|()| Exit::Ok)
+    output::data(&app.style, &TOKENS, &TokenRow::new(&info, None))?;
+    Ok(Exit::Ok)
 }
 
+/// The token that the command was given, or else one from a prompt or from standard input.
+async fn given_or_asked_token(app: &App) -> anyhow::Result<Token> {
+    let token = match &app.connection.given_token {
+        Some((_, token)) => *token,
+        None if app.can_prompt => prompt::ask("Token", app).await?.parse()?,
+        None => read_token(Path::new("-"))?,
+    };
+    Ok(token)
+}
+
+/// Where to log in with a browser. A port without TLS is for links, not for passwords, so the first
+/// node is named instead.
+fn browser_url(web_url: String, endpoints: &[String]) -> String {
+    if web_url.starts_with("https:") {
+        web_url
+    } else {
+        format!("https://{}", endpoints.first().map_or("", String::as_str))
+    }
+}
+
+/// Opens a session. Its secret is drawn here, and the server gets only the hash.
 async fn with_password(
     name: String,
     password: String,
@@ -138,33 +160,29 @@ async fn with_password(
 ) -> Result<(Token, v1::Identity), Failure> {
     Credentials::of_client(authority, None).install();
     let secret = Secret(rand::random());
-    // not repeated: a refusal for too many attempts is the answer
+    let request = v1::LoginRequest { name, password, secret_sha256: secret.hash().0.to_vec() };
+
+    // The call is not retried, because a refusal for too many attempts is a final answer.
     let client = app.node_client().await?;
-    let identity = app
-        .call_node(
-            "Login",
-            client.access().login(v1::LoginRequest {
-                name,
-                password,
-                secret_sha256: secret.hash().0.to_vec(),
-            }),
-        )
-        .await?;
+    let identity = app.call_node("Login", client.access().login(request)).await?;
     Ok((token_of(&identity, secret)?, identity))
 }
 
+/// Asks for the cluster's id, authority and stage of TLS, and for the details of the caller's
+/// token.
 pub(crate) async fn identity(app: &App) -> Result<v1::Identity, Failure> {
-    let get = |client: Client, request| async move { client.access().get_identity(request).await };
+    let get = rpc!(access.get_identity);
     app.query("GetIdentity", v1::GetIdentityRequest {}, get).await
 }
 
+/// The token of a secret in this cluster. Fails if the cluster has no authority yet.
 pub(super) fn token_of(identity: &v1::Identity, secret: Secret) -> Result<Token, Failure> {
-    let known =
-        identity.cluster_id.parse().ok().zip(vs_wire::hash_from_wire(&identity.authority).ok());
-    let (cluster, authority) = known.ok_or_else(|| {
+    let no_accounts = || {
         Failure::new(ErrorCode::Conflict, "this library has no accounts")
             .hint("vsctl cluster secure")
-    })?;
+    };
+    let cluster = identity.cluster_id.parse().map_err(|_| no_accounts())?;
+    let authority = vs_wire::hash_from_wire(&identity.authority).map_err(|_| no_accounts())?;
     Ok(Token { cluster, authority, secret })
 }
 
@@ -176,8 +194,10 @@ pub(crate) async fn confirm_authority(addrs: &[String], app: &App) -> Result<Has
     let (authority, _) = offered.map_err(|_| {
         Failure::new(ErrorCode::Unreachable, format!("cannot reach vsd at {}", addrs.join(",")))
     })??;
+
     app.confirm(&format!(
-        "trust the authority {authority}? `vsctl context ls -o wide` of an admin shows the right one."
+        "trust the authority {authority}? `vsctl context ls -o wide` of an admin shows the right \
+         one."
     ))
     .await?;
     Ok(authority)
@@ -196,45 +216,65 @@ pub(super) fn context_for(
         .as_ref()
         .filter(|context| context.origin != Origin::File)
         .map(|context| context.value.as_str());
-    let has_addr = |name: &&String| {
-        config.contexts()[*name].endpoints.iter().flatten().any(|addr| addrs.contains(addr))
+    let name = match name.or(chosen).or_else(|| context_with_node(addrs, config)) {
+        Some(name) => name.to_owned(),
+        None => new_context_name(addrs, config),
     };
-    let current =
-        config.contexts().keys().filter(|name| Some(name.as_str()) == config.current_name());
-    let existing = current.chain(config.contexts().keys()).find(has_addr).map(String::as_str);
-    let name = name.or(chosen).or(existing).map_or_else(
-        || {
-            let host = addrs.first().and_then(|addr| addr.rsplit_once(':')).unwrap_or_default().0;
-            let host: String = host
-                .chars()
-                .filter(|c| c.is_ascii_alphanumeric() || ".-".contains(*c))
-                .take(HOST_CHARS_MAX)
-                .collect();
-            let mut names =
-                (1..).map(|nth| if nth == 1 { host.clone() } else { format!("{host}-{nth}") });
-            names.find(|name| !config.contexts().contains_key(name)).unwrap_or_default()
-        },
-        str::to_owned,
-    );
     check_context_name(&name).map_err(|why| {
         Failure::new(ErrorCode::Invalid, why).hint("name it: `vsctl login --name home`")
     })?;
+
     let settings = config.contexts().get(&name).cloned().unwrap_or_default();
     Ok((name, settings))
 }
 
-/// These addresses, then those of the other voters, so that a log-in outlives one node.
+/// A context that has one of these nodes. The current one is preferred.
+fn context_with_node<'a>(addrs: &[String], config: &'a Config) -> Option<&'a str> {
+    let contexts = config.contexts();
+    let current = config.current_name().and_then(|name| contexts.get_key_value(name));
+    for (name, settings) in current.into_iter().chain(contexts) {
+        if settings.endpoints.iter().flatten().any(|addr| addrs.contains(addr)) {
+            return Some(name.as_str());
+        }
+    }
+    None
+}
+
+/// The host of the first address, with `-2`, `-3` and so on if a context has that name.
+fn new_context_name(addrs: &[String], config: &Config) -> String {
+    let host = addrs.first().and_then(|addr| addr.rsplit_once(':')).map_or("", |(host, _)| host);
+    let host: String = host
+        .chars()
+        .filter(|c| c.is_ascii_alphanumeric() || ".-".contains(*c))
+        .take(HOST_CHARS_MAX)
+        .collect();
+
+    let mut name = host.clone();
+    let mut nth = 1;
+    while config.contexts().contains_key(&name) {
+        nth += 1;
+        name = format!("{host}-{nth}");
+    }
+    name
+}
+
+/// These addresses, then those of the other voters, so that a log-in still works when one node is
+/// down.
 pub(super) async fn with_members(addrs: &[String], app: &App) -> Vec<String> {
+    // Without an answer, the given addresses have to do.
     let status = app.for_background(addrs).stale_status().await.ok();
     let members =
         status.and_then(|status| status.cluster).map(|cluster| cluster.members).unwrap_or_default();
-    let is_needed = members.len() > 1;
-    let others = members
-        .into_iter()
-        .filter(|member| is_needed && member.voter && !addrs.contains(&member.addr));
-    addrs.iter().cloned().chain(others.map(|member| member.addr)).collect()
+
+    let mut endpoints = addrs.to_vec();
+    if members.len() > 1 {
+        let voters = members.into_iter().filter(|member| member.voter).map(|member| member.addr);
+        endpoints.extend(voters.filter(|addr| !addrs.contains(addr)));
+    }
+    endpoints
 }
 
+/// Stores the endpoints and the token in a context, and makes that the current one.
 pub(super) fn save_login(context: &str, addrs: &[String], token: &Token) -> Result<(), Failure> {
     let mut file = ConfigFile::open()?;
     file.set(Some(context), "endpoints", &addrs.join(","))?;
@@ -243,6 +283,7 @@ pub(super) fn save_login(context: &str, addrs: &[String], token: &Token) -> Resu
     file.save()
 }
 
+/// Runs `vsctl logout`.
 pub(crate) async fn logout(app: &App) -> anyhow::Result<Exit> {
     let Some((name, _)) =
         app.connection.login_context().filter(|(_, context)| context.token.is_some())
@@ -255,35 +296,42 @@ pub(crate) async fn logout(app: &App) -> anyhow::Result<Exit> {
             .hint("vsctl token revoke ID")
             .into());
     }
+
     if !app.dry_run {
+        // The token is forgotten first, so that the log-out also works if the server does not
+        // answer.
         let mut file = ConfigFile::open()?;
         file.unset(Some(name), "token")?;
         file.save()?;
+
         match end_session(app).await {
             Ok(None) => {}
             Ok(Some(id)) => app.print_message(&format!(
                 "! the token stays valid for others who have it: `vsctl token revoke {id}`"
             )),
+            // The server no longer accepts the token, so there is nothing to end.
             Err(failure) if failure.code == ErrorCode::Unauthenticated => {}
             Err(failure) => {
                 app.print_message(&format!("! the server still knows the token: {}", failure.what))
             }
         }
     }
+
     app.print_change(&format!("log out of {name}"), &format!("logged out of {name}"));
     Ok(Exit::Ok)
 }
 
-/// Returns the id of a token that is no session: programs may use it too.
+/// Revokes the caller's token if it is a session. Any other token stays valid, since programs may
+/// use it too, and its id is returned.
 async fn end_session(app: &App) -> Result<Option<String>, Failure> {
     let app = app.for_background(&app.connection.endpoints.value);
     let token = identity(&app).await?.token.unwrap_or_default();
     if token.kind != "session" {
         return Ok(Some(token.id));
     }
-    let revoke =
-        |client: Client, request| async move { client.access().revoke_token(request).await };
-    app.query("RevokeToken", v1::RevokeTokenRequest { id: token.id, dry_run: false }, revoke)
-        .await
-        .map(|_| None)
+
+    let revoke = rpc!(access.revoke_token);
+    let request = v1::RevokeTokenRequest { id: token.id, dry_run: false, ends_links: Some(false) };
+    app.query("RevokeToken", request, revoke).await?;
+    Ok(None)
 }

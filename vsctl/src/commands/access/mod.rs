@@ -2,6 +2,7 @@
 
 pub(crate) mod audit;
 pub(crate) mod login;
+pub(crate) mod owner;
 mod prompt;
 pub(crate) mod secure;
 pub(crate) mod share;

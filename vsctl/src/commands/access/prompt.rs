@@ -1,23 +1,28 @@
-//! Reads secrets, which are never arguments.
+//! Reads passwords and tokens from the terminal or from standard input. They are never arguments of
+//! a command.
 
 use std::io::{self, BufRead, Read};
 
-use nix::sys::termios::{SetArg, tcgetattr, tcsetattr};
+use nix::sys::termios::{SetArg, Termios, tcgetattr, tcsetattr};
 use vs_core::error::{ErrorCode, Failure};
 
 use crate::app::App;
 
 const LINE_BYTES_MAX: u64 = 8 << 10;
 
-/// Brings the echo back also when Ctrl-C drops the prompt.
-struct TerminalMode(Option<nix::sys::termios::Termios>);
+/// Restores the mode of the terminal when it is dropped, so that the echo comes back also after
+/// Ctrl-C.
+struct TerminalMode(Option<Termios>);
 
 impl Drop for TerminalMode {
     fn drop(&mut self) {
-        self.0.iter().for_each(|mode| _ = tcsetattr(io::stdin(), SetArg::TCSANOW, mode));
+        if let Some(mode) = &self.0 {
+            let _ = tcsetattr(io::stdin(), SetArg::TCSANOW, mode);
+        }
     }
 }
 
+/// Runs a blocking read on another thread.
 async fn read(
     line: impl FnOnce() -> io::Result<String> + Send + 'static,
 ) -> Result<String, Failure> {
@@ -27,30 +32,43 @@ async fn read(
     })
 }
 
-/// From the terminal, without echo.
+/// Asks for a secret on the terminal, without echo.
 pub(super) async fn ask(what: &'static str, app: &App) -> Result<String, Failure> {
     if !app.can_prompt {
         return Err(Failure::new(ErrorCode::Invalid, "there is no terminal to ask on")
             .hint("pipe the password in, and add `--password-stdin`"));
     }
+
     let _mode = TerminalMode(tcgetattr(io::stdin()).ok());
     read(move || rpassword::prompt_password(format!("{what}: "))).await
 }
 
-/// The next line of standard input.
-pub(super) async fn stdin_line() -> Result<String, Failure> {
+/// The next line of standard input, without its line break and without a byte order mark.
+async fn stdin_line() -> Result<String, Failure> {
     let line = read(|| {
         let mut line = String::new();
         io::stdin().lock().take(LINE_BYTES_MAX).read_line(&mut line).map(|_| line)
     })
     .await?;
+
     Ok(line.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned())
 }
 
+/// Reads an existing password from standard input, or asks for it.
+pub(super) async fn password(
+    what: &'static str,
+    from_stdin: bool,
+    app: &App,
+) -> Result<String, Failure> {
+    if from_stdin { stdin_line().await } else { ask(what, app).await }
+}
+
+/// Reads a new password from standard input, or asks for it twice.
 pub(super) async fn new_password(from_stdin: bool, app: &App) -> Result<String, Failure> {
     if from_stdin {
         return stdin_line().await;
     }
+
     let password = ask("New password", app).await?;
     if ask("The same again", app).await? == password {
         Ok(password)

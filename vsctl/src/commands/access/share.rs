@@ -43,29 +43,23 @@ enum ShareCommand {
     Ls(LsArgs),
     /// End a link at once
     #[command(aliases = ["rm", "delete", "remove"])]
-    #[command(
-        after_help = "Examples:\n  vsctl share revoke 3f2a9c01\n  vsctl share revoke 3f2a9c01 --dry-run"
-    )]
+    #[command(after_help = "Examples:\n  vsctl share revoke 3f2a9c01\n  vsctl share revoke \
+                            3f2a9c01 --dry-run")]
     Revoke(RevokeArgs),
 }
 
+/// Runs `vsctl share` or one of its subcommands.
 pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     match args.command {
         Some(ShareCommand::Ls(args)) => token::ls(&args, true, app).await,
         Some(ShareCommand::Revoke(args)) => token::revoke(args, app).await,
         None => {
-            let grant = Grant::Link(v1::LinkGrant {
-                video: app.resolve_video(&args.id.unwrap_or_default()).await?,
-                download: args.download,
-            });
-            token::create(
-                grant,
-                args.expires,
-                args.label,
-                "open it in a browser; for mpv, VLC or a TV add /source.mpd or /source.m3u8",
-                app,
-            )
-            .await
+            // Without a subcommand, clap requires the id.
+            let video = app.resolve_video(&args.id.unwrap_or_default()).await?;
+            let grant = Grant::Link(v1::LinkGrant { video, download: args.download });
+            let usage =
+                "open it in a browser; for mpv, VLC or a TV add /source.mpd or /source.m3u8";
+            token::create(grant, args.expires, args.label, usage, app).await
         }
     }
 }

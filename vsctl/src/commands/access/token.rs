@@ -1,11 +1,12 @@
-//! `vsctl token …` and `vsctl node token`, and what links share with them. A secret is drawn here and shown once.
+//! `vsctl token …` and `vsctl node token`, and what links share with them. A secret is drawn here
+//! and shown once.
 
 use std::str::FromStr;
 
 use clap::{Args, Subcommand};
 use vs_client::{
     cli::{flags::positive_duration, secret_output::restrict_stdout},
-    connect::Client,
+    rpc,
 };
 use vs_core::{error::Exit, text::sanitize, token::Secret};
 use vs_wire::v1::{self, create_token_request::Grant};
@@ -24,15 +25,16 @@ pub(crate) enum TokenCommand {
     /// Print a new token
     #[command(
         alias = "add",
-        after_help = "Examples:\n  vsctl token create --user tv --expires never\n  \
-                      vsctl token create --scope metrics --label prometheus > metrics.token"
+        after_help = "Examples:\n  vsctl token create --user tv --expires never\n  vsctl token \
+                      create --scope metrics --label prometheus > metrics.token"
     )]
     Create {
         /// Of this account [default: yours]
         #[arg(long, value_name = "NAME")]
         user: Option<String>,
         /// What it may do [default: all that the account may]
-        #[arg(long, value_delimiter = ',', value_parser = ["read", "upload", "metrics", "operate", "admin"])]
+        #[arg(long, value_delimiter = ',')]
+        #[arg(value_parser = ["read", "upload", "metrics", "operate", "admin"])]
         scope: Vec<String>,
         /// After this time, or never
         #[arg(long, value_name = "TIME", default_value = "365d")]
@@ -49,9 +51,8 @@ pub(crate) enum TokenCommand {
     Ls(LsArgs),
     /// End a token or a session at once
     #[command(aliases = ["rm", "delete", "remove"])]
-    #[command(
-        after_help = "Examples:\n  vsctl token revoke 3f2a9c01\n  vsctl token revoke 3f2a9c01 --dry-run"
-    )]
+    #[command(after_help = "Examples:\n  vsctl token revoke 3f2a9c01\n  vsctl token revoke \
+                            3f2a9c01 --dry-run")]
     Revoke(RevokeArgs),
 }
 
@@ -88,7 +89,7 @@ pub(crate) struct JoinTokenArgs {
     reusable: bool,
 }
 
-/// In milliseconds.
+/// How long a token is valid, in milliseconds. None if it never expires.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Lifetime(Option<u64>);
 
@@ -96,10 +97,14 @@ impl FromStr for Lifetime {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        (text != "never").then(|| positive_duration(text).map(millis)).transpose().map(Self)
+        if text == "never" {
+            return Ok(Self(None));
+        }
+        Ok(Self(Some(millis(positive_duration(text)?))))
     }
 }
 
+/// Runs a subcommand of `vsctl token`.
 pub(crate) async fn run(command: TokenCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         TokenCommand::Create { user, scope, expires, label } => {
@@ -113,11 +118,14 @@ pub(crate) async fn run(command: TokenCommand, app: &App) -> anyhow::Result<Exit
     }
 }
 
+/// Runs `vsctl node token`.
 pub(crate) async fn for_node(args: &JoinTokenArgs, app: &App) -> anyhow::Result<Exit> {
     let usage = "on the new machine: vsd serve --join HOST:PORT --token-file FILE";
     create(Grant::Join(v1::JoinGrant { reusable: args.reusable }), args.ttl, None, usage, app).await
 }
 
+/// Makes a token or a link, and prints it. The server gets only the hash of its secret. `usage`
+/// tells the user what to do with it.
 pub(super) async fn create(
     grant: Grant,
     Lifetime(lifetime_ms): Lifetime,
@@ -126,13 +134,16 @@ pub(super) async fn create(
     app: &App,
 ) -> anyhow::Result<Exit> {
     TOKENS.check(&app.style)?;
-    let (identity, secret) = (identity(app).await?, Secret(rand::random()));
+
+    let identity = identity(app).await?;
+    let secret = Secret(rand::random());
     let token = token_of(&identity, secret)?;
     let shown = if matches!(grant, Grant::Link(_)) {
         format!("{}/s/{}", identity.web_url, secret.reveal())
     } else {
         token.reveal()
     };
+
     let request = v1::CreateTokenRequest {
         secret_sha256: secret.hash().0.to_vec(),
         label: label.unwrap_or_default(),
@@ -140,9 +151,9 @@ pub(super) async fn create(
         grant: Some(grant),
         dry_run: app.dry_run,
     };
-    let create =
-        |client: Client, request| async move { client.access().create_token(request).await };
+    let create = rpc!(access.create_token);
     let info = app.query("CreateToken", request, create).await?;
+
     let ends = info.expires_at_ms.map_or("does not expire".to_owned(), |at_ms| {
         format!("expires {}", human::when(&app.style, at_ms))
     });
@@ -151,17 +162,21 @@ pub(super) async fn create(
         &format!("make a {what}"),
         &format!("{} is a {what}; it is shown once\n  {}", info.id, usage),
     );
+
     if !app.dry_run && info.kind != "link" {
         restrict_stdout();
     }
-    match app.style.is_for_people() || app.style.quiet {
-        _ if app.dry_run => output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)),
-        true => output::write(&(sanitize(&shown) + "\n")),
-        false => output::data(&app.style, &TOKENS, &TokenRow::new(&info, Some(shown))),
+    if app.dry_run {
+        output::data(&app.style, &TOKENS, &TokenRow::new(&info, None))?;
+    } else if app.style.is_for_people() || app.style.quiet {
+        output::write(&(sanitize(&shown) + "\n"))?;
+    } else {
+        output::data(&app.style, &TOKENS, &TokenRow::new(&info, Some(shown)))?;
     }
-    .map(|()| Exit::Ok)
+    Ok(Exit::Ok)
 }
 
+/// What messages call this kind of token.
 fn noun(info: &v1::TokenInfo) -> &str {
     match info.kind.as_str() {
         "api" => "token",
@@ -170,29 +185,33 @@ fn noun(info: &v1::TokenInfo) -> &str {
     }
 }
 
+/// Lists either the links or all other tokens.
 pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<Exit> {
-    let list = |client: Client, request| async move { client.access().list_tokens(request).await };
+    let list = rpc!(access.list_tokens);
     let all = app.query("ListTokens", v1::ListTokensRequest {}, list).await?.items;
-    let wanted = all
+
+    let rows: Vec<_> = all
         .iter()
-        .filter(|token| (token.kind == "link") == links && (args.all || token.state == "valid"));
-    output::list(
-        &app.style,
-        &TOKENS,
-        &Vec::from_iter(wanted.map(|token| TokenRow::new(token, None))),
-        None,
-    )
-    .map(|()| Exit::Ok)
+        .filter(|token| (token.kind == "link") == links)
+        .filter(|token| args.all || ["valid", "suspended"].contains(&&*token.state))
+        .map(|token| TokenRow::new(token, None))
+        .collect();
+    output::list(&app.style, &TOKENS, &rows, None)?;
+    Ok(Exit::Ok)
 }
 
+/// Ends a token, a session or a link, together with the links that it has made.
 pub(super) async fn revoke(RevokeArgs { id }: RevokeArgs, app: &App) -> anyhow::Result<Exit> {
     TOKENS.check(&app.style)?;
-    let revoke =
-        |client: Client, request| async move { client.access().revoke_token(request).await };
-    let info = app
-        .query("RevokeToken", v1::RevokeTokenRequest { id, dry_run: app.dry_run }, revoke)
-        .await?;
-    let what = sanitize(format!("{} {} {}", noun(&info), info.id, info.label).trim_end());
+    let revoke = rpc!(access.revoke_token);
+    let request = v1::RevokeTokenRequest { id, dry_run: app.dry_run, ends_links: Some(true) };
+    let info = app.query("RevokeToken", request, revoke).await?;
+
+    let mut what = sanitize(format!("{} {} {}", noun(&info), info.id, info.label).trim_end());
+    if !info.ended_links.is_empty() {
+        what += &format!(", and the links that it made: {}", info.ended_links.join(", "));
+    }
     app.print_change(&format!("revoke {what}"), &format!("revoked {what}"));
-    output::data(&app.style, &TOKENS, &TokenRow::new(&info, None)).map(|()| Exit::Ok)
+    output::data(&app.style, &TOKENS, &TokenRow::new(&info, None))?;
+    Ok(Exit::Ok)
 }

@@ -1,18 +1,18 @@
-//! `vsctl user …`: accounts.
+//! `vsctl user …`: lists, adds, changes and removes accounts.
 
 use clap::{Args, Subcommand};
-use vs_client::connect::Client;
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
-    text::sanitize,
+    text::{counted, sanitize},
     unit::parse_bytes,
 };
 use vs_wire::v1;
 
-use super::prompt;
+use super::{login::identity, prompt};
 use crate::{
     app::App,
-    output,
+    output::{self, human},
     tables::access::{ACCOUNTS, AccountRow},
 };
 
@@ -37,20 +37,19 @@ pub(crate) enum UserCommand {
     #[command(alias = "create", after_help = ADD_AFTER_HELP)]
     Add(AccountArgs),
     /// Change role, password or quota
-    #[command(
-        after_help = "Examples:\n  vsctl user set ana --quota 500GiB\n  vsctl user set ana --password"
-    )]
+    #[command(after_help = "Examples:\n  vsctl user set ana --quota 500GiB\n  vsctl user set ana \
+                            --password")]
     Set(AccountArgs),
     /// Remove an account with its tokens and links; its videos stay
-    #[command(aliases = ["delete", "remove"], after_help = "Examples:\n  vsctl user rm ana\n  vsctl user rm ana --yes")]
+    #[command(aliases = ["delete", "remove"])]
+    #[command(after_help = "Examples:\n  vsctl user rm ana\n  vsctl user rm ana --yes")]
     Rm {
         /// Which account
         name: String,
     },
     /// Change your own password, and end your other sessions
-    #[command(
-        after_help = "Examples:\n  vsctl user passwd\n  cat old new | vsctl user passwd --password-stdin"
-    )]
+    #[command(after_help = "Examples:\n  vsctl user passwd\n  cat old new | vsctl user passwd \
+                            --password-stdin")]
     Passwd {
         /// Read two lines from standard input: the old and the new one
         #[arg(long)]
@@ -76,9 +75,13 @@ pub(crate) struct AccountArgs {
     quota: Option<u64>,
 }
 
+/// In a request, 0 stands for no quota, so a size of 0 is refused.
 fn parse_quota(text: &str) -> Result<u64, String> {
+    if text == "none" {
+        return Ok(0);
+    }
+
     match parse_bytes(text) {
-        _ if text == "none" => Ok(0),
         Ok(0) => {
             Err("an account that may not upload has the role viewer; `none` lifts the quota"
                 .to_owned())
@@ -88,8 +91,13 @@ fn parse_quota(text: &str) -> Result<u64, String> {
 }
 
 impl AccountArgs {
+    fn sets_password(&self) -> bool {
+        self.password || self.password_stdin
+    }
+
+    /// Reads the new password, if one is to be set.
     async fn into_request(self, app: &App) -> Result<v1::AccountRequest, Failure> {
-        let password = if self.password || self.password_stdin {
+        let password = if self.sets_password() {
             Some(prompt::new_password(self.password_stdin, app).await?)
         } else {
             None
@@ -104,67 +112,96 @@ impl AccountArgs {
     }
 }
 
+/// Runs a subcommand of `vsctl user`.
 pub(crate) async fn run(command: UserCommand, app: &App) -> anyhow::Result<Exit> {
     ACCOUNTS.check(&app.style)?;
-    let (account, verb, done) = match command {
-        UserCommand::Ls => {
-            let list = |client: Client, request| async move {
-                client.access().list_accounts(request).await
-            };
-            let rows: Vec<_> = app
-                .query("ListAccounts", v1::ListAccountsRequest {}, list)
-                .await?
-                .items
-                .iter()
-                .map(AccountRow::new)
-                .collect();
-            return output::list(&app.style, &ACCOUNTS, &rows, None).map(|()| Exit::Ok);
+    let account = match command {
+        UserCommand::Ls => return ls(app).await,
+        UserCommand::Add(args) => add(args, app).await?,
+        UserCommand::Set(args) => set(args, app).await?,
+        UserCommand::Rm { name } => {
+            let account = remove(name, app).await?;
+            print_change("remove", "removed", &account, app);
+            account
         }
-        UserCommand::Add(args) => {
-            let add =
-                |client: Client, request| async move { client.access().add_account(request).await };
-            (app.mutate("AddAccount", args.into_request(app).await?, add).await?, "add", "added")
+        UserCommand::Passwd { password_stdin } => {
+            let account = change_password(password_stdin, app).await?;
+            print_change("change the password of", "changed the password of", &account, app);
+            account
         }
-        UserCommand::Set(AccountArgs {
-            role: None,
-            password: false,
-            password_stdin: false,
-            quota: None,
-            ..
-        }) => {
-            return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
-                .hint("vsctl user set NAME --role ROLE")
-                .into());
-        }
-        UserCommand::Set(args) => {
-            let set =
-                |client: Client, request| async move { client.access().set_account(request).await };
-            (
-                app.mutate("SetAccount", args.into_request(app).await?, set).await?,
-                "change",
-                "changed",
-            )
-        }
-        UserCommand::Rm { name } => (remove(name, app).await?, "remove", "removed"),
-        UserCommand::Passwd { password_stdin } => (
-            change_password(password_stdin, app).await?,
-            "change the password of",
-            "changed the password of",
-        ),
     };
-    let name = sanitize(&account.name);
-    app.print_change(&format!("{verb} {name}"), &format!("{done} {name}"));
-    if verb == "add" && !app.dry_run {
+
+    print_open_links(&account, app);
+    output::data(&app.style, &ACCOUNTS, &AccountRow::new(&account))?;
+    Ok(Exit::Ok)
+}
+
+async fn ls(app: &App) -> anyhow::Result<Exit> {
+    let list = rpc!(access.list_accounts);
+    let accounts = app.query("ListAccounts", v1::ListAccountsRequest {}, list).await?.items;
+
+    let rows: Vec<_> = accounts.iter().map(AccountRow::new).collect();
+    output::list(&app.style, &ACCOUNTS, &rows, None)?;
+    Ok(Exit::Ok)
+}
+
+async fn add(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
+    let request = args.into_request(app).await?;
+    let add = rpc!(access.add_account);
+    let account = app.mutate("AddAccount", request, add).await?;
+
+    print_change("add", "added", &account, app);
+    if !app.dry_run {
+        let name = sanitize(&account.name);
         let next =
             if account.has_password { "vsctl login HOST:PORT" } else { "vsctl token create" };
         app.print_message(&format!("  its role is {}; next: {next} --user {name}", account.role));
     }
-    output::data(&app.style, &ACCOUNTS, &AccountRow::new(&account)).map(|()| Exit::Ok)
+    Ok(account)
+}
+
+async fn set(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
+    if args.role.is_none() && args.quota.is_none() && !args.sets_password() {
+        return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
+            .hint("vsctl user set NAME --role ROLE"));
+    }
+
+    let request = args.into_request(app).await?;
+    let set = rpc!(access.set_account);
+    let account = app.mutate("SetAccount", request, set).await?;
+
+    print_change("change", "changed", &account, app);
+    Ok(account)
+}
+
+/// Prints `verb` in the plan of a dry run, and otherwise `done`, with the name of the account.
+fn print_change(verb: &str, done: &str, account: &v1::Account, app: &App) {
+    let name = sanitize(&account.name);
+    app.print_change(&format!("{verb} {name}"), &format!("{done} {name}"));
+}
+
+/// Lists the links that are still open after a change of the password. Whoever knew the old
+/// password may have made them.
+fn print_open_links(account: &v1::Account, app: &App) {
+    if account.open_links.is_empty() {
+        return;
+    }
+
+    let links = counted(account.open_links.len(), "open link");
+    app.print_message(&format!(
+        "! {} still has {links}; end one with `vsctl share revoke ID`",
+        sanitize(&account.name)
+    ));
+    for link in &account.open_links {
+        let made = human::when(&app.style, link.created_at_ms);
+        app.print_message(&format!("  {}  {}  made {made}", link.id, sanitize(&link.label)));
+    }
 }
 
 async fn remove(name: String, app: &App) -> Result<v1::Account, Failure> {
-    let remove =
-        |client: Client, request| async move { client.access().remove_account(request).await };
+    let remove = rpc!(access.remove_account);
+
+    // A dry run comes first, so that the user is not asked to confirm what would be refused.
     let request = v1::AccountRequest { name, dry_run: true, ..Default::default() };
     let account = app.query("RemoveAccount", request.clone(), remove).await?;
     if !app.dry_run {
@@ -177,20 +214,14 @@ async fn remove(name: String, app: &App) -> Result<v1::Account, Failure> {
 
 async fn change_password(from_stdin: bool, app: &App) -> Result<v1::Account, Failure> {
     if app.dry_run {
-        return Ok(v1::Account {
-            name: super::login::identity(app).await?.token.unwrap_or_default().account,
-            ..Default::default()
-        });
+        let token = identity(app).await?.token.unwrap_or_default();
+        return Ok(v1::Account { name: token.account, ..Default::default() });
     }
-    let current = if from_stdin {
-        prompt::stdin_line().await?
-    } else {
-        prompt::ask("Current password", app).await?
-    };
-    let request = v1::ChangePasswordRequest {
-        current,
-        password: prompt::new_password(from_stdin, app).await?,
-    };
-    app.call_node("ChangePassword", app.node_client().await?.access().change_password(request))
-        .await
+
+    let current = prompt::password("Current password", from_stdin, app).await?;
+    let password = prompt::new_password(from_stdin, app).await?;
+
+    let request = v1::ChangePasswordRequest { current, password };
+    let client = app.node_client().await?;
+    app.call_node("ChangePassword", client.access().change_password(request)).await
 }

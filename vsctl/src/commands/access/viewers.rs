@@ -1,8 +1,8 @@
-//! `vsctl video viewers`: keeps a video for named accounts.
+//! `vsctl video viewers`: chooses the accounts that see a video.
 
 use clap::{ArgGroup, Args};
 use clap_complete::ArgValueCompleter;
-use vs_client::connect::Client;
+use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
     text::sanitize,
@@ -37,24 +37,27 @@ pub(crate) struct ViewersArgs {
     everyone: bool,
 }
 
+/// Runs `vsctl video viewers`.
 pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
-    let audience = match () {
-        () if args.everyone => "every account".to_owned(),
-        () if args.nobody => "its owner".to_owned(),
-        () => args.names.join(", "),
+    let audience = if args.everyone {
+        "every account".to_owned()
+    } else if args.nobody {
+        "its owner".to_owned()
+    } else {
+        args.names.join(", ")
     };
-    let title = set_viewers(
-        app.resolve_video(&args.id).await?,
-        (!args.everyone).then_some(args.names),
-        app,
-    )
-    .await?;
+
+    let video = app.resolve_video(&args.id).await?;
+    let names = if args.everyone { None } else { Some(args.names) };
+    let title = set_viewers(video, names, app).await?;
+
     let what = sanitize(&format!("{title} for {audience}"));
     app.print_change(&format!("keep {what}"), &format!("keeping {what}"));
     Ok(Exit::Ok)
 }
 
-/// Returns its title.
+/// Makes a video private, with these viewers, or with None shows it to every account. Returns its
+/// title.
 pub(crate) async fn set_viewers(
     video: String,
     names: Option<Vec<String>>,
@@ -66,6 +69,6 @@ pub(crate) async fn set_viewers(
         viewers: names.unwrap_or_default(),
         dry_run: app.dry_run,
     };
-    let set = |client: Client, request| async move { client.access().set_viewers(request).await };
+    let set = rpc!(access.set_viewers);
     Ok(app.mutate("SetViewers", request, set).await?.title)
 }

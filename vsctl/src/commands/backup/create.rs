@@ -1,30 +1,34 @@
-//! `vsctl backup create`: copies what the backup lacks.
+//! `vsctl backup create`: copies what is missing from the backup.
 
 use std::{
     collections::{BTreeSet, HashSet},
     fs,
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use clap::Args;
 use vs_client::{
     cli::failure_from_chain,
-    connect::Client,
     read::{reader::VideoReader, video::VideoManifest},
+    rpc,
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::VideoId,
-    manifest::{LEFT_OUT, ORIGINAL_TRACK, Track, TrackKind},
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
     media::rendition::Rendition,
     text::{counted, shell_quote_path},
 };
 use vs_wire::v1;
 
 use super::{
+    access,
     folder::{Backup, Record, TrackFile},
-    report::{Outcome, Report},
+    last_run::{AccessOutcome, LastRun, MissingVideo},
+    report::{Outcome, Report, Status},
 };
+use crate::commands::{added_tracks::AddedTracks, upload::sidecars::name::ending_for};
 use crate::{
     app::App,
     commands::{
@@ -37,6 +41,7 @@ use crate::{
         upload::{find_cluster, naming::FOLDER_TAG},
     },
 };
+use vs_core::media::details::TrackDetails;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -44,9 +49,10 @@ Examples:
   vsctl backup create /media/usb/films --as-files --prune --yes
 
 The same command copies only what is new, and resumes. Videos that have left
-the library stay in the backup until --prune.";
+the library stay in the backup until --prune. An admin also saves accounts,
+links and the audit log.";
 
-/// Copy all videos with their titles, tags, tracks and settings
+/// Copy all videos with their details, the settings and the accounts
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct CreateArgs {
@@ -58,89 +64,85 @@ pub(crate) struct CreateArgs {
     /// Read the files that are there, and replace damaged ones
     #[arg(long)]
     verify: bool,
-    /// Delete removed videos and replaced files; asks first
+    /// Delete what has left the library; asks first
     #[arg(long)]
     prune: bool,
 }
 
+/// Brings a backup up to date with its library.
 struct Copier<'a> {
     args: &'a CreateArgs,
     app: &'a App,
     backup: Backup,
-    /// The paths of all records, in lower case: USB disks ignore the case.
+    /// The paths of the files of all records, in lower case, since USB disks ignore the case.
     taken: HashSet<String>,
 }
 
-pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
-    let mut report = Report::new(app)?;
-    if let Some(parent) =
-        args.dir.parent().filter(|parent| !parent.as_os_str().is_empty() && !parent.is_dir())
-    {
-        return Err(Failure::new(
-            ErrorCode::LocalFile,
-            format!("there is no folder {}", parent.display()),
-        )
-        .hint(format!("mount its disk, or `mkdir -p {}`", shell_quote_path(parent)))
-        .into());
-    }
-    // only who sees every video may ask for them
-    let settings = fetch_settings(app).await?.into_iter().filter(|setting| setting.is_set);
-    let (cluster, videos) = (find_cluster(app).await?, all_videos(&Default::default(), app).await?);
-    let _lock = (!app.dry_run).then(|| Backup::lock(&args.dir)).transpose()?;
-    let mut backup =
-        if Backup::exists(&args.dir) { Backup::open(&args.dir)? } else { Backup::empty(&args.dir) };
-    let listed: BTreeSet<VideoId> = videos.iter().flat_map(|video| video.id.parse()).collect();
-    // a restored library lacks the removed videos too, but has some others
-    let is_related = backup.ids().any(|id| listed.contains(&id));
-    let is_expected = |id: &VideoId| {
-        !is_related || backup.records.get(id).is_some_and(|record| !record.is_removed)
-    };
-    let lacking = backup.ids().filter(|id| !listed.contains(id) && is_expected(id)).count();
-    if backup.header.cluster != cluster && lacking > 0 {
-        let failure = Failure::new(
-            ErrorCode::Conflict,
-            format!("{} is the backup of another library", args.dir.display()),
-        );
-        return Err(failure
-            .because(format!(
-                "this one lacks {} of it; nothing was changed",
-                counted(lacking, "video")
-            ))
-            .hint(format!(
-                "name another folder, or first `vsctl backup restore {}`",
-                shell_quote_path(&args.dir)
-            ))
-            .into());
-    }
-    if args.as_files && !backup.header.as_files && !backup.records.is_empty() {
-        return Err(Failure::new(
-            ErrorCode::Conflict,
-            "this backup was begun without `--as-files`",
-        )
-        .hint("name another folder")
-        .into());
-    }
-    (backup.header.cluster, backup.header.settings) =
-        (cluster, settings.map(|setting| (setting.name, setting.value)).collect());
-    backup.header.as_files |= args.as_files;
-    if !app.dry_run {
-        backup.save_header()?;
-    }
-    let taken = backup
-        .records
-        .values()
-        .flat_map(|record| &record.files)
-        .map(|file| lower_case(&file.path))
-        .collect();
-    let mut copier = Copier { args, app, backup, taken };
-    for video in videos.iter().rev().filter(|video| video.status() != v1::VideoStatus::Uploading) {
-        match copier.copy_video(&video.id).await {
-            Err(failure) if failure.code == ErrorCode::NoSpace => {
-                return Err(failure.hint("free some space, then run the same command").into());
-            }
-            outcome => report.add(video.id.parse()?, &video.title, outcome),
+/// What `--prune` deletes from a backup.
+#[derive(Default)]
+struct Leftovers {
+    /// The videos that have left the library, including those whose record cannot be read.
+    videos: Vec<VideoId>,
+    /// The files that no record names any more.
+    files: Vec<PathBuf>,
+    /// The names of the accounts that have left the library.
+    accounts: Vec<String>,
+}
+
+impl Leftovers {
+    fn find(backup: &Backup, listed: &BTreeSet<VideoId>, app: &App) -> Self {
+        // Files that stay only take space, which is no reason to fail the backup.
+        let files = backup.unused_files().unwrap_or_else(|failure| {
+            app.print_message(&format!("! unused files are not pruned: {failure}"));
+            Vec::new()
+        });
+
+        Self {
+            videos: backup.ids().filter(|id| !listed.contains(id)).collect(),
+            files,
+            accounts: access::removed_accounts(backup),
         }
     }
+
+    fn is_empty(&self) -> bool {
+        self.videos.is_empty() && self.files.is_empty() && self.accounts.is_empty()
+    }
+}
+
+/// Runs `vsctl backup create`.
+pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
+    let mut report = Report::new(app)?;
+    check_parent_exists(&args.dir)?;
+
+    // Only a caller who sees every video may ask for the settings, so anybody else is refused here.
+    let settings = fetch_settings(app).await?;
+    let cluster = find_cluster(app).await?;
+    let videos = all_videos(&Default::default(), app).await?;
+    let listed: BTreeSet<VideoId> = videos.iter().flat_map(|video| video.id.parse()).collect();
+
+    let _lock = if app.dry_run { None } else { Some(Backup::lock(&args.dir, app)?) };
+    let mut backup =
+        if Backup::exists(&args.dir) { Backup::open(&args.dir)? } else { Backup::empty(&args.dir) };
+
+    check_same_library(&backup, &cluster, &listed)?;
+    check_keeps_list_of_missing(&backup, &cluster, &listed)?;
+    check_restore_finished(&backup, &cluster, &videos, app).await?;
+    check_same_naming(&backup, args.as_files)?;
+
+    backup.header.cluster = cluster;
+    backup.header.settings = settings
+        .into_iter()
+        .filter(|setting| setting.is_set)
+        .map(|setting| (setting.name, setting.value))
+        .collect();
+    backup.header.as_files |= args.as_files;
+
+    let mut copier = Copier::new(args, app, backup);
+    copier.copy_library(&videos, &mut report).await.map_err(|failure| match failure.code {
+        ErrorCode::NoSpace => failure.hint("free some space, then run the same command"),
+        _ => failure,
+    })?;
+
     if app.connection.stale.value {
         app.print_message(
             "! with --stale a node may not list every video, so none counts as removed",
@@ -148,73 +150,248 @@ pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
     } else {
         copier.mark_removed(&listed, &mut report).await?;
     }
+
     if !app.dry_run && !report.has_failures() {
-        let record = |client: Client, request| async move {
-            client.operations().record_backup(request).await
-        };
-        if let Err(failure) = app.query("RecordBackup", v1::RecordBackupRequest {}, record).await {
-            app.print_message(&format!(
-                "! the backup is complete, but `vsctl doctor` will not know: {}",
-                failure.what
-            ));
-        }
+        record_backup(app).await;
     }
-    report.finish("copied")
+    report.finish("copied", Vec::new())
+}
+
+/// A missing parent may be a disk that is not mounted, so it is not created.
+fn check_parent_exists(dir: &Path) -> Result<(), Failure> {
+    let Some(parent) = dir.parent() else { return Ok(()) };
+    if parent.as_os_str().is_empty() || parent.is_dir() {
+        return Ok(());
+    }
+
+    Err(Failure::new(ErrorCode::LocalFile, format!("there is no folder {}", parent.display()))
+        .hint(format!("mount its disk, or `mkdir -p {}`", shell_quote_path(parent))))
+}
+
+/// Another cluster may continue a backup only if it has the videos of that backup, as it does after
+/// a restore.
+fn check_same_library(
+    backup: &Backup,
+    cluster: &str,
+    listed: &BTreeSet<VideoId>,
+) -> Result<(), Failure> {
+    // A restore leaves out the removed videos, so they are not expected of a library that has at
+    // least one video of the backup.
+    let is_related = backup.ids().any(|id| listed.contains(&id));
+    let is_expected = |id: &VideoId| {
+        !is_related || backup.records.get(id).is_some_and(|record| !record.is_removed)
+    };
+    let missing = backup.ids().filter(|id| !listed.contains(id) && is_expected(id)).count();
+    if backup.header.cluster == cluster || missing == 0 {
+        return Ok(());
+    }
+
+    let what = format!("{} is the backup of another library", backup.root.display());
+    let folder = shell_quote_path(&backup.root);
+    Err(Failure::new(ErrorCode::Conflict, what)
+        .because(format!("this one lacks {} of it; nothing was changed", counted(missing, "video")))
+        .hint(format!("name another folder, or first `vsctl backup restore {folder}`")))
+}
+
+/// A library that was restored from an incomplete backup would make it look complete, and erase the
+/// only list of the videos that are missing.
+fn check_keeps_list_of_missing(
+    backup: &Backup,
+    cluster: &str,
+    listed: &BTreeSet<VideoId>,
+) -> Result<(), Failure> {
+    let missing = backup.header.last_run.iter().flat_map(|run| &run.missing);
+    let nowhere = missing
+        .filter(|video| !listed.contains(&video.id) && !backup.records.contains_key(&video.id))
+        .count();
+    if backup.header.cluster == cluster || nowhere == 0 {
+        return Ok(());
+    }
+
+    let what = format!("{} is the unfinished backup of another library", backup.root.display());
+    Err(Failure::new(ErrorCode::Conflict, what)
+        .because(format!(
+            "it lists {} that neither it nor this library has; nothing was changed",
+            counted(nowhere, "video")
+        ))
+        .hint("finish it from the library that it was made of, or name another folder"))
+}
+
+/// A library that was restored from this backup without its accounts would overwrite the only
+/// record of them.
+async fn check_restore_finished(
+    backup: &Backup,
+    cluster: &str,
+    videos: &[v1::Video],
+    app: &App,
+) -> Result<(), Failure> {
+    let has_lost_owner = |video: &&v1::Video| {
+        let record = video.id.parse().ok().and_then(|id| backup.records.get(&id));
+        video.owner.is_empty() && record.is_some_and(|record| !record.owner.is_empty())
+    };
+    let without_owner = if backup.header.cluster == cluster {
+        0
+    } else {
+        videos.iter().filter(has_lost_owner).count()
+    };
+
+    let (why, way_out) = if without_owner > 0 {
+        let subject = match without_owner {
+            1 => "1 video has".to_owned(),
+            count => format!("{count} videos have"),
+        };
+        let why = format!(
+            "{subject} an owner in the backup, and none here: their accounts were not restored"
+        );
+        (why, ", or `vsctl video owner`")
+    } else if access::has_unrestored(backup, cluster, app).await? {
+        ("it has accounts or links that were never restored here".to_owned(), "")
+    } else {
+        return Ok(());
+    };
+
+    let folder = shell_quote_path(&backup.root);
+    Err(Failure::new(
+        ErrorCode::Conflict,
+        format!("this library has only a part of the backup in {}", backup.root.display()),
+    )
+    .because(format!("{why}; nothing was changed"))
+    .hint(format!(
+        "name another folder, or first, as an admin, `vsctl backup restore {folder}`{way_out}"
+    )))
+}
+
+/// A backup whose files are named by hash cannot change to names by title.
+fn check_same_naming(backup: &Backup, as_files: bool) -> Result<(), Failure> {
+    if as_files && !backup.header.as_files && !backup.records.is_empty() {
+        return Err(Failure::new(
+            ErrorCode::Conflict,
+            "this backup was begun without `--as-files`",
+        )
+        .hint("name another folder"));
+    }
+    Ok(())
+}
+
+/// Tells the library that it has a complete backup. If that fails, the backup is still good.
+async fn record_backup(app: &App) {
+    let record = rpc!(operations.record_backup);
+    if let Err(failure) = app.query("RecordBackup", v1::RecordBackupRequest {}, record).await {
+        app.print_message(&format!(
+            "! the backup is complete, but `vsctl doctor` will not know: {}",
+            failure.what
+        ));
+    }
+}
+
+/// Whether a track is copied. Renditions never are, and video and audio only if there is no
+/// original to make them from.
+fn is_needed(track: &Track, has_original: bool) -> bool {
+    match track.kind {
+        TrackKind::Video | TrackKind::Audio => {
+            !has_original && Rendition::from_name(&track.name).is_none()
+        }
+        _ => true,
+    }
 }
 
 fn lower_case(path: &Path) -> String {
     path.to_string_lossy().to_lowercase()
 }
 
-impl Copier<'_> {
-    async fn copy_video(&mut self, id: &str) -> Outcome {
-        let reader =
-            VideoReader::new(self.app.load_manifest(id).await?, self.app.connection.stale.value);
-        let manifest = reader.manifest();
-        let (mut record, mut copied_bytes) = (self.describe(&manifest).await?, 0);
-        let (known, has_original) = (
-            self.backup.records.get(&record.id).cloned(),
-            manifest.track(ORIGINAL_TRACK).is_some(),
-        );
-        let embedded = if has_original { self.embedded_subtitles(&manifest).await? } else { 0 };
-        let is_needed = |track: &&Track| match track.kind {
-            TrackKind::Video | TrackKind::Audio => {
-                !has_original && Rendition::from_name(&track.name).is_none()
+impl<'a> Copier<'a> {
+    fn new(args: &'a CreateArgs, app: &'a App, backup: Backup) -> Self {
+        let files = backup.records.values().flat_map(|record| &record.files);
+        let taken = files.map(|file| lower_case(&file.path)).collect();
+        Self { args, app, backup, taken }
+    }
+
+    /// Saves the accounts, and then the videos, oldest first. `videos` is sorted newest first.
+    async fn copy_library(
+        &mut self,
+        videos: &[v1::Video],
+        report: &mut Report<'_>,
+    ) -> Result<(), Failure> {
+        let mut wanted = Vec::new();
+        for video in videos.iter().rev() {
+            if video.status() == v1::VideoStatus::Uploading {
+                continue;
             }
-            _ => true,
-        };
-        let is_replaced = |old: &&TrackFile| {
-            manifest.tracks.iter().all(|track| track.sha256.to_string() != old.sha256)
-        };
-        for old in known
-            .iter()
-            .flat_map(|known| &known.files)
-            .filter(is_replaced)
-            .filter(|_| !self.app.dry_run)
-        {
-            self.backup.free_name(record.id, old).await?;
-            self.taken.remove(&lower_case(&old.path));
+            let id = video
+                .id
+                .parse()
+                .map_err(|_| Failure::new(ErrorCode::Internal, "the server sent an invalid id"))?;
+            wanted.push(MissingVideo { id, title: video.title.clone() });
         }
-        for track in manifest.tracks.iter().filter(is_needed) {
-            let number = track.name.strip_prefix('s').and_then(|number| number.parse().ok());
-            let mut file = TrackFile {
-                track: track.name.clone(),
-                kind: track.kind.as_str().to_owned(),
-                language: track.language.clone().unwrap_or_default(),
-                is_sidecar: track.kind == TrackKind::Poster
-                    || number.is_some_and(|number: usize| number >= embedded),
-                bytes: track.bytes,
-                sha256: track.sha256.to_string(),
-                path: Backup::path_by_hash(track.sha256),
+
+        // The list of what is missing is written first, since a full disk or a kill leaves no
+        // chance to write it later.
+        let mut run = LastRun {
+            began_at_ms: self.app.style.now_ms,
+            has_ended: false,
+            missing: wanted
+                .iter()
+                .filter(|video| !self.backup.records.contains_key(&video.id))
+                .cloned()
+                .collect(),
+            access: AccessOutcome::LeftOut,
+        };
+        self.note_run(&run)?;
+
+        run.access = access::save(&self.backup, self.app).await?;
+        self.note_run(&run)?;
+        if run.access == AccessOutcome::LeftOut {
+            self.app.print_message(
+                "! accounts and links are not saved: that needs the role admin, and nodes of this \
+                 release",
+            );
+        }
+
+        // A full disk ends the run. After any other failure it goes on with the next video.
+        let mut failed = Vec::new();
+        for video in wanted {
+            let outcome = match self.copy_video(&video.id.to_string()).await {
+                Err(failure) if failure.code == ErrorCode::NoSpace => return Err(failure),
+                outcome => outcome,
             };
-            match known.iter().flat_map(|known| &known.files).find(|old| old.sha256 == file.sha256)
-            {
-                Some(old) => file.path.clone_from(&old.path),
-                None if self.backup.header.as_files => {
-                    self.name_by_title(&mut file, &manifest, track).await
-                }
-                None => {}
+            if outcome.is_err() {
+                failed.push(video.clone());
             }
+            report.add(video.id, &video.title, outcome);
+        }
+
+        self.note_run(&LastRun { has_ended: true, missing: failed, ..run })
+    }
+
+    /// Writes the state of this run into the header.
+    fn note_run(&mut self, run: &LastRun) -> Result<(), Failure> {
+        self.backup.header.last_run = Some(run.clone());
+        if self.app.dry_run { Ok(()) } else { self.backup.save_header() }
+    }
+
+    /// Copies the files of a video that the backup does not have, and then writes its record.
+    async fn copy_video(&mut self, id: &str) -> Result<Outcome, Failure> {
+        let reader = Arc::new(VideoReader::new(
+            self.app.load_manifest(id).await?,
+            self.app.connection.stale.value,
+        ));
+        let manifest = reader.manifest();
+        let mut record = self.describe(&manifest).await?;
+        let has_original = manifest.track(ORIGINAL_TRACK).is_some();
+        let added = AddedTracks::of(&manifest, self.app).await?;
+
+        let known = self.backup.records.get(&record.id).cloned();
+        let known_files: &[TrackFile] = match &known {
+            Some(known) => &known.files,
+            None => &[],
+        };
+        if !self.app.dry_run {
+            self.free_replaced_names(&manifest, known_files).await?;
+        }
+
+        let mut copied_bytes = 0;
+        for track in manifest.tracks.iter().filter(|track| is_needed(track, has_original)) {
+            let file = self.file_for(&manifest, track, known_files, &added).await;
             copied_bytes += self.copy_track(&reader, track, &file).await?;
             record.files.push(file);
         }
@@ -222,34 +399,80 @@ impl Copier<'_> {
             return Err(Failure::new(ErrorCode::NotFound, "it has no track yet")
                 .hint(format!("vsctl show {}", record.id.short())));
         }
+
+        // The record is written last, when all the files that it names are durable.
         let status = match &known {
-            None => "added",
-            Some(known) if *known == record && copied_bytes == 0 => "unchanged",
-            Some(_) => "updated",
+            None => Status::Added,
+            Some(known) if *known == record && copied_bytes == 0 => Status::Unchanged,
+            Some(_) => Status::Updated,
         };
-        if status != "unchanged" && !self.app.dry_run {
+        if status != Status::Unchanged && !self.app.dry_run {
             self.backup.save(record)?;
         }
-        Ok((status, copied_bytes))
+        Ok(Outcome { status, bytes: copied_bytes })
     }
 
-    async fn describe(&self, manifest: &VideoManifest) -> Result<Record, Failure> {
-        let video = manifest.video.clone();
-        let request = v1::ListRedundancyRequest {
-            consistency: self.app.consistency(),
-            video: video.id,
-            limit: 1,
-            ..Default::default()
+    /// Frees the names of the files whose track the video no longer has, for their successors.
+    async fn free_replaced_names(
+        &mut self,
+        manifest: &VideoManifest,
+        known_files: &[TrackFile],
+    ) -> Result<(), Failure> {
+        for old in known_files {
+            let is_replaced =
+                manifest.tracks.iter().all(|track| track.sha256.to_string() != old.sha256);
+            if is_replaced {
+                self.backup.free_name(manifest.id, old).await?;
+                self.taken.remove(&lower_case(&old.path));
+            }
+        }
+        Ok(())
+    }
+
+    /// Describes the file of a track, and chooses its path. A file that the backup has already
+    /// keeps its path.
+    async fn file_for(
+        &mut self,
+        manifest: &VideoManifest,
+        track: &Track,
+        known_files: &[TrackFile],
+        added: &AddedTracks,
+    ) -> TrackFile {
+        let mut file = TrackFile {
+            track: track.name.clone(),
+            kind: track.kind.as_str().to_owned(),
+            language: track.language.clone().unwrap_or_default(),
+            details: if track.kind == TrackKind::Subtitle {
+                track.details.clone()
+            } else {
+                TrackDetails::default()
+            },
+            is_sidecar: added.contains(track),
+            bytes: track.bytes,
+            sha256: track.sha256.to_string(),
+            path: Backup::path_by_hash(track.sha256),
         };
-        let list =
-            |client: Client, request| async move { client.meta().list_redundancy(request).await };
-        let chosen = self
-            .app
-            .query("ListRedundancy", request, list)
-            .await?
-            .items
-            .pop()
-            .map(|info| info.chosen);
+
+        let known = known_files.iter().find(|old| old.sha256 == file.sha256);
+        if let Some(old) = known {
+            file.path.clone_from(&old.path);
+        } else if self.backup.header.as_files {
+            self.name_by_title(&mut file, manifest, track).await;
+        }
+        file
+    }
+
+    /// The record of a video, still without its files.
+    async fn describe(&self, manifest: &VideoManifest) -> Result<Record, Failure> {
+        let redundancy = self.chosen_redundancy(&manifest.video).await?;
+        let renditions = manifest
+            .tracks
+            .iter()
+            .map(|track| track.name.clone())
+            .filter(|name| Rendition::from_name(name).is_some())
+            .collect();
+
+        let video = manifest.video.clone();
         Ok(Record {
             id: manifest.id,
             is_unplayable: manifest.video.status() == v1::VideoStatus::Failed,
@@ -260,74 +483,61 @@ impl Copier<'_> {
             created_at_ms: video.created_at_ms,
             owner: video.owner,
             viewers: video.private.then_some(video.viewers),
-            redundancy: chosen
-                .unwrap_or_else(|| "auto".to_owned())
-                .replace('(', ":")
-                .replace(')', ""),
-            renditions: manifest
-                .tracks
-                .iter()
-                .map(|track| track.name.clone())
-                .filter(|name| Rendition::from_name(name).is_some())
-                .collect(),
+            redundancy,
+            renditions,
             files: Vec::new(),
             is_removed: false,
+            views: video.views,
+            viewed_at_ms: video.viewed_at_ms,
+            file_modified_ms: video.file_modified_ms,
         })
     }
 
-    /// How many of the first subtitle tracks come from the original.
-    async fn embedded_subtitles(&self, manifest: &VideoManifest) -> Result<usize, Failure> {
-        if manifest.tracks.iter().all(|track| track.kind != TrackKind::Subtitle) {
-            return Ok(0);
-        }
-        let request = v1::GetVideoRequest {
-            video: manifest.id.to_string(),
+    /// The redundancy that was chosen for a video. Every release of `vsd` sends `auto`,
+    /// `replicate:N` or `erasure`, which is the form that an upload takes.
+    async fn chosen_redundancy(&self, video: &v1::Video) -> Result<String, Failure> {
+        let request = v1::ListRedundancyRequest {
             consistency: self.app.consistency(),
-            measure: false,
+            video: video.id.clone(),
+            limit: 1,
+            ..Default::default()
         };
-        let detail = self
-            .app
-            .query("GetVideo", request, |client: Client, request| async move {
-                client.meta().get_video(request).await
-            })
-            .await?;
-        Ok(detail
-            .source
-            .unwrap_or_default()
-            .streams
-            .iter()
-            .filter(|stream| stream.kind == "subtitle" && !stream.note.starts_with(LEFT_OUT))
-            .count())
+        let list = rpc!(meta.list_redundancy);
+        let mut answer = self.app.query("ListRedundancy", request, list).await?;
+        Ok(answer.items.pop().map_or_else(|| "auto".to_owned(), |info| info.chosen))
     }
 
-    /// Takes the first name that is free or has these bytes. Players find subtitles by the language in their name.
+    /// Gives the file the first name by title that no record has, and that is either free on the
+    /// disk or holds these bytes already.
     async fn name_by_title(
         &mut self,
         file: &mut TrackFile,
         manifest: &VideoManifest,
         track: &Track,
     ) {
-        let language = track.language.clone().filter(|code| {
-            track.kind == TrackKind::Subtitle && code.chars().all(|c| c.is_ascii_alphabetic())
-        });
-        let shown = Track { name: language.unwrap_or_else(|| track.name.clone()), ..track.clone() };
+        // Players find subtitles by the language and the flags in their name.
+        let ending = Some(ending_for(track)).filter(|_| track.kind == TrackKind::Subtitle);
+        let name = ending.as_deref().and_then(|ending| ending.strip_prefix('.'));
+        let shown = Track { name: name.unwrap_or(&track.name).to_owned(), ..track.clone() };
+
         for path in paths_by_title(Path::new(""), FOLDER_TAG, &manifest.video, &shown) {
             file.path = path;
-            let is_taken = self.taken.contains(&lower_case(&file.path));
-            if !is_taken
-                && (self.backup.root.join(&file.path).symlink_metadata().is_err()
-                    || self.backup.is_intact(file).await)
-            {
+            if self.taken.contains(&lower_case(&file.path)) {
+                continue;
+            }
+            let is_free = self.backup.root.join(&file.path).symlink_metadata().is_err();
+            if is_free || self.backup.is_intact(file).await {
                 break;
             }
         }
         self.taken.insert(lower_case(&file.path));
     }
 
-    /// Returns the bytes that it has copied.
+    /// Downloads a track, unless its file is there already. Without `--verify`, only the size of
+    /// that file is checked. Returns the bytes that were copied, or that a dry run would copy.
     async fn copy_track(
         &self,
-        reader: &VideoReader,
+        reader: &Arc<VideoReader>,
         track: &Track,
         file: &TrackFile,
     ) -> Result<u64, Failure> {
@@ -336,73 +546,99 @@ impl Copier<'_> {
         if is_there && (!self.args.verify || self.backup.is_intact(file).await) {
             return Ok(0);
         }
-        if !self.app.dry_run {
-            fs::create_dir_all(dest.parent().unwrap_or(&dest))
-                .map_err(|error| file_error(&dest, "create", &error))?;
-            let mode = WriteMode {
-                resume: true,
-                force: true,
-                part_suffix: &format!(".{}.part", track.sha256.short()),
-            };
-            let written = to_file(
-                reader,
-                track,
-                &dest,
-                mode,
-                &self.app.progress_reporter().task(&reader.manifest().video.title),
-            )
-            .await;
-            written.map_err(|error| {
-                failure_from_chain(error.chain())
-                    .unwrap_or_else(|| Failure::new(ErrorCode::LocalFile, error.to_string()))
-            })?;
-            self.backup.sync_names(&file.path)?;
+        if self.app.dry_run {
+            return Ok(file.bytes);
         }
+
+        fs::create_dir_all(dest.parent().unwrap_or(&dest))
+            .map_err(|error| file_error(&dest, "create", &error))?;
+
+        let part_suffix = format!(".{}.part", track.sha256.short());
+        let mode = WriteMode { resume: true, force: true, part_suffix: &part_suffix };
+        let written = {
+            let reporter = self.app.progress_reporter();
+            let task = reporter.task(&reader.manifest().video.title);
+            to_file(reader, track, &dest, mode, &task).await
+        };
+        written.map_err(|error| {
+            failure_from_chain(error.chain())
+                .unwrap_or_else(|| Failure::new(ErrorCode::LocalFile, error.to_string()))
+        })?;
+
+        self.backup.sync_names(&file.path)?;
         Ok(file.bytes)
     }
 
+    /// Marks the videos that have left the library. With `--prune` it also deletes them.
     async fn mark_removed(
         &mut self,
         listed: &BTreeSet<VideoId>,
         report: &mut Report<'_>,
     ) -> Result<(), Failure> {
-        let Self { args, app, backup, .. } = self;
-        let gone: Vec<_> = backup
-            .records
-            .values()
-            .filter(|record| !listed.contains(&record.id))
-            .cloned()
-            .collect();
-        let ids: Vec<_> = backup.ids().filter(|id| !listed.contains(id)).collect();
-        // the files of a video whose copy failed are in no record yet
-        let may_prune = args.prune && !report.has_failures();
-        if args.prune && !may_prune {
-            app.print_message("! nothing is pruned until every video is copied");
+        let records = self.backup.records.values();
+        let gone: Vec<_> = records.filter(|record| !listed.contains(&record.id)).cloned().collect();
+
+        // The files of a video whose copy failed are in no record yet, so they would look unused.
+        let may_prune = self.args.prune && !report.has_failures();
+        if self.args.prune && !may_prune {
+            self.app.print_message("! nothing is pruned until every video is copied");
         }
-        let unused = if may_prune { backup.unused_files() } else { Vec::new() };
-        let prunes = may_prune && ids.len() + unused.len() > 0;
-        let (videos, files) =
-            (counted(ids.len(), "removed video"), counted(unused.len(), "replaced file"));
-        if !app.dry_run {
+        let leftovers = if may_prune {
+            Leftovers::find(&self.backup, listed, self.app)
+        } else {
+            Leftovers::default()
+        };
+
+        // The marks are saved before the question, so they stay if the user declines to prune.
+        if !self.app.dry_run {
             for record in gone.iter().filter(|record| !record.is_removed) {
-                backup.save(Record { is_removed: true, ..record.clone() })?;
+                self.backup.save(Record { is_removed: true, ..record.clone() })?;
             }
-            backup.save_header()?;
-            if prunes {
-                app.confirm(&format!("delete {videos} and {files} from the backup, for good?"))
-                    .await?;
-                backup.delete(&ids, &unused)?;
-            }
+            self.backup.save_header()?;
         }
-        if !unused.is_empty() {
-            app.print_change(&format!("delete {files}"), &format!("deleted {files}"));
+
+        let prunes = !leftovers.is_empty();
+        if prunes {
+            self.prune(&leftovers).await?;
         }
+
+        // A video that an earlier run has marked is reported again only when it is deleted.
+        let status = if prunes { Status::Pruned } else { Status::Removed };
         for record in gone.iter().filter(|record| prunes || !record.is_removed) {
-            report.add(
-                record.id,
-                &record.title,
-                Ok((if prunes { "pruned" } else { "removed" }, 0)),
+            report.add(record.id, &record.title, Ok(Outcome::without_bytes(status)));
+        }
+        Ok(())
+    }
+
+    /// Asks for confirmation, and deletes the leftovers. The caller reports the videos.
+    async fn prune(&mut self, leftovers: &Leftovers) -> Result<(), Failure> {
+        let app = self.app;
+        let files = counted(leftovers.files.len(), "replaced file");
+
+        if !app.dry_run {
+            let videos = counted(leftovers.videos.len(), "removed video");
+            let also = match leftovers.accounts.len() {
+                0 => String::new(),
+                count => format!(", {}", counted(count, "removed account")),
+            };
+            app.confirm(&format!("delete {videos}{also} and {files} from the backup, for good?"))
+                .await?;
+
+            self.backup.delete(&leftovers.videos, &leftovers.files)?;
+            if !leftovers.accounts.is_empty() {
+                access::prune_removed_accounts(&self.backup)?;
+            }
+        }
+
+        if !leftovers.accounts.is_empty() {
+            let names = leftovers.accounts.join(", ");
+            app.print_change(
+                &format!("delete the accounts {names}"),
+                &format!("deleted the accounts {names}"),
             );
+        }
+        if !leftovers.files.is_empty() {
+            app.print_change(&format!("delete {files}"), &format!("deleted {files}"));
         }
         Ok(())
     }

@@ -1,11 +1,16 @@
 //! `vsctl backup …`: the library in a folder (`backup.md`).
 //!
 //! Invariants:
-//! - A video's record is written once its files are verified and durable, so an interrupted backup is a sound, smaller one.
+//! - A video's record is written once its files are verified and durable, so an interrupted backup
+//!   is smaller, but intact.
+//! - A run notes what it has to copy before it copies anything, so a smaller backup never passes
+//!   for a whole one.
 //! - Only `--prune` deletes a video from a backup.
 
+mod access;
 mod create;
 mod folder;
+mod last_run;
 mod report;
 mod restore;
 pub(crate) mod snapshot;
@@ -18,15 +23,15 @@ use crate::app::App;
 
 /// Copy the library into a folder, and get it back
 #[derive(Debug, Subcommand)]
-#[command(
-    after_help = "Examples:\n  vsctl backup create /media/usb/films\n  vsctl backup restore /media/usb/films"
-)]
+#[command(after_help = "Examples:\n  vsctl backup create /media/usb/films\n  vsctl backup \
+                        restore /media/usb/films")]
 pub(crate) enum BackupCommand {
     Create(create::CreateArgs),
     Verify(verify::VerifyArgs),
     Restore(restore::RestoreArgs),
 }
 
+/// Runs a subcommand of `vsctl backup`.
 pub(crate) async fn run(command: BackupCommand, app: &App) -> anyhow::Result<Exit> {
     app.set_interrupt_message(Some("interrupted; the same command goes on".to_owned()));
     match command {

@@ -1,6 +1,8 @@
-//! `vsctl backup restore`: uploads what the library lacks or has damaged, under the same ids.
+//! `vsctl backup restore`: uploads the videos that are missing from the library or damaged in it,
+//! under the same ids.
 
 use std::{
+    ffi::OsString,
     fs,
     path::{Path, PathBuf},
     process::Stdio,
@@ -8,7 +10,7 @@ use std::{
 };
 
 use clap::Args;
-use vs_client::connect::Client;
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     hash::Hash,
@@ -19,8 +21,9 @@ use vs_core::{
 use vs_wire::v1;
 
 use super::{
+    access,
     folder::{Backup, Record, TrackFile},
-    report::{Outcome, Report},
+    report::{Outcome, Report, Status},
     verify::check_files,
 };
 use crate::{
@@ -48,7 +51,8 @@ Examples:
   vsctl backup restore /media/usb/films \"Big Buck Bunny\"
 
 Videos that the library has stay as they are, unless they are damaged. The same
-command resumes. Add accounts first, so that videos get their owners back.";
+command resumes. An admin also restores accounts and links; none is replaced.
+Exits 8 if the backup is not complete, after it has restored all that is there.";
 
 /// Upload the videos of a backup that the library lacks
 #[derive(Args, Debug)]
@@ -62,72 +66,62 @@ pub(crate) struct RestoreArgs {
     /// Also all videos that had left the library
     #[arg(long, conflicts_with = "videos")]
     removed: bool,
+    /// Also this account, although it was removed; may be repeated
+    #[arg(long = "account", value_name = "NAME", conflicts_with = "videos")]
+    accounts: Vec<String>,
 }
 
+/// From this cluster version on, a library can restore accounts, links, and the dates, views and
+/// owner of a video.
+const DETAILS_VERSION: u32 = 9;
+
+/// Brings the videos of a backup back into a library.
 struct Restorer<'a> {
     backup: &'a Backup,
     cluster: String,
+    /// The names of the library's accounts. None if the library refused to list them.
     accounts: Option<Vec<String>>,
+    /// Whether the library has reached [`DETAILS_VERSION`].
+    takes_details: bool,
+    /// Whether a video that the library has may still be without its owner or a viewer.
+    may_assign_accounts: bool,
+    /// The names that were given with `--account`.
+    restored_accounts: &'a [String],
     app: &'a App,
 }
 
+/// Runs `vsctl backup restore`.
 pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
-    let (backup, mut report) = (Backup::open(&args.dir)?, Report::new(app)?);
-    let matches = |record: &Record, name: &String| {
-        name.len() >= ID_PREFIX_MIN && record.id.to_string().starts_with(name)
-            || is_same_text(&record.title, name)
-    };
-    if let Some(name) =
-        args.videos.iter().find(|name| !backup.records.values().any(|record| matches(record, name)))
-    {
-        return Err(Failure::new(ErrorCode::NotFound, format!("the backup has no video `{name}`"))
-            .hint("`vsctl backup verify DIR -o wide` lists them")
-            .into());
-    }
-    let is_wanted = |record: &&Record| {
-        if args.videos.is_empty() {
-            args.removed || !record.is_removed
-        } else {
-            args.videos.iter().any(|name| matches(record, name))
+    let backup = Backup::open(&args.dir)?;
+    let mut report = Report::new(app)?;
+    let records = select_records(&backup, args, app)?;
+    let is_whole_backup = args.videos.is_empty();
+
+    let takes_details = check_release(&args.dir, app).await?;
+    let current_settings = settings::fetch_settings(app).await?;
+    let cluster = find_cluster(app).await?;
+    let is_other_cluster = cluster != backup.header.cluster;
+
+    let mut other_failures = Vec::new();
+    if is_whole_backup {
+        // The accounts come first, so that the videos find their owners. If that fails, the videos
+        // are restored all the same.
+        if takes_details && let Err(failure) = access::restore(&backup, &args.accounts, app).await {
+            other_failures.push(failure);
         }
-    };
-    let mut records: Vec<_> = backup.records.values().filter(is_wanted).collect();
-    records.sort_by_key(|record| record.created_at_ms);
-    // earlier releases would give the videos new ids, and show the private ones
-    if fetch_upgrade(app).await.is_err_and(|failure| failure.code == ErrorCode::NotSupported) {
-        return Err(Failure::new(
-            ErrorCode::NotSupported,
-            "this library runs a release without backups",
-        )
-        .hint(format!(
-            "upgrade it, or upload a backup of `--as-files`: `vsctl upload -r {}`",
-            shell_quote_path(&args.dir)
-        ))
-        .into());
-    }
-    let (current, cluster) = (settings::fetch_settings(app).await?, find_cluster(app).await?);
-    if args.videos.is_empty() {
-        backup
-            .unreadable
-            .iter()
-            .for_each(|(id, failure)| report.add(*id, "a video", Err(failure.clone())));
-        for setting in current
-            .into_iter()
-            .filter(|setting| !setting.is_set && cluster != backup.header.cluster)
-        {
-            if let Some(value) = backup.header.settings.get(&setting.name) {
-                settings::set(setting.name, Some(*value), app).await?;
-            }
+        report.add_unreadable(&backup.unreadable);
+        if is_other_cluster {
+            restore_settings(&backup, current_settings, app).await?;
         }
     }
-    let list =
-        |client: Client, request| async move { client.access().list_accounts(request).await };
-    // an operator may not list them
-    let accounts = app.query("ListAccounts", v1::ListAccountsRequest {}, list).await.ok();
+
     let restorer = Restorer {
         backup: &backup,
         cluster,
-        accounts: accounts.map(|all| all.items.into_iter().map(|account| account.name).collect()),
+        accounts: account_names(app).await?,
+        takes_details,
+        may_assign_accounts: takes_details && (is_other_cluster || !args.accounts.is_empty()),
+        restored_accounts: &args.accounts,
         app,
     };
     for record in records {
@@ -138,6 +132,106 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
             outcome => report.add(record.id, &record.title, outcome),
         }
     }
+
+    print_left_out(&backup, args, app);
+    // An incomplete backup is only worth a warning if it had all the videos that were named.
+    match backup.check_complete(app) {
+        Err(failure) if is_whole_backup => other_failures.push(failure),
+        Err(failure) => {
+            app.print_message(&format!("! {}: see `vsctl backup verify`", failure.what))
+        }
+        Ok(()) => {}
+    }
+    report.finish("uploaded", other_failures)
+}
+
+/// The records that the arguments ask for, oldest first. Fails if a name matches none.
+fn select_records<'a>(
+    backup: &'a Backup,
+    args: &RestoreArgs,
+    app: &App,
+) -> Result<Vec<&'a Record>, Failure> {
+    for name in &args.videos {
+        if !backup.records.values().any(|record| is_named(record, name)) {
+            let mut failure =
+                Failure::new(ErrorCode::NotFound, format!("the backup has no video `{name}`"));
+            if let Err(incomplete) = backup.check_complete(app) {
+                failure = failure.because(incomplete.what);
+            }
+            return Err(failure.hint("`vsctl backup verify DIR -o wide` lists them"));
+        }
+    }
+
+    let mut records: Vec<&Record> = backup.records.values().collect();
+    if !args.videos.is_empty() {
+        records.retain(|record| args.videos.iter().any(|name| is_named(record, name)));
+    } else if !args.removed {
+        records.retain(|record| !record.is_removed);
+    }
+    records.sort_by_key(|record| record.created_at_ms);
+    Ok(records)
+}
+
+/// Whether `name` is the id of a video, a prefix of it that is long enough, or its title.
+fn is_named(record: &Record, name: &str) -> bool {
+    let is_id_prefix = name.len() >= ID_PREFIX_MIN && record.id.to_string().starts_with(name);
+    is_id_prefix || is_same_text(&record.title, name)
+}
+
+/// Refuses a library that is too old for a restore. Returns whether it has reached
+/// [`DETAILS_VERSION`], and warns if it has not.
+async fn check_release(dir: &Path, app: &App) -> Result<bool, Failure> {
+    let upgrade = match fetch_upgrade(app).await {
+        // Such a release would give the videos new ids, and show the private ones.
+        Err(failure) if failure.code == ErrorCode::NotSupported => {
+            let what = "this library runs a release without backups";
+            return Err(Failure::new(ErrorCode::NotSupported, what).hint(format!(
+                "upgrade it, or upload a backup of `--as-files`: `vsctl upload -r {}`",
+                shell_quote_path(dir)
+            )));
+        }
+        upgrade => upgrade?,
+    };
+
+    let takes_details = upgrade.cluster_version >= DETAILS_VERSION;
+    if !takes_details {
+        app.print_message(&format!(
+            "! accounts, links, dates and views are not restored before cluster version \
+             {DETAILS_VERSION}: `vsctl cluster upgrade status`"
+        ));
+    }
+    Ok(takes_details)
+}
+
+/// Gives the values of the backup to those settings that nobody has set in this library.
+async fn restore_settings(
+    backup: &Backup,
+    current: Vec<v1::Setting>,
+    app: &App,
+) -> anyhow::Result<()> {
+    for setting in current.into_iter().filter(|setting| !setting.is_set) {
+        if let Some(value) = backup.header.settings.get(&setting.name) {
+            settings::set(setting.name, Some(*value), app).await?;
+        }
+    }
+    Ok(())
+}
+
+/// None if the library refuses to list its accounts. That is no error: an operator may restore
+/// videos, but may not list accounts.
+async fn account_names(app: &App) -> Result<Option<Vec<String>>, Failure> {
+    let list = rpc!(access.list_accounts);
+    match app.query("ListAccounts", v1::ListAccountsRequest {}, list).await {
+        Ok(accounts) => Ok(Some(accounts.items.into_iter().map(|account| account.name).collect())),
+        Err(failure) if matches!(failure.code, ErrorCode::Denied | ErrorCode::NotSupported) => {
+            Ok(None)
+        }
+        Err(failure) => Err(failure),
+    }
+}
+
+/// Warns of removed videos and of settings that were not restored.
+fn print_left_out(backup: &Backup, args: &RestoreArgs, app: &App) {
     let removed = backup.records.values().filter(|record| record.is_removed).count();
     if removed > 0 && !args.removed && args.videos.is_empty() {
         app.print_message(&format!(
@@ -145,82 +239,118 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
             counted(removed, "video")
         ));
     }
+
     if !backup.has_header {
         app.print_message(
             "! backup.json is missing, so no setting is restored: `vsctl settings ls`",
         );
     }
-    report.finish("uploaded")
 }
 
 impl Restorer<'_> {
-    async fn restore(&self, record: &Record) -> Outcome {
-        let (status, is_new) = match self.find(record).await? {
-            None => ("restored", true),
-            Some(video) if video.status() == v1::VideoStatus::Trashed => return Ok(("trashed", 0)),
-            Some(video) if video.damaged => ("repaired", false),
-            // an earlier run may have ended before the last steps; nobody has changed the video since
-            Some(video)
-                if video.revision <= 1
-                    && video.created_at_ms != record.created_at_ms
-                    && !self.app.dry_run =>
-            {
-                while self
-                    .find(record)
-                    .await?
-                    .is_some_and(|video| video.status() == v1::VideoStatus::Processing)
-                {
-                    tokio::time::sleep(POLL_INTERVAL).await;
-                }
-                return self
-                    .complete(record)
-                    .await
-                    .map(|has_added| (if has_added { "completed" } else { "present" }, 0));
+    /// Does for one video whatever its state in the library calls for.
+    async fn restore(&self, record: &Record) -> Result<Outcome, Failure> {
+        let is_new = match self.find(record).await? {
+            None => true,
+            Some(video) if video.status() == v1::VideoStatus::Trashed => {
+                return Ok(Outcome::without_bytes(Status::Trashed));
             }
-            Some(_) => return Ok(("present", 0)),
+            Some(video) if video.damaged => false,
+            Some(video) => {
+                let has_added = self.finish_earlier_restore(record, &video).await?;
+                let status = if has_added { Status::Completed } else { Status::Present };
+                return Ok(Outcome::without_bytes(status));
+            }
         };
-        let (_, bytes) = check_files(self.backup, record).await?;
+
+        let bytes = check_files(self.backup, record).await?;
         if !self.app.dry_run {
-            if let Err(failure) = self.upload(record, is_new).await {
-                if !(is_new && record.is_unplayable && self.has_unplayable_original(record).await) {
-                    return Err(failure);
-                }
-                self.app.print_message(&sanitize(&format!(
-                    "! {}: its file is back, but {}",
-                    record.title, failure.what
-                )));
-            }
             if is_new {
-                self.complete(record).await?;
+                self.upload_missing(record).await?;
+            } else {
+                self.upload(record, false).await?;
             }
         }
-        Ok((status, bytes))
+
+        let status = if is_new { Status::Restored } else { Status::Repaired };
+        Ok(Outcome { status, bytes })
     }
 
+    /// Uploads a video that the library does not have, and adds its details.
+    async fn upload_missing(&self, record: &Record) -> Result<(), Failure> {
+        if let Err(failure) = self.upload(record, true).await {
+            // A file that ffmpeg could not read before the backup is expected to fail again.
+            let is_as_before = record.is_unplayable && self.has_unplayable_original(record).await;
+            if !is_as_before {
+                return Err(failure);
+            }
+            self.app.print_message(&sanitize(&format!(
+                "! {}: its file is back, but {}",
+                record.title, failure.what
+            )));
+        }
+
+        self.complete(record).await?;
+        Ok(())
+    }
+
+    /// Does what an earlier restore of a video may have left undone. A video that somebody has
+    /// edited since is not touched. Returns whether it got tracks, an owner or viewers.
+    async fn finish_earlier_restore(
+        &self,
+        record: &Record,
+        video: &v1::Video,
+    ) -> Result<bool, Failure> {
+        let is_edited = video.revision > 1;
+        if is_edited || self.app.dry_run {
+            return Ok(false);
+        }
+
+        // The date is restored last, so with another date the earlier run may have ended too soon.
+        if video.created_at_ms != record.created_at_ms {
+            self.wait_until_processed(record).await?;
+            self.complete(record).await
+        } else if self.may_assign_accounts {
+            self.assign_accounts(record, video).await
+        } else {
+            Ok(false)
+        }
+    }
+
+    async fn wait_until_processed(&self, record: &Record) -> Result<(), Failure> {
+        while let Some(video) = self.find(record).await?
+            && video.status() == v1::VideoStatus::Processing
+        {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        Ok(())
+    }
+
+    /// The video of a record, if the library has it.
     async fn find(&self, record: &Record) -> Result<Option<v1::Video>, Failure> {
         let request = v1::GetVideoRequest { video: record.id.to_string(), ..Default::default() };
-        match self
-            .app
-            .query("GetVideo", request, |client: Client, request| async move {
-                client.meta().get_video(request).await
-            })
-            .await
-        {
+        match self.app.query("GetVideo", request, rpc!(meta.get_video)).await {
             Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
             found => Ok(found?.video),
         }
     }
 
-    /// The library keeps also a file that ffmpeg cannot read.
+    /// Whether the library has stored the record's only file as the original of a failed video. It
+    /// does that with a file that ffmpeg cannot read.
     async fn has_unplayable_original(&self, record: &Record) -> bool {
-        self.app.load_manifest(&record.id.to_string()).await.is_ok_and(|manifest| {
-            let stored = manifest.track(ORIGINAL_TRACK).map(|track| track.sha256.to_string());
-            let is_all =
-                matches!(&record.files[..], [file] if Some(&file.sha256) == stored.as_ref());
-            is_all && manifest.video.status() == v1::VideoStatus::Failed
-        })
+        // If there is no manifest, the caller reports why the upload failed.
+        let Ok(manifest) = self.app.load_manifest(&record.id.to_string()).await else {
+            return false;
+        };
+        let [file] = record.files.as_slice() else { return false };
+
+        let original = manifest.track(ORIGINAL_TRACK);
+        let is_stored = original.is_some_and(|track| track.sha256.to_string() == file.sha256);
+        is_stored && manifest.video.status() == v1::VideoStatus::Failed
     }
 
+    /// Warns if the library has no such account. If accounts cannot be listed, it is assumed to
+    /// exist.
     fn has_account(&self, name: &String, record: &Record) -> bool {
         let has = self.accounts.as_ref().is_none_or(|all| all.contains(name));
         if !has {
@@ -232,42 +362,89 @@ impl Restorer<'_> {
         has
     }
 
-    fn read(
+    /// Reads the wanted files of a record into memory.
+    fn read_sidecars(
         &self,
         record: &Record,
-        is_wanted: impl Fn(&&TrackFile) -> bool,
+        is_wanted: impl Fn(&TrackFile) -> bool,
     ) -> Result<Vec<v1::Sidecar>, Failure> {
-        let read = |file: &TrackFile| {
-            let path = self.backup.root.join(&file.path);
-            Ok(v1::Sidecar {
-                data: fs::read(&path).map_err(|error| file_error(&path, "read", &error))?,
-                language: file.language.clone(),
-            })
-        };
-        record.files.iter().filter(is_wanted).map(read).collect()
+        let mut sidecars = Vec::new();
+        for file in &record.files {
+            if is_wanted(file) {
+                let path = self.backup.root.join(&file.path);
+                let data = fs::read(&path).map_err(|error| file_error(&path, "read", &error))?;
+                let details = Some((&file.details).into());
+                sidecars.push(v1::Sidecar { data, language: file.language.clone(), details });
+            }
+        }
+        Ok(sidecars)
     }
 
+    /// Uploads the original of a video, or its joined tracks if there is none. Unless it `is_new`,
+    /// that repairs the video that the library has.
     async fn upload(&self, record: &Record, is_new: bool) -> Result<(), Failure> {
         let original = record.files.iter().find(|file| file.track == ORIGINAL_TRACK);
-        let scratch = original
-            .is_none()
-            .then(tempfile::tempdir)
-            .transpose()
-            .map_err(|error| file_error(&std::env::temp_dir(), "write to", &error))?;
-        let path = match &scratch {
-            Some(scratch) => join_tracks(&self.backup.root, record, scratch.path()).await?,
-            None => original.map(|file| self.backup.root.join(&file.path)).unwrap_or_default(),
+        // This folder is deleted when it is dropped, so it has to outlive the upload.
+        let scratch;
+        let path = match original {
+            Some(file) => self.backup.root.join(&file.path),
+            None => {
+                scratch = tempfile::tempdir()
+                    .map_err(|error| file_error(&std::env::temp_dir(), "write to", &error))?;
+                join_tracks(&self.backup.root, record, scratch.path()).await?
+            }
         };
-        let (mut sidecars, mut bytes) = (self.read(record, |file| file.is_sidecar)?, 0);
+
+        let options = self.video_options(record, is_new, original.is_some())?;
+        if !is_new && original.is_none() {
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                "without its original it cannot be repaired in place",
+            )
+            .hint(format!("`vsctl purge {}`, then restore again", record.id.short())));
+        }
+
+        let transfer = TransferOptions {
+            encoding: None,
+            options,
+            wait: WaitUntil::Ready,
+            limiter: RateLimiter::new(None),
+            resumable: original.is_some(),
+            cluster: self.cluster.clone(),
+            roots: Vec::new(),
+            session: None,
+        };
+        let input = Input::File(path, Vec::new());
+        let reporter = self.app.progress_reporter();
+        let uploaded = upload_file(&input, true, &transfer, &reporter, self.app).await;
+        uploaded.failure.map_or(Ok(()), Err)
+    }
+
+    /// All that an upload can say about the video of a record.
+    fn video_options(
+        &self,
+        record: &Record,
+        is_new: bool,
+        has_original: bool,
+    ) -> Result<VideoOptions, Failure> {
+        // An upload takes only so many sidecars. `complete` adds the rest to a new video.
+        let mut sidecars = self.read_sidecars(record, |file| file.is_sidecar)?;
         sidecars.truncate(SIDECARS_MAX);
+        let mut bytes = 0;
         sidecars.retain(|sidecar| {
             bytes += sidecar.data.len();
             bytes <= SIDECAR_BYTES_MAX
         });
-        let owner = Some(record.owner.clone())
-            .filter(|owner| !owner.is_empty() && self.has_account(owner, record))
-            .unwrap_or_default();
-        let options = VideoOptions {
+
+        // A new video gets its owner later, with its details, since a quota must not keep it from
+        // coming back.
+        let gets_owner_later = is_new && self.takes_details;
+        let names_owner = !gets_owner_later
+            && !record.owner.is_empty()
+            && self.has_account(&record.owner, record);
+        let owner = if names_owner { record.owner.clone() } else { String::new() };
+
+        Ok(VideoOptions {
             title: Some(record.title.clone()),
             description: record.description.clone(),
             tags: record
@@ -276,7 +453,7 @@ impl Restorer<'_> {
                 .into_iter()
                 .map(|(key, value)| v1::Tag { key, value })
                 .collect(),
-            keep_original: original.is_some(),
+            keep_original: has_original,
             renditions: "none".to_owned(),
             redundancy: record
                 .redundancy
@@ -290,90 +467,112 @@ impl Restorer<'_> {
                 file_name: record.file_name.clone(),
                 sidecars,
             },
-        };
-        if !is_new && original.is_none() {
-            return Err(Failure::new(
-                ErrorCode::Conflict,
-                "without its original it cannot be repaired in place",
-            )
-            .hint(format!("`vsctl purge {}`, then restore again", record.id.short())));
-        }
-        let transfer = TransferOptions {
-            options,
-            wait: WaitUntil::Ready,
-            limiter: RateLimiter::new(None),
-            resumable: original.is_some(),
-            cluster: self.cluster.clone(),
-            roots: Vec::new(),
-            session: None,
-        };
-        upload_file(
-            &Input::File(path, Vec::new()),
-            true,
-            &transfer,
-            &self.app.progress_reporter(),
-            self.app,
-        )
-        .await
-        .failure
-        .map_or(Ok(()), Err)
+        })
     }
 
-    /// What an upload cannot say. Each step may be repeated. Returns whether tracks were missing.
+    /// Restores what an upload cannot carry. Each step may be repeated. Returns whether tracks were
+    /// missing.
     async fn complete(&self, record: &Record) -> Result<bool, Failure> {
-        let (app, video) = (self.app, record.id.to_string());
-        let tracks = app.load_manifest(&video).await?.tracks;
-        let add = |client: Client, request| async move { client.meta().add_track(request).await };
-        let request = v1::AddTrackRequest { video: video.clone(), ..Default::default() };
-        let hashes: Vec<_> = tracks.iter().map(|track| track.sha256).collect();
-        let is_missing = |sidecar: &v1::Sidecar| !hashes.contains(&Hash::of(&sidecar.data));
-        // a subtitle of the file may have been replaced by another with its name
-        let added =
-            self.read(record, |file| file.is_sidecar || file.kind == TrackKind::Subtitle.as_str())?;
-        let missing: Vec<_> = added.into_iter().filter(is_missing).collect();
-        let lacks_renditions =
-            record.renditions.iter().any(|name| tracks.iter().all(|track| track.name != *name));
-        let has_added = lacks_renditions || !missing.is_empty();
-        for sidecar in missing {
-            app.mutate(
-                "AddTrack",
-                v1::AddTrackRequest { sidecar: Some(sidecar), ..request.clone() },
-                add,
-            )
-            .await?;
-        }
-        if lacks_renditions {
-            app.mutate(
-                "AddTrack",
-                v1::AddTrackRequest { renditions: record.renditions.join(","), ..request },
-                add,
-            )
-            .await?;
-        }
-        let viewers: Vec<_> = record
-            .viewers
-            .iter()
-            .flatten()
-            .filter(|name| self.has_account(name, record))
-            .cloned()
-            .collect();
-        if !viewers.is_empty() {
-            set_viewers(video, Some(viewers), app).await?;
+        let has_added = self.add_missing_tracks(record).await?;
+
+        // The details come last: once it has its date, the video counts as restored.
+        if self.takes_details {
+            self.restore_details(record).await?;
+        } else {
+            self.restore_viewers(record).await?;
         }
         Ok(has_added)
     }
+
+    /// Adds the subtitles, posters and renditions that the video does not have. Returns whether
+    /// there were any.
+    async fn add_missing_tracks(&self, record: &Record) -> Result<bool, Failure> {
+        let video = record.id.to_string();
+        let tracks = self.app.load_manifest(&video).await?.tracks;
+
+        // Subtitles that are no sidecars are compared too, because one that came from the original
+        // may have been replaced by another with its name.
+        let mut missing = self.read_sidecars(record, |file| {
+            file.is_sidecar || file.kind == TrackKind::Subtitle.as_str()
+        })?;
+        let hashes: Vec<_> = tracks.iter().map(|track| track.sha256).collect();
+        missing.retain(|sidecar| !hashes.contains(&Hash::of(&sidecar.data)));
+        let needs_renditions =
+            record.renditions.iter().any(|name| tracks.iter().all(|track| track.name != *name));
+        let has_added = needs_renditions || !missing.is_empty();
+
+        let add = rpc!(meta.add_track);
+        let empty = v1::AddTrackRequest { video, ..Default::default() };
+        for sidecar in missing {
+            let request = v1::AddTrackRequest { sidecar: Some(sidecar), ..empty.clone() };
+            self.app.mutate("AddTrack", request, add).await?;
+        }
+        if needs_renditions {
+            let request = v1::AddTrackRequest { renditions: record.renditions.join(","), ..empty };
+            self.app.mutate("AddTrack", request, add).await?;
+        }
+        Ok(has_added)
+    }
+
+    /// Gives a private video those of its viewers that have an account here. It stands in for
+    /// `restore_details` before [`DETAILS_VERSION`].
+    async fn restore_viewers(&self, record: &Record) -> Result<(), Failure> {
+        let saved = record.viewers.iter().flatten();
+        let viewers: Vec<_> =
+            saved.filter(|name| self.has_account(name, record)).cloned().collect();
+        if !viewers.is_empty() {
+            set_viewers(record.id.to_string(), Some(viewers), self.app).await?;
+        }
+        Ok(())
+    }
+
+    /// Sets the owner and the viewers of a video that was restored before they had an account here.
+    /// Returns whether they have changed.
+    async fn assign_accounts(&self, record: &Record, video: &v1::Video) -> Result<bool, Failure> {
+        let has_viewers = record.viewers.iter().flatten().all(|name| video.viewers.contains(name));
+        if video.owner == record.owner && has_viewers {
+            return Ok(false);
+        }
+
+        self.restore_details(record).await?;
+        let now = self.find(record).await?;
+        Ok(now.is_some_and(|now| now.owner != video.owner || now.viewers != video.viewers))
+    }
+
+    /// Restores the dates, views, owner and viewers, and warns of accounts that are missing.
+    async fn restore_details(&self, record: &Record) -> Result<(), Failure> {
+        let request = v1::RestoreVideoDetailsRequest {
+            video: record.id.to_string(),
+            created_at_ms: record.created_at_ms,
+            file_modified_ms: record.file_modified_ms,
+            views: record.views,
+            viewed_at_ms: record.viewed_at_ms,
+            owner: record.owner.clone(),
+            private: record.viewers.is_some(),
+            viewers: record.viewers.clone().unwrap_or_default(),
+            restored_accounts: self.restored_accounts.to_vec(),
+        };
+        let restore = rpc!(backup.restore_video_details);
+        let answer = self.app.query("RestoreVideoDetails", request, restore).await?;
+
+        for name in answer.missing_accounts {
+            let what = format!("{}: this library has no account {name}", record.title);
+            self.app.print_message(&format!("! {}; add it, and restore again", sanitize(&what)));
+        }
+        Ok(())
+    }
 }
 
-/// One file of picture and sound, for a video whose original was not kept. Nothing is encoded.
+/// Joins the tracks into one file in `scratch`, for a video whose original was not kept. Nothing is
+/// encoded.
 async fn join_tracks(root: &Path, record: &Record, scratch: &Path) -> Result<PathBuf, Failure> {
-    let (joined, tracks) = (
-        scratch.join("joined.mp4"),
-        Vec::from_iter(record.files.iter().filter(|file| !file.is_sidecar)),
-    );
+    let joined = scratch.join("joined.mp4");
+    let tracks: Vec<_> = record.files.iter().filter(|file| !file.is_sidecar).collect();
+
     let mut ffmpeg = tokio::process::Command::new("ffmpeg");
     ffmpeg.args(["-nostdin", "-v", "error", "-copyts"]).stdin(Stdio::null()).kill_on_drop(true);
     for file in &tracks {
-        let mut input = std::ffi::OsString::from("file:");
+        let mut input = OsString::from("file:");
         input.push(root.join(&file.path));
         ffmpeg.args(["-f", "mp4", "-i"]).arg(input);
     }
@@ -385,12 +584,13 @@ async fn join_tracks(root: &Path, record: &Record, scratch: &Path) -> Result<Pat
             format!("language={}", file.language),
         ]);
     }
-    let why =
-        match ffmpeg.args(["-c", "copy", "-strict", "experimental"]).arg(&joined).output().await {
-            Ok(output) if output.status.success() => return Ok(joined),
-            Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
-            Err(error) => error.to_string(),
-        };
+    ffmpeg.args(["-c", "copy", "-strict", "experimental"]).arg(&joined);
+
+    let why = match ffmpeg.output().await {
+        Ok(output) if output.status.success() => return Ok(joined),
+        Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
+        Err(error) => error.to_string(),
+    };
     Err(Failure::new(ErrorCode::LocalFile, "ffmpeg cannot join its tracks")
         .because(why)
         .hint("`apt-get install ffmpeg`, and set TMPDIR to a folder with room for the video"))

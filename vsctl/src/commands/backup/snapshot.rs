@@ -2,6 +2,7 @@
 
 use std::{io::Write, path::Path};
 
+use vs_client::connect::Client;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -18,39 +19,47 @@ use crate::{
     output::human,
 };
 
-/// Only its owner may read the file: it has the hashes of passwords.
+/// Saves the metadata of a node in a new file. Only its owner may read the file, since it has the
+/// hashes of passwords.
 pub(crate) async fn save(node: Option<NodeId>, file: &Path, app: &App) -> anyhow::Result<Exit> {
     if file.symlink_metadata().is_ok() {
         return Err(Failure::new(ErrorCode::Conflict, format!("{} exists", file.display()))
             .hint("name another file")
             .into());
     }
+
     let NodeConnection { node, client } = NodeConnection::open(&NodeArgs { node }, app).await?;
-    let (path, mut bytes) = (shell_quote_path(file), 0);
-    if !app.dry_run {
-        let failed = |error| file_error(file, "write", &error);
-        let folder =
-            file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let mut partial = tempfile::NamedTempFile::new_in(folder).map_err(failed)?;
-        let mut pieces = app
-            .call_node(
-                "SaveSnapshot",
-                client.operations().save_snapshot(v1::SaveSnapshotRequest {}),
-            )
-            .await?;
-        while let Some(piece) =
-            pieces.message().await.map_err(|status| failure_from_status(&status))?
-        {
-            partial.write_all(&piece.data).map_err(failed)?;
-            bytes += piece.data.len() as u64;
-        }
-        partial.as_file().sync_all().map_err(failed)?;
-        partial.persist_noclobber(file).map_err(|refused| failed(refused.error))?;
-    }
+    let bytes = if app.dry_run { 0 } else { download(&client, file, app).await? };
+
+    let path = shell_quote_path(file);
     let done = format!(
         "{path} has the metadata of {node}, {}\n  check it: vsd snapshot info {path}",
         human::bytes(&app.style, bytes)
     );
     app.print_change(&format!("save the metadata of {node} in {path}"), &done);
     Ok(Exit::Ok)
+}
+
+/// Writes the snapshot to a temporary file, which gets its name only when it is complete and
+/// synced. Returns its size.
+async fn download(client: &Client, file: &Path, app: &App) -> Result<u64, Failure> {
+    let failed = |error| file_error(file, "write", &error);
+    let folder =
+        file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let mut partial = tempfile::NamedTempFile::new_in(folder).map_err(failed)?;
+
+    let mut stream = app
+        .call_node("SaveSnapshot", client.operations().save_snapshot(v1::SaveSnapshotRequest {}))
+        .await?;
+    let mut bytes = 0;
+    while let Some(message) =
+        stream.message().await.map_err(|status| failure_from_status(&status))?
+    {
+        partial.write_all(&message.data).map_err(failed)?;
+        bytes += message.data.len() as u64;
+    }
+
+    partial.as_file().sync_all().map_err(failed)?;
+    partial.persist_noclobber(file).map_err(|refused| failed(refused.error))?;
+    Ok(bytes)
 }

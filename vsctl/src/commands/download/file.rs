@@ -1,16 +1,18 @@
 //! Writes a track to a file. Each chunk and the whole track are checked against their SHA-256.
 //!
-//! The bytes go to `DEST.part`, which is renamed to DEST once all of it was checked and synced, so DEST is complete or missing.
-//! `--resume` checks what an interrupted download left.
+//! The bytes go to `DEST.part`, which is renamed to DEST once all of it was checked and synced, so
+//! DEST is complete or missing. `--resume` checks what an interrupted download left.
 
 use std::{
     fs::{self, File, OpenOptions, TryLockError},
     io::{self, Read, Seek, Write},
     path::{Path, PathBuf},
+    sync::Arc,
     time::{Duration, UNIX_EPOCH},
 };
 
 use futures::{StreamExt, TryStreamExt, stream};
+use tokio_util::task::AbortOnDropHandle;
 use vs_client::{connect::chunk::ChunkClient, read::reader::VideoReader};
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -23,9 +25,10 @@ use crate::output::{self, progress::ProgressTask};
 /// Chunks fetched at the same time.
 const FETCHES: usize = 4;
 
+/// Fails if DEST exists, unless it is a regular file and `force` is set.
 pub(crate) fn check_free(dest: &Path, force: bool) -> Result<(), Failure> {
     match fs::metadata(dest) {
-        // renaming DEST.part would replace a device by a file
+        // Renaming DEST.part would replace a device by a file.
         Ok(metadata) if !metadata.is_file() => Err(Failure::new(
             ErrorCode::Invalid,
             format!("{} is not a regular file", dest.display()),
@@ -41,6 +44,7 @@ pub(crate) async fn is_already_downloaded(dest: &Path, track: &Track) -> bool {
     has_content(dest, track.bytes, track.sha256).await
 }
 
+/// Whether DEST is a regular file of this size and hash. False if it cannot be read.
 pub(crate) async fn has_content(dest: &Path, bytes: u64, sha256: Hash) -> bool {
     let dest = dest.to_owned();
     let read = move || -> io::Result<bool> {
@@ -48,11 +52,13 @@ pub(crate) async fn has_content(dest: &Path, bytes: u64, sha256: Hash) -> bool {
         if !file.metadata()?.is_file() || file.metadata()?.len() != bytes {
             return Ok(false);
         }
-        let (mut hasher, mut piece) = (Hasher::default(), vec![0; 1 << 20]);
+
+        let mut hasher = Hasher::default();
+        let mut buffer = vec![0; 1 << 20];
         loop {
-            match file.read(&mut piece)? {
+            match file.read(&mut buffer)? {
                 0 => return Ok(hasher.finish() == sha256),
-                length => hasher.update(&piece[..length]),
+                length => hasher.update(&buffer[..length]),
             }
         }
     };
@@ -60,30 +66,35 @@ pub(crate) async fn has_content(dest: &Path, bytes: u64, sha256: Hash) -> bool {
 }
 
 fn exists(dest: &Path) -> Failure {
-    Failure::new(ErrorCode::Conflict, format!("{} exists", dest.display()))
-        .hint("keep both with `--to FOLDER`, which names files by title; `--force` destroys the one that exists")
+    Failure::new(ErrorCode::Conflict, format!("{} exists", dest.display())).hint(
+        "keep both with `--to FOLDER`, which names files by title; `--force` destroys the one \
+         that exists",
+    )
 }
 
+/// Writes the track to standard output.
 pub(crate) async fn to_stdout(
-    reader: &VideoReader,
+    reader: &Arc<VideoReader>,
     track: &Track,
     task: &ProgressTask,
 ) -> anyhow::Result<()> {
     TrackDownload { reader, track, task }.run(&mut Sink::Stdout, 0).await
 }
 
+/// How [`to_file`] treats files that exist.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct WriteMode<'a> {
     /// Follows DEST in the name of the incomplete file.
     pub(crate) part_suffix: &'a str,
-    /// Goes on with `DEST.part`.
+    /// Continues an existing `DEST.part`.
     pub(crate) resume: bool,
     /// Replaces DEST.
     pub(crate) force: bool,
 }
 
+/// Writes the track to `DEST.part`, and renames that to DEST once it is verified and synced.
 pub(crate) async fn to_file(
-    reader: &VideoReader,
+    reader: &Arc<VideoReader>,
     track: &Track,
     dest: &Path,
     mode: WriteMode<'_>,
@@ -92,6 +103,7 @@ pub(crate) async fn to_file(
     let mut part = dest.to_owned();
     part.as_mut_os_string().push(mode.part_suffix);
     let fail = |error: io::Error| file_error(&part, "write", &error);
+
     let mut file = if mode.resume && !part.is_symlink() {
         OpenOptions::new()
             .read(true)
@@ -101,10 +113,11 @@ pub(crate) async fn to_file(
             .open(&part)
             .map_err(fail)?
     } else {
-        // create_new does not follow a link that somebody else has put there
+        // `create_new` does not follow a link that somebody else has put there.
         let _ = fs::remove_file(&part);
         OpenOptions::new().read(true).write(true).create_new(true).open(&part).map_err(fail)?
     };
+
     if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
         return Err(Failure::new(
             ErrorCode::Conflict,
@@ -117,11 +130,12 @@ pub(crate) async fn to_file(
     file.rewind().map_err(fail)?;
     let mut sink = Sink::File { file, path: part.clone() };
     TrackDownload { reader, track, task }.run(&mut sink, kept).await?;
+
     if let Sink::File { file, .. } = &sink {
         let video = &reader.manifest().video;
         let modified_ms =
             if video.file_modified_ms > 0 { video.file_modified_ms } else { video.created_at_ms };
-        // some network shares refuse dates
+        // Some network shares refuse to set the time, which is no reason to fail.
         let _ = file.set_modified(UNIX_EPOCH + Duration::from_millis(modified_ms));
         file.sync_all().map_err(fail)?;
     }
@@ -132,13 +146,14 @@ pub(crate) async fn to_file(
 /// Renames the finished file, without `force` only if DEST still does not exist.
 fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure> {
     if !force {
+        // Unlike a rename, a link fails if DEST exists.
         match fs::hard_link(part, dest) {
             Ok(()) => {
                 let _ = fs::remove_file(part);
                 return Ok(());
             }
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Err(exists(dest)),
-            // the file system has no links
+            // The file system may have no hard links.
             Err(_) if dest.exists() => return Err(exists(dest)),
             Err(_) => {}
         }
@@ -146,6 +161,7 @@ fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure> {
     fs::rename(part, dest).map_err(|error| file_error(dest, "write", &error))
 }
 
+/// The failure for a local file. A full disk gets its own code and a hint.
 pub(crate) fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
     let what = format!("cannot {action} {}", path.display());
     match error.kind() {
@@ -164,7 +180,8 @@ enum Sink {
 }
 
 impl Sink {
-    /// Appends bytes. The error of a closed pipe is passed on unchanged, because it is not reported.
+    /// Appends bytes. The error of a closed pipe is passed on unchanged, because it is not
+    /// reported.
     fn write(&mut self, bytes: &[u8]) -> anyhow::Result<()> {
         match self {
             Self::File { file, path } => {
@@ -174,7 +191,8 @@ impl Sink {
         }
     }
 
-    /// Reads the next bytes if the file has them and they match `hash`. Otherwise cuts off the file there.
+    /// Reads the next bytes if the file has them and they match `hash`. Otherwise cuts off the file
+    /// there.
     fn skip_if_present(&mut self, bytes: usize, hash: &Hash) -> Result<Option<Vec<u8>>, Failure> {
         let Self::File { file, path } = self else { return Ok(None) };
         let mut present = vec![0; bytes];
@@ -192,7 +210,7 @@ impl Sink {
 }
 
 struct TrackDownload<'a> {
-    reader: &'a VideoReader,
+    reader: &'a Arc<VideoReader>,
     track: &'a Track,
     task: &'a ProgressTask,
 }
@@ -200,8 +218,11 @@ struct TrackDownload<'a> {
 impl TrackDownload<'_> {
     /// Downloads the track into the sink, whose first `kept` bytes are checked and reused.
     async fn run(&self, sink: &mut Sink, kept: u64) -> anyhow::Result<()> {
-        let (mut hasher, mut done) = (Hasher::default(), 0u64);
+        let mut hasher = Hasher::default();
+        let mut done = 0_u64;
         self.task.start_stage("fetching", &self.track.name, 0, self.track.bytes, "bytes");
+
+        // What the file has is reused up to the first mismatch. Everything after it is fetched.
         let mut skipping = kept > 0;
         let init = &self.track.init;
         if !init.is_empty() {
@@ -212,11 +233,11 @@ impl TrackDownload<'_> {
             hasher.update(init);
             done += init.len() as u64;
         }
+
         let chunks = ChunkClient::new();
         for no in 0..u32::try_from(self.track.parts.len()).unwrap_or(u32::MAX) {
             let part = self.reader.part(&self.track.name, no).await?;
-            let mut missing: Vec<_> =
-                part.segments.iter().flat_map(|segment| segment.chunks.iter().copied()).collect();
+            let mut missing: Vec<_> = part.chunks().copied().collect();
             while let Some(chunk) = missing.first().copied().filter(|_| skipping) {
                 match sink.skip_if_present(usize::try_from(chunk.bytes)?, &chunk.hash)? {
                     Some(bytes) => {
@@ -236,8 +257,9 @@ impl TrackDownload<'_> {
             })
             .await?;
         }
+
         if skipping {
-            // the file was complete; cuts off anything after its end
+            // The file was complete. No byte has this hash, so anything after its end is cut off.
             sink.skip_if_present(1, &Hash([0; 32]))?;
         }
         if done != self.track.bytes || hasher.finish() != self.track.sha256 {
@@ -251,7 +273,8 @@ impl TrackDownload<'_> {
         Ok(())
     }
 
-    /// Fetches several chunks at a time, and passes them on in order.
+    /// Fetches several chunks at a time, and passes them on in order. Each has a task of its own,
+    /// so they are received and checked while `take` hashes and writes an earlier one.
     async fn fetch(
         &self,
         part: &Part,
@@ -259,10 +282,19 @@ impl TrackDownload<'_> {
         chunks: &ChunkClient,
         mut take: impl FnMut(&[u8]) -> anyhow::Result<()>,
     ) -> anyhow::Result<()> {
-        let get = async |chunk: &ChunkRef| self.reader.chunk(chunks, part, chunk).await;
-        let mut fetched = stream::iter(missing).map(get).buffered(FETCHES);
+        let part = Arc::new(part.clone());
+        let start = |&chunk: &ChunkRef| {
+            let reader = self.reader.clone();
+            let chunks = chunks.clone();
+            let part = part.clone();
+            AbortOnDropHandle::new(tokio::spawn(async move {
+                reader.chunk(&chunks, &part, &chunk).await
+            }))
+        };
+
+        let mut fetched = stream::iter(missing).map(start).buffered(FETCHES);
         while let Some(bytes) = fetched.try_next().await? {
-            take(&bytes)?;
+            take(&bytes?)?;
         }
         Ok(())
     }

@@ -8,14 +8,15 @@ use std::{
     fs,
     io::{self, IsTerminal},
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use clap::Args;
 use clap_complete::{ArgValueCompleter, PathCompleter};
 use vs_client::{
     cli::{LAST_VIDEO, failure_from_chain},
-    connect::Client,
     read::{reader::VideoReader, video::VideoManifest},
+    rpc,
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -24,7 +25,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{ls::all_videos, upload::naming::FOLDER_TAG};
+use super::{added_tracks::AddedTracks, ls::all_videos, upload::naming::FOLDER_TAG};
 use crate::{
     app::{App, command_line_without, exit_for_batch},
     completion,
@@ -43,14 +44,17 @@ Examples:
   vsctl download @last - --track v0 | ffprobe -i -
 
 In the folder of --to, files are named by title and numbered where names meet.
-Nothing is replaced there, and the same command resumes.";
+Added subtitles and posters are written beside them. Nothing is replaced
+there, and the same command resumes.";
 
 /// Get the files of videos back, verified byte for byte
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct DownloadArgs {
-    /// Ids, unique prefixes, exact titles or @last. A second word that names no other video is the file to write, - for stdout
-    #[arg(value_name = "ID", required_unless_present = "all", add = ArgValueCompleter::new(completion::videos))]
+    /// Ids, unique prefixes, exact titles or @last. A second word that names no other video is the
+    /// file to write, - for stdout
+    #[arg(value_name = "ID", required_unless_present = "all")]
+    #[arg(add = ArgValueCompleter::new(completion::videos))]
     words: Vec<PathBuf>,
     /// Folder to write to; for one video also a file with an extension
     #[arg(long, value_name = "DIR", add = ArgValueCompleter::new(PathCompleter::any().stdio()))]
@@ -79,13 +83,17 @@ row! {
         track: String = track.name.clone(),
         bytes: u64 = track.bytes,
         sha256: String = track.sha256.to_string(),
+        /// The subtitles and the poster that were written beside it.
+        sidecars: Vec<String> = Vec::new(),
     }
 }
 
 static FILES: Schema = Schema { id: "video_id", keys: keys::<FileRow>, columns: &[] };
 
+/// Runs `vsctl download`.
 pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
     FILES.check(&app.style)?;
+
     let mut ids: Vec<_> =
         args.words.iter().map(|word| word.to_string_lossy().into_owned()).collect();
     let is_file =
@@ -102,8 +110,9 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
         }
         _ => {}
     }
+
     if args.all {
-        // oldest first, so that a later run gives the same numbers
+        // The oldest come first, so that a later run gives files the same numbers.
         ids = all_videos(&Default::default(), app)
             .await?
             .into_iter()
@@ -122,28 +131,30 @@ fn is_folder(path: &Path) -> bool {
     path.is_dir() || path.as_os_str().as_encoded_bytes().ends_with(b"/")
 }
 
-/// Whether the second word is id or title of another video. The name of an uploaded file is a file here, unless
-/// the first word is one too.
+/// Whether the second word of the command names another video rather than the file to write. The
+/// name that a video was uploaded with means a file, unless the first word is such a name too.
 async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Failure> {
     if is_stdout(Path::new(second)) || is_folder(Path::new(second)) {
         return Ok(false);
     }
+
     let get = async |typed: &str| {
         let request = v1::GetVideoRequest {
             video: app.resolve_video(typed).await?,
             consistency: app.consistency(),
             measure: false,
         };
-        let get = |client: Client, request| async move { client.meta().get_video(request).await };
+        let get = rpc!(meta.get_video);
         Ok::<_, Failure>(app.query("GetVideo", request, get).await?.video.unwrap_or_default())
     };
     let is_file_name =
         |video: &v1::Video, word: &str| fold(&video.file_name) == fold(word) && video.title != word;
+
     match get(second).await {
         Ok(video) if is_file_name(&video, second) => {
             get(first).await.map(|other| other.id != video.id && is_file_name(&other, first))
         }
-        // a title in another case has always been a file here
+        // A title in another letter case means a file, as it did in earlier builds.
         Ok(video) if fold(&video.title) == fold(second) && !is_same_text(&video.title, second) => {
             Ok(false)
         }
@@ -157,9 +168,9 @@ async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Fa
     }
 }
 
-async fn open_video(typed: &str, app: &App) -> Result<VideoReader, Failure> {
+async fn open_video(typed: &str, app: &App) -> Result<Arc<VideoReader>, Failure> {
     let name = app.resolve_video(typed).await?;
-    Ok(VideoReader::new(app.load_manifest(&name).await?, app.connection.stale.value))
+    Ok(Arc::new(VideoReader::new(app.load_manifest(&name).await?, app.connection.stale.value)))
 }
 
 async fn download_one(
@@ -185,6 +196,7 @@ async fn download_one(
         .hint("name a file, or pipe it: `vsctl download ID - | ffprobe -i -`")
         .into());
     }
+
     let reader = open_video(id, app).await?;
     let manifest = reader.manifest();
     let track = find_track(&manifest, &args.track)?;
@@ -192,24 +204,23 @@ async fn download_one(
         file::to_stdout(&reader, track, &app.progress_reporter().task("stdout")).await?;
         return Ok(Exit::Ok);
     }
+
     let dest = destination(dest, &manifest, track)?;
-    if !(args.resume && is_already_downloaded(&dest, track).await) {
+    let is_complete = args.resume && is_already_downloaded(&dest, track).await;
+    if !is_complete {
         if !to_stdout {
             check_free(&dest, args.force)?;
         }
-        let (to, name) = (human::shell_quote_path(&dest), human::shell_quote(&track.name));
+        let to = human::shell_quote_path(&dest);
+        let name = human::shell_quote(&track.name);
         let force = if args.force { " --force" } else { "" };
         let again = format!("vsctl download {} {to} --track {name}{force} --resume", manifest.id);
         app.set_interrupt_message(Some(format!("interrupted; resume with: {again}")));
-        write_file(
-            &reader,
-            track,
-            &dest,
-            WriteMode { resume: args.resume, force: args.force, part_suffix: ".part" },
-            app,
-        )
-        .await?;
+
+        let mode = WriteMode { resume: args.resume, force: args.force, part_suffix: ".part" };
+        write_file(&reader, track, &dest, mode, app).await?;
     }
+
     if !app.dry_run {
         let row = FileRow::new(&dest, &manifest, track);
         output::item(&app.style, &FILES, &row, |_, _| summary(&manifest, &row, "verified", app))?;
@@ -236,7 +247,7 @@ fn destination(
     }
 }
 
-/// Goes on after a video that fails, unless the disk is full.
+/// Downloads each video into the folder. Continues after one that fails, unless the disk is full.
 async fn download_into_folder(
     ids: &[String],
     args: &DownloadArgs,
@@ -244,14 +255,18 @@ async fn download_into_folder(
 ) -> anyhow::Result<Exit> {
     if args.force {
         app.print_message(
-            "! --force is for one file: in a folder nothing is replaced, and names that meet are numbered",
+            "! --force is for one file: in a folder nothing is replaced, and names that meet are \
+             numbered",
         );
     }
     app.set_interrupt_message(Some(format!(
         "interrupted; resume with: {}",
         command_line_without("--force")
     )));
-    let (mut rows, mut failures, mut taken) = (Vec::new(), Vec::new(), HashSet::new());
+
+    let mut rows = Vec::new();
+    let mut failures = Vec::new();
+    let mut taken = HashSet::new();
     for id in ids {
         match download_by_title(id, args, &mut taken, app).await {
             Ok(row) => rows.push(row),
@@ -266,13 +281,15 @@ async fn download_into_folder(
             }
         }
     }
+
     if !app.style.is_plain() {
         output::list(&app.style, &FILES, &rows, None)?;
     }
     exit_for_batch(failures, rows.len(), app)
 }
 
-/// Takes the first name that is free or has these bytes already. `taken` has the paths of the videos before.
+/// Downloads one video with its added subtitles and its poster. `taken` holds the paths of the
+/// files before it.
 async fn download_by_title(
     id: &str,
     args: &DownloadArgs,
@@ -283,47 +300,85 @@ async fn download_by_title(
     let manifest = reader.manifest();
     let track = find_track(&manifest, &args.track)?;
     let root = args.to.as_deref().unwrap_or(Path::new("."));
+
+    let paths = names::paths_by_title(root, &args.folder_tag, &manifest.video, track);
+    let (dest, is_complete) = write_under_free_name(&reader, track, paths, taken, app).await?;
+
+    let mut row = FileRow::new(&dest, &manifest, track);
+    if track.name == ORIGINAL_TRACK {
+        row.sidecars = download_sidecars(&reader, &dest, taken, app).await?;
+    }
+
+    if app.style.is_plain() && !app.dry_run {
+        let outcome = if is_complete { "was there, verified" } else { "verified" };
+        output::write(&summary(&manifest, &row, outcome, app))?;
+        if !row.sidecars.is_empty() {
+            app.print_message(&format!("  with: {}", sanitize(&row.sidecars.join(", "))));
+        }
+    }
+    Ok(row)
+}
+
+/// Writes the added subtitles and the poster beside the file of their video, under names by which
+/// players and `vsctl upload` find them. Returns their paths.
+async fn download_sidecars(
+    reader: &Arc<VideoReader>,
+    video_file: &Path,
+    taken: &mut HashSet<PathBuf>,
+    app: &App,
+) -> anyhow::Result<Vec<String>> {
+    let manifest = reader.manifest();
+    let added = AddedTracks::of(&manifest, app).await?;
+
+    let mut written = Vec::new();
+    for track in manifest.tracks.iter().filter(|track| added.contains(track)) {
+        let (dest, _) = write_under_free_name(
+            reader,
+            track,
+            names::paths_beside(video_file, track),
+            taken,
+            app,
+        )
+        .await?;
+        written.push(dest.display().to_string());
+    }
+    Ok(written)
+}
+
+/// Writes a track to the first of `paths` that is free or has its bytes already, and adds that to
+/// `taken`. Returns the path, and whether the file was there.
+async fn write_under_free_name(
+    reader: &Arc<VideoReader>,
+    track: &Track,
+    paths: impl Iterator<Item = PathBuf>,
+    taken: &mut HashSet<PathBuf>,
+    app: &App,
+) -> anyhow::Result<(PathBuf, bool)> {
     let mut dest = PathBuf::new();
-    for path in names::paths_by_title(root, &args.folder_tag, &manifest.video, track)
-        .filter(|path| !taken.contains(path))
-    {
+    for path in paths.filter(|path| !taken.contains(path)) {
         dest = path;
         if dest.symlink_metadata().is_err() || is_already_downloaded(&dest, track).await {
             break;
         }
     }
     taken.insert(dest.clone());
+
     let is_complete = dest.exists();
     if !is_complete {
         if let Some(folder) = dest.parent().filter(|_| !app.dry_run) {
             fs::create_dir_all(folder).map_err(|error| file_error(folder, "create", &error))?;
         }
-        // NAME.part may be the file of another program
-        let part_suffix = &format!(".{}.part", short_id(&manifest.video.id));
-        write_file(
-            &reader,
-            track,
-            &dest,
-            WriteMode { resume: true, force: false, part_suffix },
-            app,
-        )
-        .await?;
+        // A plain NAME.part may be the file of another program.
+        let part_suffix = &format!(".{}.part", short_id(&reader.manifest().video.id));
+        let mode = WriteMode { resume: true, force: false, part_suffix };
+        write_file(reader, track, &dest, mode, app).await?;
     }
-    let row = FileRow::new(&dest, &manifest, track);
-    if app.style.is_plain() && !app.dry_run {
-        output::write(&summary(
-            &manifest,
-            &row,
-            if is_complete { "was there, verified" } else { "verified" },
-            app,
-        ))?;
-    }
-    Ok(row)
+    Ok((dest, is_complete))
 }
 
 /// Writes the file, or with `--dry-run` says that it would.
 async fn write_file(
-    reader: &VideoReader,
+    reader: &Arc<VideoReader>,
     track: &Track,
     dest: &Path,
     mode: WriteMode<'_>,
@@ -344,7 +399,8 @@ async fn write_file(
 }
 
 fn summary(manifest: &VideoManifest, row: &FileRow, outcome: &str, app: &App) -> String {
-    let (title, size) = (sanitize(&manifest.video.title), human::bytes(&app.style, row.bytes));
+    let title = sanitize(&manifest.video.title);
+    let size = human::bytes(&app.style, row.bytes);
     format!("✓ {title}  {size}  {}  {outcome}\n", sanitize(&row.path))
 }
 
@@ -360,6 +416,7 @@ fn find_track<'a>(manifest: &'a VideoManifest, name: &str) -> Result<&'a Track, 
     failure
         .why
         .extend(manifest.tracks.iter().map(|track| format!("{}  {}", track.name, track.codec)));
+
     let id = short_id(&manifest.id.to_string());
     let other = manifest.tracks.iter().find(|track| track.name == "v0").or(manifest.tracks.first());
     let other = other.map_or("v0", |track| track.name.as_str());

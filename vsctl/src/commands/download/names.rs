@@ -1,4 +1,5 @@
-//! Names of downloaded files and their folders. Titles, tags and file names are other people's text.
+//! Names of downloaded files and their folders. Titles, tags and file names are written by other
+//! people, so they are not trusted.
 
 use std::path::{Path, PathBuf};
 
@@ -8,11 +9,14 @@ use vs_core::{
 };
 use vs_wire::v1;
 
+use crate::commands::upload::sidecars::name::{UNKNOWN_LANGUAGE, ending_for};
+
 /// Longest name of a downloaded file in bytes, without its extension and `.part`.
 const NAME_BYTES_MAX: usize = 200;
 const EXTENSION_BYTES_MAX: usize = 8;
 
-/// A name for one file or folder that is not hidden, is no flag, and has no control characters. May be empty.
+/// A name for one file or folder that is not hidden, is no flag, and has no control characters. May
+/// be empty.
 fn safe_name(text: &str) -> String {
     let is_unsafe =
         |c: char| c == '/' || sanitize(c.encode_utf8(&mut [0; 4])).len() != c.len_utf8();
@@ -20,7 +24,7 @@ fn safe_name(text: &str) -> String {
     name[..name.floor_char_boundary(NAME_BYTES_MAX)].trim_end().to_owned()
 }
 
-/// The same without the characters that the file systems of USB disks refuse.
+/// A safe name that also has none of the characters that the file systems of USB disks refuse.
 fn portable_name(text: &str) -> String {
     safe_name(&text.replace(": ", " - ").replace(['\\', ':', '*', '?', '"', '<', '>', '|'], "_"))
 }
@@ -64,14 +68,40 @@ pub(crate) fn paths_by_title(
     let folders =
         video.tags.iter().filter(|tag| tag.key == folder_tag).flat_map(|tag| tag.value.split('/'));
     let folder = root.join(folders.map(portable_name).collect::<PathBuf>());
-    let (stem, ending) =
-        (or_id(portable_name(&video.title), &video.id), split_name(&video.file_name, track).1);
+    let stem = or_id(portable_name(&video.title), &video.id);
+    let (_, ending) = split_name(&video.file_name, track);
     (1_u64..).map(move |nth| {
         folder.join(if nth == 1 {
             format!("{stem}{ending}")
         } else {
             format!("{stem} ({nth}){ending}")
         })
+    })
+}
+
+/// `Heat.en.forced.vtt`, `Heat.en.forced.2.vtt`, … or `Heat-poster.jpg`, … beside `Heat.mkv`.
+pub(super) fn paths_beside(
+    video_file: &Path,
+    track: &Track,
+) -> impl Iterator<Item = PathBuf> + use<> {
+    let stem = video_file.with_extension("").into_os_string();
+    let (words, extension) = if track.name == POSTER_TRACK {
+        ("-poster".to_owned(), safe_name(&track.codec.replace("mjpeg", "jpg")))
+    } else {
+        (ending_for(track), "vtt".to_owned())
+    };
+
+    let needs_language = track.name != POSTER_TRACK && track.language_tag().is_none();
+
+    (1_u64..).map(move |nth| {
+        let number = match nth {
+            1 => String::new(),
+            _ if needs_language => format!(".{UNKNOWN_LANGUAGE}.{nth}"),
+            _ => format!(".{nth}"),
+        };
+        let mut path = stem.clone();
+        path.push(format!("{words}{number}.{extension}"));
+        path.into()
     })
 }
 

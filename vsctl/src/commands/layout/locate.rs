@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use clap::Args;
 use clap_complete::ArgValueCompleter;
 use futures::future::join_all;
-use vs_client::{connect::Client, json::video::STATUSES, read::video::VideoManifest};
+use vs_client::{read::video::VideoManifest, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     group::ChunkGroup,
@@ -13,8 +13,10 @@ use vs_core::{
     id::{AssetId, NodeId},
     layout::Layout,
     limit::PAGE_ITEMS_MAX,
-    manifest::{MisplacedReplica, Part},
+    manifest::{MisplacedReplica, Part, Track},
+    text::sanitize,
 };
+use vs_json::video::STATUSES;
 use vs_wire::{ChunkCheckResult, v1};
 
 use crate::{
@@ -53,15 +55,19 @@ pub(crate) struct LocateArgs {
     check: bool,
 }
 
+/// Runs `vsctl layout locate`.
 pub(crate) async fn run(args: &LocateArgs, app: &App) -> anyhow::Result<Exit> {
     CHUNK_LOCATIONS.check(&app.style)?;
+
     let (manifest, hashes) = resolve_target(&args.what, app).await?;
     app.print_staleness(manifest.age.map(crate::app::millis));
     let mut chunks = locate_chunks(&manifest, args, app).await?;
     chunks.retain(|chunk| hashes.as_ref().is_none_or(|hashes| hashes.contains(&chunk.hash)));
     let exit = if args.check { check(manifest.asset, &mut chunks, app).await? } else { Exit::Ok };
+
     let rows: Vec<_> = chunks.iter().map(ChunkLocationRow::new).collect();
     output::list(&app.style, &CHUNK_LOCATIONS, &rows, None)?;
+
     let misplaced = chunks.iter().filter(|chunk| !is_on_expected_nodes(chunk)).count();
     if args.check {
         app.print_message(&format!(
@@ -92,11 +98,10 @@ async fn resolve_target(
     if chunk::is_hash_prefix(what) {
         let held = find_on_all_nodes(what, app).await?;
         if let Some((asset, hashes)) = held.into_iter().next() {
-            return Ok((
-                app.load_manifest(&find_video_of_asset(asset, app).await?).await?,
-                Some(hashes),
-            ));
+            let video = find_video_of_asset(asset, app).await?;
+            return Ok((app.load_manifest(&video).await?, Some(hashes)));
         }
+        // Only a prefix of the shortest length may also be the id of a video.
         if what.len() > chunk::PREFIX_MIN {
             return Err(Failure::new(
                 ErrorCode::NotFound,
@@ -104,7 +109,9 @@ async fn resolve_target(
             ));
         }
     }
-    Ok((app.load_manifest(&app.resolve_video(what).await?).await?, None))
+
+    let video = app.resolve_video(what).await?;
+    Ok((app.load_manifest(&video).await?, None))
 }
 
 /// Chunks by asset whose hash starts with `prefix`, on all nodes that answer.
@@ -114,9 +121,15 @@ async fn find_on_all_nodes(
 ) -> Result<BTreeMap<AssetId, HashSet<Hash>>, Failure> {
     let nodes = NodeConnection::open_all(app).await?;
     let find = async |at: Result<NodeConnection, Failure>| {
-        chunk::find_by_prefix(prefix, None, &at?, app).await
+        let at = at.map_err(|failure| format!("a node was not searched: {failure}"))?;
+        let found = chunk::find_by_prefix(prefix, None, &at, app).await;
+        found.map_err(|failure| format!("{} was not searched: {failure}", at.node))
     };
     let found = join_all(nodes.into_iter().map(find)).await;
+    for skipped in found.iter().filter_map(|answer| answer.as_ref().err()) {
+        app.print_message(&format!("! {}", sanitize(skipped)));
+    }
+
     let mut held = BTreeMap::<AssetId, HashSet<Hash>>::new();
     for info in found.into_iter().filter_map(Result::ok).flatten() {
         if let Ok(hash) = vs_wire::hash_from_wire(&info.hash) {
@@ -139,8 +152,7 @@ async fn find_video_of_asset(asset: AssetId, app: &App) -> Result<String, Failur
             statuses: statuses.clone(),
             words: Vec::new(),
         };
-        let list =
-            |client: Client, request| async move { client.meta().list_videos(request).await };
+        let list = rpc!(meta.list_videos);
         let page = app.query("ListVideos", request, list).await?;
         if let Some(video) = page.items.into_iter().find(|video| video.asset == asset.0) {
             return Ok(video.id);
@@ -160,18 +172,22 @@ async fn locate_chunks(
     args: &LocateArgs,
     app: &App,
 ) -> Result<Vec<ChunkLocation>, Failure> {
-    if let Some(name) = args.track.as_ref().filter(|name| manifest.track(name).is_none()) {
+    if let Some(name) = args.track.as_ref().filter(|name| manifest.any_track(name).is_none()) {
         let mut failure = Failure::new(ErrorCode::NotFound, format!("no track `{name}`"));
         failure.why.extend(manifest.tracks.iter().map(|track| track.name.clone()));
         return Err(failure);
     }
+
+    if args.track.as_ref().and_then(|name| manifest.track(name)).is_some_and(Track::is_derived) {
+        app.print_message("no node stores this original: it is rebuilt from the other tracks");
+    }
+
     let has_handoffs = has_handoffs(manifest, app).await?;
     let mut all = Vec::new();
-    for track in manifest
-        .tracks
-        .iter()
-        .filter(|track| args.track.as_ref().is_none_or(|name| *name == track.name))
-    {
+    for track in manifest.stored_tracks() {
+        if args.track.as_ref().is_some_and(|name| *name != track.name) {
+            continue;
+        }
         for (no, named) in (0..).zip(&track.parts) {
             let segments = named.first_segment..named.first_segment.saturating_add(named.segments);
             if args.segment.is_some_and(|segment| !segments.contains(&segment)) {
@@ -185,13 +201,14 @@ async fn locate_chunks(
     Ok(all)
 }
 
-/// Whether handoffs and missing replicas in the parts are still true: repair ends all of them in one step.
+/// Whether handoffs and missing replicas in the parts are still true: repair ends all of them in
+/// one step.
 async fn has_handoffs(manifest: &VideoManifest, app: &App) -> Result<bool, Failure> {
-    let (consistency, video) = (app.consistency(), manifest.id.to_string());
+    let consistency = app.consistency();
+    let video = manifest.id.to_string();
     let request =
         v1::ListRedundancyRequest { consistency, video, ..v1::ListRedundancyRequest::default() };
-    let list =
-        |client: Client, request| async move { client.meta().list_redundancy(request).await };
+    let list = rpc!(meta.list_redundancy);
     let answer = app.query("ListRedundancy", request, list).await?;
     Ok(answer.items.iter().any(|info| info.stand_ins + info.owed > 0))
 }
@@ -228,11 +245,14 @@ fn locate_member(
             .filter_map(|index| nodes.get(index).copied())
             .collect::<Vec<_>>()
     };
+
     let chunk = group.members[member];
     let assigned = manifest.layouts.first().map(&nodes_by).unwrap_or_default();
+    // Of the newer layouts, only those that move the chunk are shown.
     let newer = manifest.layouts.iter().skip(1).map(|layout| (layout.epoch, nodes_by(layout)));
     let mut newer: Vec<_> = newer.filter(|(_, nodes)| *nodes != assigned).collect();
     newer.dedup_by(|later, earlier| later.1 == earlier.1);
+
     let handoffs = misplaced
         .iter()
         .filter(|replica| replica.chunk == chunk.hash && assigned.contains(&replica.location));
@@ -267,28 +287,29 @@ async fn check(asset: AssetId, chunks: &mut [ChunkLocation], app: &App) -> Resul
     let mut known = HashSet::new();
     let hashes: Vec<Hash> =
         chunks.iter().map(|chunk| chunk.hash).filter(|hash| known.insert(*hash)).collect();
+
     let ask = async |at: Result<NodeConnection, Failure>| {
         let at = at?;
         let mut states = Vec::new();
         for some in hashes.chunks(CHECK_HASHES) {
             let hashes = some.iter().flat_map(|hash| hash.0).collect();
             let request = v1::CheckChunksRequest { asset: asset.0, hashes, index: 0, deep: false };
-            states.extend(
-                app.call_node("CheckChunks", at.client.admin().check_chunks(request)).await?.states,
-            );
+            let answer =
+                app.call_node("CheckChunks", at.client.admin().check_chunks(request)).await?;
+            states.extend(answer.states);
         }
         Ok::<_, Failure>((at.node, states))
     };
+
     let mut holders = HashMap::<Hash, Vec<(NodeId, &'static str)>>::new();
     let mut exit = Exit::Ok;
     for answer in join_all(NodeConnection::open_all(app).await?.into_iter().map(ask)).await {
         match answer {
             Ok((node, states)) => {
                 for (hash, state) in hashes.iter().zip(states) {
-                    holders
-                        .entry(*hash)
-                        .or_default()
-                        .extend(state_name(state.into()).map(|state| (node, state)));
+                    if let Some(state) = state_name(state.into()) {
+                        holders.entry(*hash).or_default().push((node, state));
+                    }
                 }
             }
             Err(failure) => {
@@ -297,6 +318,7 @@ async fn check(asset: AssetId, chunks: &mut [ChunkLocation], app: &App) -> Resul
             }
         }
     }
+
     for chunk in chunks {
         chunk.found_on = Some(holders.get(&chunk.hash).cloned().unwrap_or_default());
     }

@@ -4,12 +4,13 @@ pub(crate) mod locate;
 pub(crate) mod plan;
 
 use clap::{Args, Subcommand};
-use vs_client::{connect::Client, json::values::share};
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::{Epoch, NodeId},
     layout::{Layout, LayoutNode},
 };
+use vs_json::values::share;
 use vs_wire::v1;
 
 use super::node::find::fetch_nodes;
@@ -64,6 +65,7 @@ pub(crate) struct ShowArgs {
 #[command(after_help = BALANCE_AFTER_HELP)]
 pub(crate) struct BalanceArgs {}
 
+/// Runs a subcommand of `vsctl layout`.
 pub(crate) async fn run(command: LayoutCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         LayoutCommand::Show(args) => show(&args, app).await,
@@ -79,9 +81,10 @@ async fn fetch_layout(
 ) -> Result<(v1::GetLayoutResponse, Layout), Failure> {
     let request =
         v1::GetLayoutRequest { consistency: app.consistency(), epoch: epoch.map(|epoch| epoch.0) };
-    let get = |client: Client, request| async move { client.admin().get_layout(request).await };
+    let get = rpc!(admin.get_layout);
     let mut answer = app.query("GetLayout", request, get).await?;
     app.print_staleness(answer.age_ms);
+
     let invalid = |why: String| {
         Failure::new(ErrorCode::Integrity, "the server sent an invalid layout").because(why)
     };
@@ -99,12 +102,14 @@ async fn show(args: &ShowArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 fn render_text(answer: &v1::GetLayoutResponse, layout: &Layout, style: &Style) -> String {
-    let (slots, width) = (layout.slots().len(), layout.slots().first().map_or(0, Vec::len));
+    let slots = layout.slots().len();
+    let width = layout.slots().first().map_or(0, Vec::len);
     let mut words =
         vec![format!("epoch {}", layout.epoch.0), format!("{slots} slots of {width} nodes")];
     if layout.epoch.0 != answer.current {
         words.insert(1, format!("the current one is {}", answer.current));
     }
+
     let uses = answer.epochs.iter().filter(|used| used.assets > 0);
     let uses: Vec<_> =
         uses.map(|used| format!("{} by epoch {}", used.assets, used.epoch)).collect();
@@ -118,6 +123,7 @@ async fn balance(app: &App) -> anyhow::Result<Exit> {
     BALANCE.check(&app.style)?;
     let (_, layout) = fetch_layout(None, app).await?;
     let infos = fetch_nodes(app).await?;
+
     let rows = balanced(&layout, &infos);
     let spread = std_over_mean(&rows);
     let balance = BalanceRow::new(layout.epoch, rows.clone(), spread);
@@ -144,7 +150,7 @@ fn balanced(layout: &Layout, infos: &[v1::NodeInfo]) -> Vec<NodeBalanceRow> {
     layout.nodes.iter().zip(layout_nodes(layout)).map(row).collect()
 }
 
-/// Of what each node stores for its weight.
+/// The standard deviation over the mean of what each node stores for its weight.
 #[allow(clippy::cast_precision_loss, reason = "a handful of nodes")]
 fn std_over_mean(rows: &[NodeBalanceRow]) -> Option<f64> {
     let filled: Vec<f64> =

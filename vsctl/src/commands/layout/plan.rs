@@ -1,4 +1,5 @@
-//! `vsctl layout plan`: what would move if nodes were added, removed or reweighted. It changes nothing.
+//! `vsctl layout plan`: what would move if nodes were added, removed or reweighted. It changes
+//! nothing.
 
 use std::collections::BTreeMap;
 
@@ -42,13 +43,16 @@ pub(crate) struct PlanArgs {
     #[arg(long, value_name = "NODE", add = ArgValueCompleter::new(completion::nodes))]
     rm: Vec<NodeId>,
     /// Change the weight of this node
-    #[arg(long, value_name = "NODE=W", value_parser = parse_node_weight, add = ArgValueCompleter::new(completion::nodes_to_set))]
+    #[arg(long, value_name = "NODE=W", value_parser = parse_node_weight)]
+    #[arg(add = ArgValueCompleter::new(completion::nodes_to_set))]
     weight: Vec<NodeChange>,
     /// Move this node to another zone
-    #[arg(long, value_name = "NODE=Z", value_parser = parse_node_zone, add = ArgValueCompleter::new(completion::nodes_to_set))]
+    #[arg(long, value_name = "NODE=Z", value_parser = parse_node_zone)]
+    #[arg(add = ArgValueCompleter::new(completion::nodes_to_set))]
     zone: Vec<NodeChange>,
 }
 
+/// Prints the plan, and fails if a node would be too full.
 pub(crate) async fn run(args: &PlanArgs, app: &App) -> anyhow::Result<Exit> {
     REBALANCE_PLAN.check(&app.style)?;
     let plan = RebalancePlan::fetch(args.changes()?, app).await?;
@@ -58,7 +62,7 @@ pub(crate) async fn run(args: &PlanArgs, app: &App) -> anyhow::Result<Exit> {
 }
 
 impl PlanArgs {
-    /// One change for each node.
+    /// Merges the options into one change for each node.
     fn changes(&self) -> Result<Vec<NodeChange>, Failure> {
         let wish = |wish: NodeWish| {
             move |node: &NodeId| NodeChange {
@@ -70,6 +74,7 @@ impl PlanArgs {
         let wishes = self.drain.iter().map(wish(NodeWish::Draining));
         let wishes = wishes.chain(self.undrain.iter().map(wish(NodeWish::In)));
         let wishes = wishes.chain(self.rm.iter().map(wish(NodeWish::Out)));
+
         let mut known = BTreeMap::new();
         for change in wishes.chain(self.weight.iter().cloned()).chain(self.zone.iter().cloned()) {
             let kept = known.entry(change.node).or_insert_with(NodeChange::default);
@@ -84,6 +89,7 @@ impl PlanArgs {
                     format!("{node} cannot be changed in two ways at once"),
                 ));
             }
+
             *kept = NodeChange {
                 node: change.node,
                 zone: change.zone.or(kept.zone.take()),
@@ -159,7 +165,8 @@ mod tests {
             wish: wish.into(),
         };
         let all = changes(
-            "--add eu-2 --weight n2=0.5 --add eu-2=2 --zone n2=a=b --drain n3 --weight n3=2 --rm n4",
+            "--add eu-2 --weight n2=0.5 --add eu-2=2 --zone n2=a=b --drain n3 --weight n3=2 --rm \
+             n4",
         );
         let expected = [
             change(0, Some("eu-2"), None, NodeWish::In),

@@ -1,17 +1,22 @@
-//! `vsctl node add`: waits for a node to join, sets its zone and weight, and waits until its share of the data is there.
+//! `vsctl node add`: waits for a node to join, sets its zone and weight, and waits until its share
+//! of the data is there.
 
 use std::{collections::HashMap, time::Instant};
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use vs_client::connect::Client;
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
+    state::NodeState,
     text::sanitize,
     unit::human_duration,
 };
-use vs_wire::v1::{self, NodeChange};
+use vs_wire::{
+    WorkStatus,
+    v1::{self, NodeChange},
+};
 
 use super::{
     drain::{REBALANCE_HINT, WaitArgs, move_summary, output_schema, write_result},
@@ -67,71 +72,74 @@ impl AddArgs {
     }
 }
 
+/// Runs `vsctl node add`.
 pub(crate) async fn run(args: &AddArgs, app: &App) -> anyhow::Result<Exit> {
     output_schema(app).check(&app.style)?;
     if app.dry_run {
+        // The id 0 stands for a node that has not joined yet.
         let node = find_by_addr(&fetch_nodes(app).await?, &args.addr).map_or(0, |info| info.id);
         RebalancePlan::for_new_node(args.change(node), app).await?.announce(app)?;
         return Ok(Exit::Ok);
     }
+
     let info = wait_until_registered(&args.addr, app).await?;
     let node = NodeId(info.id);
-    if info.state == "draining" {
+    if info.status() == NodeState::Draining {
         let failure = Failure::new(ErrorCode::Conflict, format!("{node} is draining"));
         return Err(failure
             .hint(format!("let it take data again: `vsctl node undrain {node}`"))
             .into());
     }
-    let (before, began) = (fetch_move_stats(app).await?, Instant::now());
+
+    // The summary counts only what is moved from here on.
+    let before = fetch_move_stats(app).await?;
+    let began = Instant::now();
+
     RebalancePlan::for_new_node(args.change(info.id), app).await?.announce(app)?;
-    let (info, epoch) = set(info, args, app).await?;
+    let (info, changed_at) = set(info, args, app).await?;
     if !args.wait.waits() {
         let message = || format!("✓ {node} is added; its share of the data is moving to it\n");
         write_result(&info, None, &MoveStats::default(), app, message)?;
         app.print_message(REBALANCE_HINT);
         return Ok(Exit::Ok);
     }
+
     app.set_interrupt_message(Some(
         "interrupted; the move goes on: vsctl rebalance status".to_owned(),
     ));
-    let epoch = wait_until_in_layout(&info, epoch, app).await?;
+    let epoch = wait_until_in_layout(&info, changed_at, app).await?;
     wait_until_moved(node, epoch, app).await?;
     app.set_interrupt_message(None);
+
     let moved = MoveStats {
         took_ms: millis(began.elapsed()),
         ..moved_since(&before, &fetch_move_stats(app).await?)
     };
-    let now = fetch_nodes(app).await?;
-    let info = now.iter().find(|now| now.id == info.id).unwrap_or(&info);
+    let nodes = fetch_nodes(app).await?;
+    let info = nodes.iter().find(|current| current.id == info.id).unwrap_or(&info);
     write_result(info, None, &moved, app, || move_summary("added", node, &moved, app))
 }
 
 /// The node with this address, which may have belonged to a removed one before.
 fn find_by_addr<'a>(nodes: &'a [v1::NodeInfo], addr: &str) -> Option<&'a v1::NodeInfo> {
-    nodes.iter().find(|info| info.addr == addr && info.state != "out")
+    nodes.iter().find(|info| info.addr == addr && !info.is_removed())
 }
 
+/// Waits up to `--timeout` for a node to join with this address.
 async fn wait_until_registered(addr: &str, app: &App) -> Result<v1::NodeInfo, Failure> {
     let limit = app.connection.timeout.value;
-    let (began, mut is_announced) = (Instant::now(), false);
+    let began = Instant::now();
+    let mut is_announced = false;
+
     loop {
         let nodes = fetch_nodes(app).await?;
         if let Some(info) = find_by_addr(&nodes, addr) {
             return Ok(info.clone());
         }
         if began.elapsed() + POLL_INTERVAL >= limit {
-            let limit = human_duration(limit);
-            let mut failure = Failure::new(
-                ErrorCode::Timeout,
-                format!("no node joined as {} within {limit}", sanitize(addr)),
-            );
-            failure.why.extend(
-                nodes.iter().map(|info| format!("{}  {}", NodeId(info.id), sanitize(&info.addr))),
-            );
-            let (member, addr) = (app.cluster().addr(), shell_quote(addr));
-            return Err(failure
-                .hint(format!("start it there: `vsd serve --join {member} --advertise {addr}`")));
+            return Err(not_joined(addr, &nodes, app));
         }
+
         if !is_announced {
             app.print_message(&format!("waiting for {} to join", sanitize(addr)));
             is_announced = true;
@@ -140,7 +148,22 @@ async fn wait_until_registered(addr: &str, app: &App) -> Result<v1::NodeInfo, Fa
     }
 }
 
-/// Sets the zone and weight. Returns the changed node, and the epoch at the time of the change.
+/// The failure for a node that did not join in time. It lists the nodes that there are.
+fn not_joined(addr: &str, nodes: &[v1::NodeInfo], app: &App) -> Failure {
+    let limit = human_duration(app.connection.timeout.value);
+    let what = format!("no node joined as {} within {limit}", sanitize(addr));
+    let mut failure = Failure::new(ErrorCode::Timeout, what);
+    for info in nodes {
+        failure.why.push(format!("{}  {}", NodeId(info.id), sanitize(&info.addr)));
+    }
+
+    let member = app.cluster().addr();
+    let addr = shell_quote(addr);
+    failure.hint(format!("start it there: `vsd serve --join {member} --advertise {addr}`"))
+}
+
+/// Sets the zone and weight. Returns the node and, if something has changed, the epoch at that
+/// time.
 async fn set(
     info: v1::NodeInfo,
     args: &AddArgs,
@@ -149,47 +172,52 @@ async fn set(
     if args.zone.is_none() && args.weight.is_none() {
         return Ok((info, None));
     }
+
     let request = v1::SetNodeRequest {
         node: info.id,
         zone: args.zone.clone(),
         weight_milli: args.weight,
         dry_run: false,
     };
-    let set = |client: Client, request| async move { client.admin().set_node(request).await };
+    let set = rpc!(admin.set_node);
     let answer = app.mutate("SetNode", request, set).await?;
     Ok((answer.node.unwrap_or(info), answer.changed.then_some(answer.epoch)))
 }
 
-/// Waits for a layout that has the node with its zone and weight, and returns its epoch. `changed_at` is the epoch at the time of
-/// the change.
+/// Waits for a layout that has the node with its zone and weight, and returns its epoch.
+/// `changed_at` is the epoch at the time of the change.
 async fn wait_until_in_layout(
     info: &v1::NodeInfo,
     changed_at: Option<u64>,
     app: &App,
 ) -> Result<u64, Failure> {
     let node = NodeId(info.id);
-    if !info.roles.iter().any(|role| role == "storage") {
+    if !info.has_role("storage") {
         let failure = Failure::new(
             ErrorCode::Conflict,
             format!("{node} takes no data: it does not have the storage role"),
         );
         return Err(failure.hint("start it with the storage role: `vsd serve --role storage`"));
     }
+
     let mut is_announced = false;
     loop {
         let request = v1::GetLayoutRequest { consistency: app.consistency(), epoch: None };
-        let get = |client: Client, request| async move { client.admin().get_layout(request).await };
+        let get = rpc!(admin.get_layout);
         let answer = app.query("GetLayout", request, get).await?;
         let layout = answer.layout.unwrap_or_default();
-        let has = |node: &v1::LayoutNode| {
-            // a node that fills up gets a lower weight than it was set to
-            let has_weight = node.weight_milli == info.weight_milli
+
+        let is_as_set = |member: &v1::LayoutNode| {
+            // A node that fills up gets a lower weight than it was set to, so in a layout that is
+            // newer than the change any weight will do.
+            let has_weight = member.weight_milli == info.weight_milli
                 || changed_at.is_none_or(|epoch| layout.epoch > epoch);
-            node.id == info.id && node.zone == info.zone && has_weight
+            member.id == info.id && member.zone == info.zone && has_weight
         };
-        if layout.nodes.iter().any(has) {
+        if layout.nodes.iter().any(is_as_set) {
             return Ok(layout.epoch);
         }
+
         if !is_announced {
             app.print_message(&format!("waiting for a layout with {node}"));
             is_announced = true;
@@ -204,13 +232,20 @@ async fn wait_until_moved(node: NodeId, epoch: u64, app: &App) -> Result<(), Fai
     let task = reporter.task(&node.to_string());
     loop {
         let status = rebalance::fetch_status(app).await?;
+        task.start_stage(
+            "moving",
+            &node.to_string(),
+            status.bytes_done,
+            status.bytes_total,
+            "bytes",
+        );
         let progress = (status.bytes_done, status.bytes_total);
-        task.start_stage("moving", &node.to_string(), progress.0, progress.1, "bytes");
         update_progress(&task, progress, status.bytes_per_s, status.eta_ms, status.waiting.first());
+
         if status.oldest_epoch >= epoch {
             return Ok(());
         }
-        if matches!(status.state.as_str(), "paused" | "stopped") {
+        if matches!(status.status(), WorkStatus::Paused | WorkStatus::Stopped) {
             let state = &status.state;
             return Err(Failure::new(ErrorCode::Conflict, format!("the move is {state}"))
                 .hint("resume it: `vsctl rebalance start`"));
@@ -219,7 +254,7 @@ async fn wait_until_moved(node: NodeId, epoch: u64, app: &App) -> Result<(), Fai
     }
 }
 
-/// What each job has moved so far.
+/// What each move has moved so far, by the id of its job.
 async fn fetch_move_stats(app: &App) -> Result<HashMap<u64, MoveStats>, Failure> {
     let jobs = job::fetch_jobs(app).await?;
     let moves = jobs.iter().filter(|job| job.kind == "move");

@@ -1,9 +1,9 @@
-//! `vsctl node drain`, `undrain` and `rm`. Each shows first what it would move, fails if there is not enough disk space, and waits
-//! until the data is moved.
+//! `vsctl node drain`, `undrain` and `rm`. Each shows first what it would move, fails if there is
+//! not enough disk space, and waits until the data is moved.
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use vs_client::connect::Client;
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::{JobId, NodeId},
@@ -103,11 +103,13 @@ pub(crate) struct WaitArgs {
 }
 
 impl WaitArgs {
+    /// Whether the command waits until the data is moved.
     pub(crate) fn waits(&self) -> bool {
         !self.no_wait
     }
 }
 
+/// Printed by commands that end while data is still moving.
 pub(crate) const REBALANCE_HINT: &str = "  watch the move: vsctl rebalance status";
 
 /// The schema of the result: a plan, or the node and what was moved.
@@ -115,97 +117,113 @@ pub(crate) fn output_schema(app: &App) -> &'static Schema {
     if app.dry_run { &REBALANCE_PLAN } else { &NODE_MOVES }
 }
 
+/// Runs `vsctl node drain`.
 pub(crate) async fn drain(args: &DrainArgs, app: &App) -> anyhow::Result<Exit> {
     output_schema(app).check(&app.style)?;
     let node = args.node.node;
+
     let plan = RebalancePlan::for_node(node, NodeWish::Draining, app).await?;
     plan.announce(app)?;
     let answer = ask_to_drain(node, false, app).await?;
     if app.dry_run {
         return Ok(Exit::Ok);
     }
+
     let info = answer.node.unwrap_or_default();
     wait_and_report(&info, answer.job, "drained", !args.wait.waits(), app).await
 }
 
+/// In a dry run the server only checks the request.
 async fn ask_to_drain(
     node: NodeId,
     undrain: bool,
     app: &App,
 ) -> Result<v1::DrainNodeResponse, Failure> {
     let request = v1::DrainNodeRequest { node: node.0, undrain, dry_run: app.dry_run };
-    let drain = |client: Client, request| async move { client.admin().drain_node(request).await };
+    let drain = rpc!(admin.drain_node);
     app.mutate("DrainNode", request, drain).await
 }
 
+/// Runs `vsctl node undrain`.
 pub(crate) async fn undrain(args: &UndrainArgs, app: &App) -> anyhow::Result<Exit> {
     output_schema(app).check(&app.style)?;
     let node = args.node.node;
+
     let plan = RebalancePlan::for_node(node, NodeWish::In, app).await?;
     plan.announce(app)?;
     let answer = ask_to_drain(node, true, app).await?;
     if app.dry_run {
         return Ok(Exit::Ok);
     }
+
     let info = answer.node.unwrap_or_default();
     if !answer.changed {
-        return write_result(&info, None, &MoveStats::default(), app, || {
-            format!("{node} is not draining: nothing to change\n")
-        });
+        return write_unmoved(&info, format!("{node} is not draining: nothing to change\n"), app);
     }
-    write_result(&info, None, &MoveStats::default(), app, || {
-        format!("✓ {node} takes data again\n")
-    })?;
+    write_unmoved(&info, format!("✓ {node} takes data again\n"), app)?;
     app.print_message(REBALANCE_HINT);
     Ok(Exit::Ok)
 }
 
+/// Runs `vsctl node rm`.
 pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     output_schema(app).check(&app.style)?;
-    let (node, lost, accept_loss) = (args.node.node, args.lost, args.accept_loss);
-    let call = |client: Client, request| async move { client.admin().remove_node(request).await };
-    // fails before it asks for confirmation; a lack of space is reported after the plan
+    let node = args.node.node;
+    let RmArgs { lost, accept_loss, .. } = *args;
+    let call = rpc!(admin.remove_node);
+
+    // A dry run comes first, so that the user is not asked to confirm what would be refused. Only
+    // too little space is reported later, after the plan.
     let request = v1::RemoveNodeRequest { node: node.0, dry_run: true, lost, accept_loss };
     let expected = match app.query_long_running("RemoveNode", request, call).await {
         Err(failure) if failure.code != ErrorCode::NoSpace => return Err(failure.into()),
+        Ok(answer)
+            if !answer.changed && answer.node.as_ref().is_some_and(v1::NodeInfo::is_removed) =>
+        {
+            let info = answer.node.unwrap_or_default();
+            return write_unmoved(&info, format!("{node} is removed already\n"), app);
+        }
         expected => expected,
     };
-    let was_removed =
-        |answer: &v1::RemoveNodeResponse| !answer.changed && node_state(answer) == "out";
-    if let Some(answer) = expected.as_ref().ok().filter(|answer| was_removed(answer)) {
-        let info = answer.node.clone().unwrap_or_default();
-        return write_result(&info, None, &MoveStats::default(), app, || {
-            format!("{node} is removed already\n")
-        });
-    }
+
     RebalancePlan::for_node(node, NodeWish::Out, app).await?.announce(app)?;
     let expected = expected?;
-    print_lost_videos(node, &expected);
+    print_losses(node, &expected);
     if app.dry_run {
         return Ok(Exit::Ok);
     }
     if expected.lost_videos_total > 0 && !accept_loss {
         return Err(Failure::loss_not_accepted(node, expected.lost_videos_total).into());
     }
+
     let info = expected.node.unwrap_or_default();
     let named = format!("{node} ({})", sanitize(&info.addr));
     app.confirm(&format!("remove {named} for good?")).await?;
+
     let request = v1::RemoveNodeRequest { node: node.0, dry_run: false, lost, accept_loss };
     let answer = app.mutate_long_running("RemoveNode", request, call).await?;
     let info = answer.node.unwrap_or_default();
-    if answer.job.is_none() {
-        write_result(&info, None, &MoveStats::default(), app, || format!("✓ removed {named}\n"))?;
-        if lost {
-            app.print_message("  watch the repair: vsctl repair status");
-            app.print_message("  if its disks turn up, take it back with its chunks: run `vsd rejoin` on that machine");
-        }
-        return Ok(Exit::Ok);
+    if answer.job.is_some() {
+        return wait_and_report(&info, answer.job, "removed", !args.wait.waits(), app).await;
     }
-    wait_and_report(&info, answer.job, "removed", !args.wait.waits(), app).await
+
+    // Without a job, the node was removed at once.
+    write_unmoved(&info, format!("✓ removed {named}\n"), app)?;
+    if lost {
+        app.print_message("  watch the repair: vsctl repair status");
+        app.print_message(
+            "  if its disks turn up, take it back with its chunks: run `vsd rejoin` on that \
+             machine",
+        );
+    }
+    Ok(Exit::Ok)
 }
 
-/// In every format, and also with `--quiet`.
-fn print_lost_videos(node: NodeId, answer: &v1::RemoveNodeResponse) {
+/// Prints the warnings and the videos that would be lost, in every format and also with `--quiet`.
+fn print_losses(node: NodeId, answer: &v1::RemoveNodeResponse) {
+    for warning in &answer.warnings {
+        eprintln!("! {}", sanitize(warning));
+    }
     if answer.lost_videos_total > 0 {
         let videos = counted(answer.lost_videos_total, "video");
         eprintln!("! without {node} and the other nodes that are down, {videos} would be lost:");
@@ -213,10 +231,6 @@ fn print_lost_videos(node: NodeId, answer: &v1::RemoveNodeResponse) {
     for video in &answer.lost_videos {
         eprintln!("  {}  {}", short_id(&video.id), sanitize(&video.title));
     }
-}
-
-fn node_state(answer: &v1::RemoveNodeResponse) -> &str {
-    answer.node.as_ref().map_or("", |info| &info.state)
 }
 
 /// Waits for the job of a node, unless `no_wait` is set, and reports what it has moved.
@@ -229,9 +243,7 @@ async fn wait_and_report(
 ) -> anyhow::Result<Exit> {
     let node = NodeId(info.id);
     let Some(job) = job.map(JobId) else {
-        return write_result(info, None, &MoveStats::default(), app, || {
-            format!("✓ {node} is {done} already\n")
-        });
+        return write_unmoved(info, format!("✓ {node} is {done} already\n"), app);
     };
     if no_wait {
         write_result(info, Some(job), &MoveStats::default(), app, || {
@@ -240,27 +252,35 @@ async fn wait_and_report(
         app.print_message(&format!("  watch it: vsctl job watch {job}"));
         return Ok(Exit::Ok);
     }
+
     let ended = wait_for_job(job, app).await?;
     match exit_code(&ended, app)? {
         Exit::Ok => {
             let moved = move_stats(&ended);
-            let now = fetch_nodes(app).await?;
-            let info = now.iter().find(|now| now.id == info.id).unwrap_or(info);
+            let nodes = fetch_nodes(app).await?;
+            let info = nodes.iter().find(|current| current.id == info.id).unwrap_or(info);
             write_result(info, Some(job), &moved, app, || move_summary(done, node, &moved, app))
         }
         exit => Ok(exit),
     }
 }
 
-/// `✓ removed n5: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1m12s`.
+/// A line such as `✓ removed n5: 3 102 chunks (6.1 GiB) moved, 0 failed reads, 1m12s`.
 pub(crate) fn move_summary(done: &str, node: NodeId, moved: &MoveStats, app: &App) -> String {
     let failed =
         moved.reads_failed.map_or_else(String::new, |failed| format!(", {failed} failed reads"));
-    let (chunks, size) = (group_digits(moved.chunks), human::bytes(&app.style, moved.bytes));
+    let chunks = group_digits(moved.chunks);
+    let size = human::bytes(&app.style, moved.bytes);
     let took = human_duration(std::time::Duration::from_millis(moved.took_ms));
     format!("✓ {done} {node}: {chunks} chunks ({size}) moved{failed}, {took}\n")
 }
 
+/// Prints the result of a command that has no job and has not waited for any data to move.
+fn write_unmoved(info: &v1::NodeInfo, message: String, app: &App) -> anyhow::Result<Exit> {
+    write_result(info, None, &MoveStats::default(), app, || message)
+}
+
+/// Prints the node and what was moved: as `message` for people, and as a row for programs.
 pub(crate) fn write_result(
     info: &v1::NodeInfo,
     job: Option<JobId>,

@@ -7,12 +7,14 @@ use clap_complete::ArgValueCompleter;
 use futures::future::join_all;
 use vs_client::{
     connect::{Client, chunk::ChunkClient},
-    json::cluster::NodeRow,
+    rpc,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
+    state::NodeState,
 };
+use vs_json::cluster::NodeRow;
 use vs_wire::v1;
 
 use crate::{
@@ -27,11 +29,12 @@ pub(crate) const PING_TIMEOUT: Duration = Duration::from_secs(2);
 pub(crate) async fn rows_with_latency(nodes: &[v1::NodeInfo], app: &App) -> Vec<NodeRow> {
     let chunks = ChunkClient::new();
     let limit = PING_TIMEOUT.min(app.call_timeout() / 2);
-    let ping = async |node: &v1::NodeInfo| match node.state.as_str() {
-        // a removed node, whose address may belong to something else by now
-        "out" => None,
+    let ping = async |node: &v1::NodeInfo| match node.status() {
+        // The address of a removed node may belong to something else by now.
+        NodeState::Out => None,
         _ => chunks.ping(&node.addr, limit).await.ok().map(millis),
     };
+
     let latencies = join_all(nodes.iter().map(ping)).await;
     nodes.iter().zip(latencies).map(|(node, latency_ms)| NodeRow::new(node, latency_ms)).collect()
 }
@@ -44,6 +47,7 @@ pub(crate) struct NodeArgs {
     pub(crate) node: Option<NodeId>,
 }
 
+/// A client that talks to one particular node.
 #[derive(Clone, Debug)]
 pub(crate) struct NodeConnection {
     pub(crate) node: NodeId,
@@ -55,12 +59,13 @@ impl NodeConnection {
     pub(crate) async fn open(args: &NodeArgs, app: &App) -> Result<Self, Failure> {
         let client = app.node_client().await?;
         let Some(node) = args.node else {
+            // The answer has the id of the node that gave it.
             let answer = app
                 .call_node("GetChunks", client.admin().get_chunks(v1::GetChunksRequest::default()))
                 .await?;
             return Ok(Self { node: NodeId(answer.node), client });
         };
-        Self::open_at(find_node(&fetch_nodes(app).await?, node)?, app).await
+        Self::open_at(find_member(&fetch_nodes(app).await?, node)?, app).await
     }
 
     async fn open_at(info: &v1::NodeInfo, app: &App) -> Result<Self, Failure> {
@@ -68,13 +73,14 @@ impl NodeConnection {
         Ok(Self { node: NodeId(info.id), client })
     }
 
-    /// Connects to every node, or tells why it cannot be reached.
+    /// Connects to every member, or tells why it cannot be reached.
     pub(crate) async fn open_all(app: &App) -> Result<Vec<Result<Self, Failure>>, Failure> {
         let nodes = fetch_nodes(app).await?;
-        Ok(join_all(nodes.iter().map(|info| Self::open_at(info, app))).await)
+        let members = nodes.iter().filter(|info| !info.is_removed());
+        Ok(join_all(members.map(|info| Self::open_at(info, app))).await)
     }
 
-    /// How many chunks it holds.
+    /// How many chunks the node holds.
     pub(crate) async fn chunk_count(&self, app: &App) -> Result<u64, Failure> {
         let request = v1::ListNodesRequest { consistency: v1::Consistency::Stale.into() };
         let answer = app.call_node("ListNodes", self.client.admin().list_nodes(request)).await?;
@@ -85,7 +91,7 @@ impl NodeConnection {
 /// All nodes, by a stale read: addresses rarely change, and are needed without a quorum too.
 pub(crate) async fn fetch_nodes(app: &App) -> Result<Vec<v1::NodeInfo>, Failure> {
     let request = v1::ListNodesRequest { consistency: v1::Consistency::Stale.into() };
-    let list = |client: Client, request| async move { client.admin().list_nodes(request).await };
+    let list = rpc!(admin.list_nodes);
     Ok(app.query("ListNodes", request, list).await?.items)
 }
 
@@ -96,4 +102,17 @@ pub(crate) fn find_node(nodes: &[v1::NodeInfo], node: NodeId) -> Result<&v1::Nod
         failure.why.extend(nodes.iter().map(|info| format!("{}  {}", NodeId(info.id), info.addr)));
         failure.hint("list them: `vsctl node ls`")
     })
+}
+
+/// The same for a node that is to be asked. The address of a removed one may be another node's now.
+pub(crate) fn find_member(nodes: &[v1::NodeInfo], node: NodeId) -> Result<&v1::NodeInfo, Failure> {
+    let info = find_node(nodes, node)?;
+    if info.is_removed() {
+        return Err(Failure::new(
+            ErrorCode::Unreachable,
+            format!("{node} was removed from the cluster"),
+        )
+        .hint("list the members: `vsctl node ls`"));
+    }
+    Ok(info)
 }

@@ -7,7 +7,7 @@ pub(crate) mod set;
 pub(crate) mod show;
 
 use clap::{Args, Subcommand};
-use vs_client::connect::Client;
+use vs_client::rpc;
 use vs_core::{error::Exit, id::NodeId};
 use vs_wire::v1;
 
@@ -71,6 +71,7 @@ pub(crate) struct LsArgs {
     all: bool,
 }
 
+/// Runs a subcommand of `vsctl node`.
 pub(crate) async fn run(command: NodeCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         NodeCommand::Ls(LsArgs { all }) => ls(all, app).await,
@@ -89,17 +90,18 @@ pub(crate) async fn run(command: NodeCommand, app: &App) -> anyhow::Result<Exit>
 async fn ls(all: bool, app: &App) -> anyhow::Result<Exit> {
     NODES.check(&app.style)?;
     let request = v1::ListNodesRequest { consistency: app.consistency() };
-    let list = |client: Client, request| async move { client.admin().list_nodes(request).await };
+    let list = rpc!(admin.list_nodes);
     let mut answer = app.query("ListNodes", request, list).await?;
     answer.items.retain(|node| all || !node.hidden);
+
     app.print_staleness(answer.age_ms);
-    output::list(&app.style, &NODES, &rows_with_latency(&answer.items, app).await, None)?;
+    let rows = rows_with_latency(&answer.items, app).await;
+    output::list(&app.style, &NODES, &rows, None)?;
     Ok(Exit::Ok)
 }
 
 async fn hide(node: NodeId, app: &App) -> anyhow::Result<Exit> {
-    let hide =
-        |client: Client, request| async move { client.operations().hide_node(request).await };
+    let hide = rpc!(operations.hide_node);
     app.query("HideNode", v1::HideNodeRequest { node: node.0, dry_run: app.dry_run }, hide).await?;
     app.print_change(
         &format!("hide {node}"),

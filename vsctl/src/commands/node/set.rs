@@ -2,11 +2,12 @@
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use vs_client::{connect::Client, json::cluster::NodeRow};
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
 };
+use vs_json::cluster::NodeRow;
 use vs_wire::v1::{self, NodeChange};
 
 use super::drain::REBALANCE_HINT;
@@ -51,21 +52,21 @@ pub(crate) struct SetArgs {
     reason = "checked to be in range"
 )]
 pub(crate) fn parse_weight(text: &str) -> Result<u32, String> {
-    let milli = text
-        .parse::<f64>()
-        .ok()
-        .filter(|weight| (0.0..=WEIGHT_MAX).contains(weight))
-        .map(|w| w * MILLI);
-    match milli {
-        Some(milli) if milli >= 0.5 && (milli - milli.round()).abs() < 1e-6 => {
-            Ok(milli.round() as u32)
-        }
-        _ => {
-            Err(format!("a weight is 0.001 to {WEIGHT_MAX} with at most three decimals, as in 0.5"))
-        }
+    let invalid =
+        || format!("a weight is 0.001 to {WEIGHT_MAX} with at most three decimals, as in 0.5");
+    let weight: f64 = text.parse().map_err(|_| invalid())?;
+    if !(0.0..=WEIGHT_MAX).contains(&weight) {
+        return Err(invalid());
     }
+
+    // Most decimals have no exact binary form, so the product is only close to a whole number.
+    let milli = weight * MILLI;
+    let rounded = milli.round();
+    let is_whole = (milli - rounded).abs() < 1e-6;
+    if is_whole && rounded >= 1.0 { Ok(rounded as u32) } else { Err(invalid()) }
 }
 
+/// Runs `vsctl node set`.
 pub(crate) async fn set(args: SetArgs, app: &App) -> anyhow::Result<Exit> {
     let schema = if app.dry_run { &REBALANCE_PLAN } else { &NODES };
     schema.check(&app.style)?;
@@ -74,15 +75,19 @@ pub(crate) async fn set(args: SetArgs, app: &App) -> anyhow::Result<Exit> {
             .hint(format!("say what to change: `vsctl node set {} --weight 0.5`", args.node))
             .into());
     }
-    let (node, zone, weight_milli) = (args.node.0, args.zone, args.weight);
+
+    let node = args.node.0;
+    let zone = args.zone;
+    let weight_milli = args.weight;
     let change = NodeChange { node, zone: zone.clone(), weight_milli, ..NodeChange::default() };
     let request = v1::SetNodeRequest { node, zone, weight_milli, dry_run: app.dry_run };
-    let set = |client: Client, request| async move { client.admin().set_node(request).await };
+    let set = rpc!(admin.set_node);
     let answer = app.mutate("SetNode", request, set).await?;
     if app.dry_run {
         RebalancePlan::fetch(vec![change], app).await?.announce(app)?;
         return Ok(Exit::Ok);
     }
+
     let row = NodeRow::new(&answer.node.unwrap_or_default(), None);
     output::item(&app.style, &NODES, &row, |row, _| {
         let shown =

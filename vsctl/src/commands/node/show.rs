@@ -6,15 +6,16 @@ use clap::Args;
 use clap_complete::ArgValueCompleter;
 use futures::future::join_all;
 use serde_json::Value;
-use vs_client::{connect::chunk::ChunkClient, json::cluster::MemberRow};
+use vs_client::connect::chunk::ChunkClient;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
     unit::human_duration,
 };
+use vs_json::cluster::MemberRow;
 use vs_wire::v1;
 
-use super::find::{PING_TIMEOUT, fetch_nodes, find_node, rows_with_latency};
+use super::find::{PING_TIMEOUT, fetch_nodes, find_member, find_node, rows_with_latency};
 use crate::{
     app::App,
     completion,
@@ -59,21 +60,20 @@ pub(crate) struct PingArgs {
     nodes: Vec<NodeId>,
 }
 
+/// Runs `vsctl node show`.
 pub(crate) async fn show(args: &ShowArgs, app: &App) -> anyhow::Result<Exit> {
     NODE_DETAIL.check(&app.style)?;
     let answer = app.status().await?;
     app.print_staleness(answer.age_ms);
+
     let info = find_node(&answer.nodes, args.node)?;
     let cluster = answer.cluster.unwrap_or_default();
     let member = cluster.members.iter().find(|member| member.id == info.id);
     let member = member.map(|member| MemberRow::new(member, cluster.leader));
     let latency_ms = rows_with_latency(std::slice::from_ref(info), app).await[0].latency_ms;
-    output::item(
-        &app.style,
-        &NODE_DETAIL,
-        &NodeDetailRow::new(info, latency_ms, member),
-        render_text,
-    )?;
+
+    let row = NodeDetailRow::new(info, latency_ms, member);
+    output::item(&app.style, &NODE_DETAIL, &row, render_text)?;
     Ok(Exit::Ok)
 }
 
@@ -81,6 +81,7 @@ fn render_text(node: &Value, style: &Style) -> String {
     let heard = node["heard_ms"].as_u64().map(Duration::from_millis);
     let heard =
         heard.map_or_else(|| "never".to_owned(), |ago| format!("{} ago", human_duration(ago)));
+
     let mut lines = vec![
         format!("{}  {}  {}", text(node, "id"), text(node, "addr"), text(node, "state")),
         format!("  roles     {}", comma_separated(node, "roles")),
@@ -93,32 +94,42 @@ fn render_text(node: &Value, style: &Style) -> String {
         format!("  joined    {}", human::when_of(node, "joined_at", style)),
         format!("  last seen {heard}"),
     ];
+
     let member = &node["member"];
     if !member.is_null() {
         let raft_role = if node["voter"] == true { "voter" } else { "learner" };
-        let (state, term) = (text(member, "state"), text(member, "term"));
-        let (last, applied) = (text(member, "last"), text(member, "applied"));
+        let state = text(member, "state");
+        let term = text(member, "term");
+        let last = text(member, "last");
+        let applied = text(member, "applied");
         let lag = text(member, "lag");
-        lines.push(format!("  metadata  {raft_role}, {state}, term {term}, last {last}, applied {applied}, lag {lag}"));
+        lines.push(format!(
+            "  metadata  {raft_role}, {state}, term {term}, last {last}, applied {applied}, lag \
+             {lag}"
+        ));
     }
     lines.join("\n") + "\n"
 }
 
+/// Runs `vsctl node ping`.
 pub(crate) async fn ping(args: &PingArgs, app: &App) -> anyhow::Result<Exit> {
     PINGS.check(&app.style)?;
     let nodes = fetch_nodes(app).await?;
     let asked: Vec<&v1::NodeInfo> = match args.nodes.as_slice() {
-        [] => nodes.iter().filter(|info| info.state != "out").collect(),
-        ids => ids.iter().map(|id| find_node(&nodes, *id)).collect::<Result<_, _>>()?,
+        [] => nodes.iter().filter(|info| !info.is_removed()).collect(),
+        ids => ids.iter().map(|id| find_member(&nodes, *id)).collect::<Result<_, _>>()?,
     };
+
     let chunks = ChunkClient::new();
     let limit = PING_TIMEOUT.min(app.call_timeout() / 2);
     let rows = join_all(asked.iter().map(|info| measure_round_trips(info, &chunks, limit))).await;
     output::list(&app.style, &PINGS, &rows, None)?;
+
     let missing: Vec<_> = rows.iter().filter(|row| row.answered < row.sent).collect();
     if missing.is_empty() {
         return Ok(Exit::Ok);
     }
+
     let is_unreachable = rows.iter().all(|row| row.answered == 0);
     let code = if is_unreachable { ErrorCode::Unreachable } else { ErrorCode::Partial };
     let what = format!("{} of {} nodes did not answer every ping", missing.len(), rows.len());
@@ -135,11 +146,14 @@ async fn measure_round_trips(
     chunks: &ChunkClient,
     limit: Duration,
 ) -> PingRow {
-    // opens the connection, so that the others measure a round trip alone, as players see it
+    // The first ping opens the connection, so that the others measure only a round trip, as players
+    // see it.
     if let Err(error) = chunks.ping(&info.addr, limit).await {
         return PingRow::new(info, PINGS_EACH, &[], Some(error.to_string()));
     }
-    let (mut trips, mut why) = (Vec::new(), None);
+
+    let mut trips = Vec::new();
+    let mut why = None;
     for _ in 0..PINGS_EACH {
         match chunks.ping(&info.addr, limit).await {
             Ok(trip) => trips.push(trip),

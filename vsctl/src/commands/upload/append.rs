@@ -1,4 +1,4 @@
-//! The sending half of an `Append` call, and what notices that it stalls.
+//! The sending half of an `Append` call, and a watchdog that notices when it stalls.
 
 use std::{
     sync::{
@@ -12,34 +12,38 @@ use tokio::sync::mpsc;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 
-use super::{limits::RateLimiter, source::Pieces};
+use super::{limits::RateLimiter, source::Blocks};
 
 /// How long a stream may move no data before it is replaced.
 const STALL_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long the sending task may take to end after the server has ended the stream.
 const SENDER_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Sends pieces at the limited rate.
-pub(super) async fn send_pieces(
-    mut pieces: Pieces,
+/// Queues the blocks as requests at the limited rate, and keeps their end offset in `sent`.
+pub(super) async fn send_blocks(
+    mut blocks: Blocks,
     queue: mpsc::Sender<v1::AppendRequest>,
     upload: String,
     limiter: RateLimiter,
     sent: Arc<AtomicU64>,
 ) -> Result<SendResult, Failure> {
+    // Only the first request names the session.
     let mut upload = Some(upload);
-    while let Some(piece) = pieces.recv().await {
-        let piece = piece?;
-        limiter.acquire(piece.data.len()).await;
-        let end = piece.offset + piece.data.len() as u64;
+    while let Some(block) = blocks.recv().await {
+        let block = block?;
+        limiter.acquire(block.data.len()).await;
+
+        let end = block.offset + block.data.len() as u64;
         let upload = upload.take().unwrap_or_default();
-        let request = v1::AppendRequest { upload, offset: piece.offset, data: piece.data };
+        let request = v1::AppendRequest { upload, offset: block.offset, data: block.data };
         if queue.send(request).await.is_err() {
             return Ok(SendResult::Part);
         }
         sent.store(end, Ordering::Relaxed);
     }
-    // the server answers only after a message that names the session
+
+    // The server answers only after a request that names the session, so one is sent even if there
+    // were no bytes left. If the stream is closed, the receiving half reports that.
     if let Some(upload) = upload {
         let request = v1::AppendRequest {
             upload,
@@ -51,7 +55,8 @@ pub(super) async fn send_pieces(
     Ok(SendResult::All)
 }
 
-/// Whether all pieces were sent. The server may end the stream while standard input is quiet, before its end.
+/// Whether all blocks were sent. The server may end the stream while standard input is quiet,
+/// before its end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SendResult {
     All,
@@ -92,23 +97,28 @@ impl<'a> Watchdog<'a> {
         Self { sent, last_sent: sent.load(Ordering::Relaxed), last_progress: Instant::now() }
     }
 
+    /// Notes progress, such as an acknowledgement.
     pub(super) fn reset(&mut self) {
         self.last_progress = Instant::now();
     }
 
+    /// Sleeps until the next `check` is due.
     pub(super) async fn tick(&self) {
         tokio::time::sleep(STALL_TIMEOUT / 8).await;
     }
 
+    /// Fails if bytes are unacknowledged and nothing has moved for [`STALL_TIMEOUT`].
     pub(super) fn check(&mut self, durable: u64) -> Result<(), Failure> {
         let sent = self.sent.load(Ordering::Relaxed);
         if sent != self.last_sent || sent <= durable {
             self.last_sent = sent;
             self.reset();
         }
+
         if self.last_progress.elapsed() < STALL_TIMEOUT {
             return Ok(());
         }
+
         let waited = vs_core::unit::human_duration(STALL_TIMEOUT);
         Err(Failure::new(
             ErrorCode::Unreachable,

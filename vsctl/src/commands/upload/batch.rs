@@ -50,24 +50,13 @@ pub(crate) fn print_upload_plan(
     options: &VideoOptions,
     app: &App,
 ) -> anyhow::Result<Exit> {
-    let (mut failures, mut planned) = (Vec::new(), 0);
+    let mut failures = Vec::new();
+    let mut planned = 0;
     for input in inputs {
-        let described = input.map_err(|(_, failure)| failure).and_then(|input| match &input {
-            Input::File(path, sidecars) => {
-                let size = human_bytes(FileSource::open(path)?.version.size);
-                let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-                let with: String = sidecars
-                    .iter()
-                    .map(|sidecar| format!(", with {}", sidecar.path.display()))
-                    .collect();
-                Ok(format!(
-                    "{} ({size}) as {}{with}",
-                    input.name(),
-                    options.for_file(path, &[]).title_of(&name)
-                ))
-            }
-            Input::Stdin => Ok(format!("standard input as {}", options.title_of("stdin"))),
-        });
+        let described = match input {
+            Ok(input) => describe_input(&input, options),
+            Err((_, failure)) => Err(failure),
+        };
         match described {
             Ok(text) => {
                 app.print_plan(&format!(
@@ -80,15 +69,31 @@ pub(crate) fn print_upload_plan(
             Err(failure) => failures.push(failure),
         }
     }
+
     exit_for_batch(failures, planned, app)
 }
 
+/// An input in the words of the plan: its size, its title and the files that go with it.
+fn describe_input(input: &Input, options: &VideoOptions) -> Result<String, Failure> {
+    let Input::File(path, sidecars) = input else {
+        return Ok(format!("standard input as {}", options.title_of("stdin")));
+    };
+
+    let size = human_bytes(FileSource::open(path)?.version.size);
+    let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    let title = options.for_file(path, &[]).title_of(&name);
+    let with: String =
+        sidecars.iter().map(|sidecar| format!(", with {}", sidecar.path.display())).collect();
+    Ok(format!("{} ({size}) as {title}{with}", input.name()))
+}
+
+/// How one command uploads its files.
 pub(crate) struct Batch {
     pub(crate) transfer: TransferOptions,
     pub(crate) jobs: usize,
     pub(crate) continue_on_error: bool,
     pub(crate) id_file: Option<Mutex<File>>,
-    /// Files in the folders that are no videos.
+    /// How many files in the folders are not videos.
     pub(crate) other_files: usize,
 }
 
@@ -98,18 +103,21 @@ struct BatchResult {
     done: usize,
     first_failure: Option<Failure>,
     failed: usize,
-    /// Done without a change, because the library had them.
+    /// How many of those that are done changed nothing, because the library had them already.
     known: usize,
     /// A line for each file that was not simply uploaded.
     notes: String,
+    /// The resume records of the files that are uploaded.
     records: Vec<PathBuf>,
-    /// Whether a file failed for a reason that may pass.
+    /// Whether a file failed for a reason that may be temporary.
     is_worth_resuming: bool,
 }
 
 impl Batch {
+    /// Uploads the inputs, `jobs` at a time, and reports each as it ends.
     pub(crate) async fn run(&self, inputs: Vec<InputResult>, app: &App) -> anyhow::Result<Exit> {
         self.check_same_cluster(&inputs, app)?;
+
         let reporter = app.progress_reporter();
         let total = inputs.len();
         let stop = AtomicBool::new(false);
@@ -129,6 +137,7 @@ impl Batch {
             Some(outcome)
         };
         let mut outcomes = stream::iter(inputs).map(upload).buffer_unordered(self.jobs);
+
         let mut result = BatchResult::default();
         let again = command_line_without("--no-resume");
         let note_progress = |result: &BatchResult| {
@@ -148,9 +157,12 @@ impl Batch {
         }
         drop(outcomes);
         drop(reporter);
+
+        // While a file may still be resumed, the records tell the next run which ones are done.
         if result.rows.len() == total && !result.is_worth_resuming {
             delete_finished(&result.records);
         }
+
         if is_written_at_the_end(app) {
             output::list(&app.style, &UPLOAD_OUTCOMES, &result.rows, None)?;
         }
@@ -160,11 +172,13 @@ impl Batch {
         self.exit_code(result, total)
     }
 
-    /// Refuses to take an interrupted upload to another cluster at the same address, unless it is to start over.
+    /// Refuses to continue an interrupted upload in another cluster at the same address. If the
+    /// upload is to start over, its old record is deleted instead.
     fn check_same_cluster(&self, inputs: &[InputResult], app: &App) -> Result<(), Failure> {
         let (Ok(dir), Ok(now)) = (config_file::state_dir(), self.transfer.cluster.parse()) else {
             return Ok(());
         };
+
         let path = |input: &Input| {
             if let Input::File(path, _) = input { path.canonicalize().ok() } else { None }
         };
@@ -179,15 +193,21 @@ impl Batch {
                     ErrorCode::OtherCluster,
                     "another library answers than the one that this upload began in",
                 )
-                .because(format!("it began in cluster {cluster}; was the node started with an empty data directory?"))
-                .hint(format!("to upload into the new one: `{} --no-resume`", command_line_without("--no-resume"))));
+                .because(format!(
+                    "it began in cluster {cluster}; was the node started with an empty data \
+                     directory?"
+                ))
+                .hint(format!(
+                    "to upload into the new one: `{} --no-resume`",
+                    command_line_without("--no-resume")
+                )));
             }
             let _ = fs::remove_file(file);
         }
         Ok(())
     }
 
-    /// How many files ended how, and each that was not simply uploaded.
+    /// Counts the files by outcome, and lists each that was not simply uploaded.
     fn summary(&self, result: &BatchResult, total: usize) -> String {
         let counts = [
             (result.known, "already in the library"),
@@ -195,18 +215,18 @@ impl Batch {
             (total - result.rows.len(), "left"),
         ];
         let mut text = format!("{} uploaded", result.done - result.known);
-        text.extend(
-            counts
-                .iter()
-                .filter(|(count, _)| *count > 0)
-                .map(|(count, what)| format!(", {count} {what}")),
-        );
+        for (count, what) in counts {
+            if count > 0 {
+                text += &format!(", {count} {what}");
+            }
+        }
         if self.other_files > 0 {
             text += &format!(", {} skipped", counted(self.other_files, "other file"));
         }
-        if let sidecars @ 1.. =
-            result.rows.iter().flat_map(|row| &row.sidecars).collect::<HashSet<_>>().len()
-        {
+
+        let sidecars =
+            result.rows.iter().flat_map(|row| &row.sidecars).collect::<HashSet<_>>().len();
+        if sidecars > 0 {
             text += &format!(" ({sidecars} kept as subtitles or posters)");
         }
         text + &result.notes
@@ -223,6 +243,7 @@ impl Batch {
                 Failure::new(ErrorCode::LocalFile, "cannot write the id file").because(error)
             })?;
         }
+
         if let Some(failure) = &outcome.failure {
             let mut failure = failure.clone();
             if total > 1 && !failure.what.contains(&outcome.path) {
@@ -230,18 +251,24 @@ impl Batch {
             }
             print_failure(&failure, app.connection.color.value);
         }
+
         for warning in &row.warnings {
             app.print_message(&sanitize(&format!("! {}: {warning}", row.path)));
         }
+        for notice in &row.notices {
+            app.print_message(&sanitize(&format!("note: {notice}")));
+        }
         let redundancy = self.transfer.options.redundancy;
-        if let Some(id) =
-            row.video_id.as_ref().filter(|_| row.deduplicated && redundancy != Redundancy::Auto)
+        if row.deduplicated
+            && redundancy != Redundancy::Auto
+            && let Some(id) = &row.video_id
         {
             let change = format!("vsctl redundancy set {} {redundancy}", short_id(id));
             app.print_message(&format!(
                 "! {DUPLICATE}, and their scheme stays; for all videos with them: {change}"
             ));
         }
+
         match app.style.format {
             OutputFormat::Jsonl => output::append(&app.style, &UPLOAD_OUTCOMES, &[row]),
             OutputFormat::Name if outcome.failure.is_none() => {
@@ -264,9 +291,10 @@ impl Batch {
     fn exit_code(&self, result: BatchResult, total: usize) -> anyhow::Result<Exit> {
         let Some(first) = result.first_failure else { return Ok(Exit::Ok) };
         if result.done == 0 {
-            // each failure was reported already
+            // Each failure was reported already.
             return Ok(first.code.exit_status());
         }
+
         let mut failure = Failure::new(
             ErrorCode::Partial,
             format!("{} of {total} files were uploaded", result.done),
@@ -291,17 +319,17 @@ impl BatchResult {
             .duplicate_note()
             .filter(|_| !row.restored && !outcome.is_new_video && row.error.is_none());
         self.known += usize::from(known.is_some());
+
         for (label, notes) in [
             ("known  ", known.as_slice()),
             ("warning", &row.warnings),
             ("failed ", row.error.as_slice()),
         ] {
-            self.notes.extend(
-                notes.iter().map(|note| {
-                    format!("\n  {label}  {}: {}", sanitize(&row.path), sanitize(note))
-                }),
-            );
+            for note in notes {
+                self.notes += &format!("\n  {label}  {}: {}", sanitize(&row.path), sanitize(note));
+            }
         }
+
         self.rows.push(row);
         self.records.extend(outcome.record);
         match outcome.failure {

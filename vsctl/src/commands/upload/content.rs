@@ -1,20 +1,24 @@
-//! Tells by its first bytes whether a file in a folder is a video or sound.
+//! Tells by its first bytes whether a file in a folder is video or audio.
 
 use std::{fs::File, io::Read, path::Path};
 
 use infer::MatcherType;
 
 const HEAD_BYTES: u64 = 4096;
-/// Unknown content with one of these extensions is a damaged video, or one that only the server recognises.
-const MEDIA_EXTENSIONS: &str = "3g2 3gp aac ac3 asf avi divx dv eac3 f4v flac flv m2t m2ts m2v m4a m4b m4v mka mkv mov \
-    mp2 mp3 mp4 mpeg mpg mts mxf oga ogg ogm ogv opus qt rm rmvb tod ts vob vro wav webm wma wmv wtv";
+/// Unknown content with one of these extensions is a damaged video, or one that only the server
+/// recognises.
+const MEDIA_EXTENSIONS: &str = "3g2 3gp aac ac3 asf avi divx dv eac3 f4v flac flv m2t m2ts m2v \
+                                m4a m4b m4v mka mkv mov mp2 mp3 mp4 mpeg mpg mts mxf oga ogg ogm \
+                                ogv opus qt rm rmvb tod ts vob vro wav webm wma wmv wtv";
 /// Packets of MPEG-TS: as broadcast, on Blu-rays, and with parity.
 const PACKET_BYTES: [usize; 3] = [188, 192, 204];
 
+/// Empty if the path has no extension.
 pub(super) fn lowercase_extension(path: &Path) -> String {
     path.extension().unwrap_or_default().to_string_lossy().to_ascii_lowercase()
 }
 
+/// Whether a lower-case extension is one of video or audio files.
 pub(super) fn is_media_extension(extension: &str) -> bool {
     MEDIA_EXTENSIONS.split(' ').any(|known| known == extension)
 }
@@ -22,28 +26,29 @@ pub(super) fn is_media_extension(extension: &str) -> bool {
 /// Whether to upload the file. One that cannot be read is tried, so that its error is reported.
 pub(super) fn is_media(path: &Path) -> bool {
     let mut head = Vec::new();
-    File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head)).is_err()
-        || starts_like_media(&head, &lowercase_extension(path))
+    let read = File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head));
+    read.is_err() || starts_like_media(&head, &lowercase_extension(path))
 }
 
 fn starts_like_media(head: &[u8], extension: &str) -> bool {
     let has_media_name = is_media_extension(extension);
-    // the subtitles of a DVD have the container of its film
+    // The subtitles of a DVD use the same container as its video.
     if extension == "sub" {
         return false;
     }
     if is_text(head) {
-        // a download that went wrong, unless programs have that extension too
+        // Text with the name of a video is a failed download, unless it may be TypeScript.
         return has_media_name && !["ts", "mts"].contains(&extension);
     }
     if is_transport_stream(head) {
         return true;
     }
+
     match infer::get(head).map(|known| (known.matcher_type(), known.extension())) {
-        // sound that the server does not open
+        // The server does not open these audio formats.
         Some((_, "midi" | "aiff" | "amr" | "ape" | "dsf")) => false,
         Some((MatcherType::Video | MatcherType::Audio, _)) => true,
-        // a short signature may be chance
+        // A short signature of another format may match by chance.
         Some(_) => has_media_name && !infer::image::is_jpeg(head) && !infer::image::is_png(head),
         None => has_media_name || has_other_signature(head),
     }
@@ -54,7 +59,7 @@ fn is_text(head: &[u8]) -> bool {
     head.iter().all(is_printable) || encoding_rs::Encoding::for_bom(head).is_some()
 }
 
-/// A recording may start inside a packet.
+/// Looks for 16 MPEG-TS packets in a row at any offset, since a recording may start inside one.
 fn is_transport_stream(head: &[u8]) -> bool {
     let is_packet_at =
         |at: usize| matches!(head.get(at..), Some([0x47, next, ..]) if *next != 0x47);
@@ -63,10 +68,10 @@ fn is_transport_stream(head: &[u8]) -> bool {
         .any(|bytes| (0..bytes).any(|start| (0..16).all(|nth| is_packet_at(start + nth * bytes))))
 }
 
-/// Containers of the server that `infer` knows only in part.
+/// Containers that the server opens and that `infer` knows only in part.
 fn has_other_signature(head: &[u8]) -> bool {
     match head {
-        // raw photos of Canon, and sequences of images
+        // MP4, except for Canon's raw photos and for sequences of images.
         [_, _, _, _, b'f', b't', b'y', b'p', brand @ ..] => {
             ![b"crx", b"mif", b"msf", b"hei"].iter().any(|photo| brand.starts_with(*photo))
         }

@@ -1,6 +1,8 @@
-//! Finds the files to upload: those that were named, those in a list, and with `-r` the videos in folders.
+//! Finds the files to upload: those that were named, those in a list, and with `-r` the videos in
+//! folders.
 
 use std::{
+    collections::{HashSet, VecDeque},
     ffi::OsString,
     fs,
     io::{self, Read},
@@ -15,9 +17,9 @@ use vs_core::{
 };
 
 use super::{
-    content::is_media,
+    content::{is_media, lowercase_extension},
     dvd,
-    sidecars::{SidecarFile, SidecarFinder},
+    sidecars::find::{SidecarFile, SidecarFinder, is_text_subtitles},
 };
 use crate::output::human::shell_quote_path;
 
@@ -38,6 +40,12 @@ const SYSTEM_FOLDERS: [&str; 11] = [
     "__macosx",
 ];
 
+/// The small copies that cameras make for their own screens.
+const PREVIEW_EXTENSIONS: [&str; 3] = ["lrv", "lrf", "thm"];
+/// The index of VobSub, and PGS.
+const BITMAP_SUBTITLE_EXTENSIONS: [&str; 2] = ["idx", "sup"];
+
+/// Where the bytes of one upload come from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Input {
     /// A file or the folder of a DVD, with the subtitles and the poster beside it.
@@ -63,8 +71,8 @@ pub(crate) struct FolderOptions {
     pub(crate) exclude: Vec<FilePattern>,
 }
 
-/// A pattern of `--include` or `--exclude`, such as `*.mp4` or `series/**/?1.mkv`. With a `/` it must match the path below the
-/// folder, otherwise the name of the file.
+/// A pattern of `--include` or `--exclude`, such as `*.mp4` or `series/**/?1.mkv`. With a `/` it
+/// must match the path below the folder, otherwise the name of the file.
 #[derive(Clone, Debug)]
 pub(crate) struct FilePattern {
     matcher: GlobMatcher,
@@ -72,8 +80,9 @@ pub(crate) struct FilePattern {
 }
 
 impl FilePattern {
+    /// Compiles a pattern in which only `*`, `**` and `?` are special.
     pub(crate) fn parse(text: &str) -> Result<Self, globset::Error> {
-        // brackets and braces are common in names of videos, so they have no special meaning
+        // Brackets and braces are common in names of videos, so they have no special meaning.
         let literal = |c: char| if "[]{}".contains(c) { format!("[{c}]") } else { c.to_string() };
         let glob: String = text.trim_start_matches('/').chars().map(literal).collect();
         let glob =
@@ -89,15 +98,19 @@ impl FilePattern {
     }
 }
 
-/// An input, or a name that is none and why.
+/// An input, or a name that cannot be uploaded and the reason.
 pub(crate) type InputResult = Result<Input, (String, Failure)>;
 
+/// The result of [`collect_inputs`].
 #[derive(Debug, Default)]
 pub(crate) struct FoundFiles {
     pub(crate) inputs: Vec<InputResult>,
-    /// Files in folders that are no videos, or are hidden. Of a hidden folder only the top level is counted.
+    /// How many files in folders are not videos, or are hidden. Of a hidden folder only the top
+    /// level is counted.
     pub(crate) others: usize,
     pub(crate) warnings: Vec<String>,
+    /// The text subtitles among the other files.
+    subtitles: Vec<PathBuf>,
 }
 
 /// All inputs in the order of the command line; those in folders are sorted by name.
@@ -123,6 +136,7 @@ pub(crate) fn collect_inputs(
             found.inputs.push(Err((shown, failure)));
         }
     }
+
     if found.inputs.iter().filter(|found| matches!(found, Ok(Input::Stdin))).count() > 1 {
         return Err(Failure::new(ErrorCode::Invalid, "standard input can be uploaded once only"));
     }
@@ -133,18 +147,30 @@ pub(crate) fn collect_inputs(
         );
         return Err(Failure::new(ErrorCode::NotFound, "no file to upload").because(why));
     }
+
     let mut finder = SidecarFinder::default();
+    let mut taken = HashSet::new();
     for input in found.inputs.iter_mut().flatten() {
         if let Input::File(path, sidecars) = input {
             let root = paths.iter().find(|root| path.starts_with(root)).unwrap_or(path);
             *sidecars = finder.find(path);
+            taken.extend(sidecars.iter().map(|sidecar| sidecar.path.clone()));
             sidecars.retain(|sidecar| !matches_any(&options.exclude, root, &sidecar.path));
         }
+    }
+    found.warnings.extend(finder.warnings);
+
+    for path in found.subtitles.iter().filter(|path| !taken.contains(*path)) {
+        found.warnings.push(sanitize(&format!(
+            "{} belongs to no video; to add it to one: vsctl track add ID {}",
+            path.display(),
+            shell_quote_path(path)
+        )));
     }
     Ok(found)
 }
 
-/// Reads a list with a path a line.
+/// Reads the list of `--files-from`, which has one path on each line.
 fn read_list(path: &Path) -> Result<Vec<PathBuf>, Failure> {
     let fail = |error: io::Error| {
         let code = if error.kind() == io::ErrorKind::NotFound {
@@ -154,6 +180,7 @@ fn read_list(path: &Path) -> Result<Vec<PathBuf>, Failure> {
         };
         Failure::new(code, format!("cannot read {}", path.display())).because(error)
     };
+
     let mut bytes = Vec::new();
     let read = if path.as_os_str() == "-" {
         io::stdin().lock().take(LIST_BYTES_MAX).read_to_end(&mut bytes)
@@ -164,7 +191,8 @@ fn read_list(path: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(paths_in_list(&bytes))
 }
 
-/// One path for each line, also as editors on Windows save them: with a byte order mark, CR LF, or in UTF-16.
+/// One path for each line, also as editors on Windows save them: with a byte order mark, CR LF, or
+/// in UTF-16.
 fn paths_in_list(bytes: &[u8]) -> Vec<PathBuf> {
     let utf16 = |rest: &[u8], unit: fn([u8; 2]) -> u16| {
         String::from_utf16_lossy(&rest.as_chunks().0.iter().copied().map(unit).collect::<Vec<_>>())
@@ -175,10 +203,11 @@ fn paths_in_list(bytes: &[u8]) -> Vec<PathBuf> {
         [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
         [0xef, 0xbb, 0xbf, rest @ ..] | rest => rest.to_vec(),
     };
+
     let lines =
         bytes.split(|byte| *byte == b'\n').map(|line| line.strip_suffix(b"\r").unwrap_or(line));
     let path = |line: &[u8]| PathBuf::from(OsString::from_vec(line.to_vec()));
-    // spaces at the end belong to the name only if there is such a file
+    // Spaces at the end belong to the name only if there is such a file.
     let trimmed =
         |line: &[u8]| path(if path(line).exists() { line } else { line.trim_ascii_end() });
     lines.map(trimmed).filter(|path| !path.as_os_str().is_empty()).collect()
@@ -189,19 +218,43 @@ impl FoundFiles {
         self.inputs.push(Ok(Input::File(path, Vec::new())));
     }
 
-    /// Returns whether the folder holds a DVD whose film is selected.
+    fn warn_left_out(&mut self, path: &Path, why: &str) {
+        self.warnings.push(sanitize(&format!("{} is left out: {why}", path.display())));
+    }
+
+    fn add_unlistable(&mut self, folder: &Path, error: io::Error) {
+        let shown = folder.display().to_string();
+        let failure =
+            Failure::new(ErrorCode::LocalFile, format!("cannot list {shown}")).because(error);
+        self.inputs.push(Err((shown, failure)));
+    }
+
+    /// Adds the main title of a DVD, or a failure if the folder cannot be listed. Returns false if
+    /// it has added nothing: the folder holds no DVD, or that is not selected.
     fn add_dvd(&mut self, folder: &Path, is_selected: impl Fn(&PathBuf) -> bool) -> bool {
-        let sets = dvd::title_sets(folder);
-        let Some((film, extras)) =
-            sets.split_first().filter(|(film, _)| film.iter().all(is_selected))
+        let sets = match dvd::title_sets(folder) {
+            Ok(sets) => sets,
+            Err(error) => {
+                self.add_unlistable(folder, error);
+                return true;
+            }
+        };
+        let Some((main_title, extras)) =
+            sets.split_first().filter(|(main_title, _)| main_title.iter().all(is_selected))
         else {
             return false;
         };
+
         self.add(folder.to_owned());
-        self.warnings.extend(
-            dvd::missing_part(film)
-                .map(|part| sanitize(&format!("{} lacks {part}", folder.display()))),
-        );
+        if let Some(part) = dvd::missing_part(main_title) {
+            self.warnings.push(sanitize(&format!("{} lacks {part}", folder.display())));
+        }
+        if dvd::is_cut_off(main_title) {
+            let folder = folder.display();
+            self.warnings.push(sanitize(&format!(
+                "{folder} is cut off: its video files end before their index does"
+            )));
+        }
         for parts in extras {
             let parts: Vec<_> = parts.iter().map(|part| shell_quote_path(part)).collect();
             self.warnings.push(sanitize(&format!(
@@ -212,65 +265,135 @@ impl FoundFiles {
         true
     }
 
-    /// Adds the videos of a folder and its subfolders, without hidden ones and linked folders.
+    /// Adds the videos of a folder and its subfolders, without hidden ones. Each folder is read
+    /// once, however many links lead to it.
     fn add_tree(&mut self, root: &Path, options: &FolderOptions) {
         let is_selected = |file: &PathBuf| {
             (options.include.is_empty() || matches_any(&options.include, root, file))
                 && !matches_any(&options.exclude, root, file)
         };
+
+        let mut visited = HashSet::new();
         let mut folders = vec![root.to_owned()];
-        while let Some(folder) = folders.pop() {
-            match entries(&folder) {
-                listed if folder != root && is_hidden(&folder) => {
-                    self.others += listed
-                        .map_or(0, |(files, _)| files.into_iter().filter(is_selected).count());
-                }
-                Ok((files, subfolders)) => {
-                    let is_dvd = self.add_dvd(&folder, is_selected);
-                    for file in files
-                        .into_iter()
-                        .filter(|file| is_selected(file) && !(is_dvd && dvd::is_disc_file(file)))
-                    {
-                        if !is_hidden(&file) && is_media(&file) {
-                            self.add(file)
-                        } else {
-                            self.others += 1
-                        }
-                    }
-                    folders.extend(subfolders.into_iter().rev());
-                }
+        let mut links = VecDeque::new();
+        // Links come last, so that a folder that has a place of its own is found there.
+        while let Some(folder) = folders.pop().or_else(|| links.pop_front()) {
+            if folder != root && is_hidden(&folder) {
+                let files = entries(&folder).map(|entries| entries.files).unwrap_or_default();
+                self.others += files.into_iter().filter(is_selected).count();
+                continue;
+            }
+            if let Some(why) =
+                reason_to_skip(&folder, Some(root).filter(|root| *root != folder), &mut visited)
+            {
+                self.warn_left_out(&folder, &why);
+                continue;
+            }
+
+            let entries = match entries(&folder) {
+                Ok(entries) => entries,
                 Err(error) => {
-                    let shown = folder.display().to_string();
-                    let failure =
-                        Failure::new(ErrorCode::LocalFile, format!("cannot list {shown}"))
-                            .because(error);
-                    self.inputs.push(Err((shown, failure)));
+                    self.add_unlistable(&folder, error);
+                    continue;
+                }
+            };
+            let is_dvd = self.add_dvd(&folder, is_selected);
+            for file in entries.files.into_iter().filter(is_selected) {
+                if !(is_dvd && dvd::is_disc_file(&file)) {
+                    self.add_found(file, &mut visited);
                 }
             }
+
+            // Reversed, so that the stack yields them in the order of their names.
+            folders.extend(entries.folders.into_iter().rev());
+            links.extend(entries.other_links);
         }
+    }
+
+    /// Adds a file of a folder if it is a video, and counts it otherwise.
+    fn add_found(&mut self, file: PathBuf, visited: &mut HashSet<PathBuf>) {
+        let extension = lowercase_extension(&file);
+        let is_skipped = is_hidden(&file) || PREVIEW_EXTENSIONS.contains(&extension.as_str());
+        if !is_skipped && is_media(&file) {
+            match reason_to_skip(&file, None, visited) {
+                Some(why) => self.warn_left_out(&file, &why),
+                None => self.add(file),
+            }
+            return;
+        }
+
+        self.others += 1;
+        if !is_skipped && is_text_subtitles(&file) {
+            self.subtitles.push(file);
+        } else if !is_skipped && BITMAP_SUBTITLE_EXTENSIONS.contains(&extension.as_str()) {
+            let file = file.display();
+            self.warnings.push(sanitize(&format!(
+                "{file} is not stored: only files with text subtitles are"
+            )));
+        }
+    }
+}
+
+/// Why a file, a folder or a link is not read. Otherwise it is noted as `visited`. A link must not
+/// lead to a folder that contains `root`.
+fn reason_to_skip(
+    path: &Path,
+    root: Option<&Path>,
+    visited: &mut HashSet<PathBuf>,
+) -> Option<String> {
+    let target = match path.canonicalize() {
+        Ok(target) => target,
+        Err(error) if path.is_symlink() => {
+            return Some(format!("the link cannot be followed: {error}"));
+        }
+        // Reading it fails too, and reports that.
+        Err(_) => return None,
+    };
+
+    let root = root.and_then(|root| root.canonicalize().ok());
+    if root.is_some_and(|root| root.starts_with(&target)) {
+        Some("the link leads back to the folder that is uploaded, or above it".to_owned())
+    } else if !visited.insert(target) {
+        Some("it was found under another name".to_owned())
+    } else {
+        None
     }
 }
 
 fn is_hidden(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
-    // a title may begin with an ellipsis
+    // A title may begin with an ellipsis.
     (name.starts_with('.') && !name.starts_with("...")) || SYSTEM_FOLDERS.contains(&name.as_str())
 }
 
-/// The files and the subfolders of a folder, both sorted by name.
-fn entries(folder: &Path) -> io::Result<(Vec<PathBuf>, Vec<PathBuf>)> {
-    let (mut files, mut folders) = (Vec::new(), Vec::new());
+/// What a folder has, each sorted by name.
+#[derive(Debug, Default)]
+struct Entries {
+    /// With the links to files.
+    files: Vec<PathBuf>,
+    folders: Vec<PathBuf>,
+    /// Links to folders, and links that lead nowhere.
+    other_links: Vec<PathBuf>,
+}
+
+fn entries(folder: &Path) -> io::Result<Entries> {
+    let mut entries = Entries::default();
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
+        let path = entry.path();
         if entry.file_type()?.is_dir() {
-            folders.push(entry.path());
-        } else if entry.path().is_file() {
-            files.push(entry.path());
+            entries.folders.push(path);
+        } else if path.is_file() {
+            entries.files.push(path);
+        } else if path.is_dir() || !path.exists() {
+            entries.other_links.push(path);
         }
     }
-    files.sort();
-    folders.sort();
-    Ok((files, folders))
+
+    entries.files.sort();
+    entries.folders.sort();
+    entries.other_links.sort();
+    Ok(entries)
 }
 
 fn matches_any(patterns: &[FilePattern], root: &Path, file: &Path) -> bool {

@@ -1,4 +1,5 @@
-//! The limits of an upload: bytes a second over all uploads of one command (`--bwlimit`), and how long to retry without progress.
+//! The limits of an upload: bytes a second over all uploads of one command (`--bwlimit`), and how
+//! long to retry without progress.
 
 use std::{sync::Arc, time::Duration};
 
@@ -22,16 +23,19 @@ impl RateLimiter {
         Self { bytes_per_s, busy_until: Arc::default() }
     }
 
-    /// Size of the pieces to send. With a limit they take at most a quarter of a second.
-    pub(crate) fn piece_bytes(&self) -> usize {
-        const PIECE_BYTES_MIN: usize = 4 << 10;
+    /// The size of the blocks to send. With a limit, each takes about a quarter of a second at
+    /// most.
+    pub(crate) fn block_bytes(&self) -> usize {
+        const BLOCK_BYTES_MIN: usize = 4 << 10;
         let quarter = self.bytes_per_s.and_then(|rate| usize::try_from(rate / 4).ok());
-        quarter.map_or(APPEND_BYTES_MAX, |quarter| quarter.clamp(PIECE_BYTES_MIN, APPEND_BYTES_MAX))
+        quarter.map_or(APPEND_BYTES_MAX, |quarter| quarter.clamp(BLOCK_BYTES_MIN, APPEND_BYTES_MAX))
     }
 
     /// Waits until these bytes may be sent.
     pub(crate) async fn acquire(&self, bytes: usize) {
         let Some(rate) = self.bytes_per_s else { return };
+
+        // The time slot is reserved under the lock, and waited for without it.
         let begin = {
             let mut busy_until = self.busy_until.lock().await;
             let begin = busy_until.unwrap_or_else(Instant::now).max(Instant::now());
@@ -70,11 +74,13 @@ impl RetryBudget {
     /// Waits before another attempt, longer each time.
     ///
     /// # Errors
-    /// The failure itself if it is permanent, otherwise `Unreachable` after too long without progress.
+    /// The failure itself if it is permanent, otherwise `Unreachable` after too long without
+    /// progress.
     pub(crate) async fn backoff_or_fail(&mut self, failure: Failure) -> Result<(), Failure> {
         if !failure.code.is_retryable() {
             return Err(failure);
         }
+
         if self.last_progress.elapsed() >= self.limit {
             let waited = vs_core::unit::human_duration(self.limit);
             let code = if failure.code == ErrorCode::NoQuorum {
@@ -87,6 +93,7 @@ impl RetryBudget {
             given_up.why.extend(failure.why);
             return Err(given_up);
         }
+
         info!(code = failure.code.name(), what = failure.what, "trying again");
         tokio::time::sleep(self.backoff).await;
         self.backoff = (self.backoff * 2).min(BACKOFF_MAX);
@@ -101,7 +108,7 @@ mod tests {
     #[tokio::test]
     async fn the_limit_is_kept() {
         let limiter = RateLimiter::new(Some(1 << 20));
-        assert_eq!(limiter.piece_bytes(), 256 << 10);
+        assert_eq!(limiter.block_bytes(), 256 << 10);
         let started = Instant::now();
         for _ in 0..5 {
             limiter.clone().acquire(64 << 10).await;

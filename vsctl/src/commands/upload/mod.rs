@@ -1,7 +1,7 @@
 //! `vsctl upload`: sends files to the cluster, and resumes interrupted uploads.
 //!
 //! Invariants:
-//! - The offset of the server is the truth: after an interruption sending goes on from there.
+//! - The server's offset counts: after an interruption, sending continues from there.
 //! - An upload is not finished if its file has changed meanwhile.
 //! - The server always gets the length of a file to compare, and the SHA-256 whenever it is known.
 
@@ -19,7 +19,6 @@ pub(crate) mod send;
 pub(crate) mod session;
 pub(super) mod sidecars;
 pub(crate) mod source;
-mod subtitles;
 
 use std::{
     collections::HashSet,
@@ -30,8 +29,9 @@ use std::{
 
 use clap::{ArgAction, Args};
 use clap_complete::{ArgValueCompleter, PathCompleter};
-use vs_client::{connect::channel::expect_cluster, json::values::non_empty};
+use vs_client::connect::channel::expect_cluster;
 use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_json::values::non_empty;
 
 use crate::app::App;
 use batch::{Batch, print_upload_plan, validate_input};
@@ -75,8 +75,9 @@ pub(crate) struct UploadArgs {
     /// auto, or sizes like 720p,360p
     #[arg(long, value_name = "LIST", default_value = "none")]
     renditions: String,
-    /// Keep the uploaded file as well
-    #[arg(long, value_name = "BOOL", default_value_t = true, action = ArgAction::Set, hide_possible_values = true)]
+    /// Keep the file downloadable
+    #[arg(long, value_name = "BOOL", default_value_t = true)]
+    #[arg(action = ArgAction::Set, hide_possible_values = true)]
     keep_original: bool,
     /// auto, replicate[:N] or erasure
     #[arg(long, value_name = "SCHEME", default_value = "auto")]
@@ -106,6 +107,9 @@ pub(crate) struct UploadArgs {
     /// If the library has the same bytes
     #[arg(long, value_name = "WHAT", value_enum, default_value_t = OnDuplicate::Skip)]
     on_duplicate: OnDuplicate,
+    /// Of subtitles not in Unicode [default: detected]
+    #[arg(long, value_name = "NAME", value_parser = sidecars::parse_encoding)]
+    encoding: Option<&'static encoding_rs::Encoding>,
     /// Go on with other files when one fails
     #[arg(long)]
     continue_on_error: bool,
@@ -113,6 +117,7 @@ pub(crate) struct UploadArgs {
     transfer: TransferArgs,
 }
 
+/// Runs `vsctl upload`.
 pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     UPLOAD_OUTCOMES.check(&app.style)?;
 
@@ -128,11 +133,14 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         restored: Default::default(),
     };
     options.check()?;
+
     let folders =
         FolderOptions { recursive: args.recursive, include: args.include, exclude: args.exclude };
-    let FoundFiles { inputs, others, warnings } =
+    let FoundFiles { inputs, others, warnings, .. } =
         collect_inputs(&args.paths, args.files_from.as_deref(), &folders)?;
-    warnings.iter().for_each(|warning| app.print_message(&format!("! {warning}")));
+    for warning in &warnings {
+        app.print_message(&format!("! {warning}"));
+    }
     let inputs: Vec<InputResult> = inputs.into_iter().map(validate_input).collect();
     if options.title.is_some() && inputs.len() > 1 {
         return Err(Failure::new(
@@ -142,19 +150,24 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         .hint("leave `--title` out, and change titles later: `vsctl video edit ID --title TITLE`")
         .into());
     }
+
     if app.dry_run {
         return print_upload_plan(inputs, &options, app);
     }
+
     let id_file = args.id_file.map(open_id_file).transpose()?;
-    // invalid files are reported without a cluster
+    // If no input is valid, the errors are reported without asking a cluster.
     let cluster =
         if inputs.iter().any(Result::is_ok) { find_cluster(app).await? } else { String::new() };
     if options.on_duplicate == OnDuplicate::New && options.redundancy != Redundancy::Auto {
         app.print_message(
-            "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the first video",
+            "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the \
+             first video",
         );
     }
-    // a file has one resume record, which would answer for all its videos
+
+    // A file has only one resume record, so resuming is off if one file is to become several
+    // videos.
     let mut names = HashSet::new();
     let repeats = options.on_duplicate == OnDuplicate::New
         && !inputs.iter().flatten().all(|input| names.insert(input.name()));
@@ -166,6 +179,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         cluster,
         roots: args.paths,
         session: None,
+        encoding: args.encoding,
     };
     let batch = Batch {
         transfer,
@@ -177,20 +191,25 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     batch.run(inputs, app).await
 }
 
-/// The id of the cluster, or its endpoints if it does not answer. From then on no other cluster takes bytes of this
-/// command, and all nodes of this one may.
+/// Returns the id of the cluster, or its endpoints if it does not answer. From then on this command
+/// sends to no other cluster, and may use all nodes of this one.
 pub(crate) async fn find_cluster(app: &App) -> Result<String, Failure> {
     let status = match app.stale_status().await {
         Err(failure) if failure.code == ErrorCode::OtherCluster => return Err(failure),
+        // If the cluster does not answer, the upload itself reports that.
         status => status.unwrap_or_default(),
     };
-    status.cluster_id.parse().into_iter().for_each(expect_cluster);
-    let nodes = status.nodes.iter().filter(|node| node.state != "out" && status.nodes.len() > 1);
+
+    if let Ok(id) = status.cluster_id.parse() {
+        expect_cluster(id);
+    }
+    let nodes = status.nodes.iter().filter(|node| !node.is_removed() && status.nodes.len() > 1);
     app.cluster().add_endpoints(nodes.map(|node| node.addr.clone()));
     Ok(non_empty(&status.cluster_id).unwrap_or_else(|| app.connection.endpoints.value.join(",")))
 }
 
-/// Opens and empties the file before anything is sent, so that a failure is known early and old ids are gone.
+/// Opens and empties the file before anything is sent, so that a failure is known early and old ids
+/// are gone.
 fn open_id_file(path: PathBuf) -> Result<Mutex<File>, Failure> {
     let opened = OpenOptions::new().write(true).create(true).truncate(true).open(&path);
     opened.map(Mutex::new).map_err(|error| {

@@ -10,7 +10,7 @@ const RELEASE_TAGS: &[&str] = &[
     "remux", "dvdrip", "webrip", "web-dl", "hdtv", "hdrip", "x264", "x265", "h264", "h265", "hevc",
     "xvid", "divx",
 ];
-/// Names that say nothing, also with a number behind them.
+/// Names that say nothing about the video, even with a number after them.
 const GENERIC_NAMES: &[&str] = &["movie", "film", "video", "main", "feature", "title", "title_t"];
 /// Folders inside a DVD or a Blu-ray.
 const DISC_FOLDERS: &[&str] = &["video_ts", "bdmv", "stream"];
@@ -19,12 +19,16 @@ const DISC_FOLDERS: &[&str] = &["video_ts", "bdmv", "stream"];
 pub(crate) fn title_from_path(path: &Path) -> Option<String> {
     let path = std::path::absolute(path).ok()?;
     let stem = path.file_stem()?.to_str()?;
-    let (name, whole) = (stem.to_lowercase(), path.to_string_lossy().to_lowercase());
+    let name = stem.to_lowercase();
+    let whole = path.to_string_lossy().to_lowercase();
+
+    // The nearest folder that is not part of a disc's own structure.
     let mut folders = path.ancestors().skip(1).map_while(|folder| folder.file_name()?.to_str());
     let folder = folders.find(|folder| !DISC_FOLDERS.contains(&folder.to_lowercase().as_str()));
     let folder = folder.map(|folder| release_title(folder).unwrap_or_else(|| folder.to_owned()));
+
+    // The only folders that are uploaded as one video are DVDs.
     if path.is_dir() {
-        // a DVD
         let own = path.file_name()?.to_str()?;
         return if name == "video_ts" {
             folder
@@ -32,26 +36,29 @@ pub(crate) fn title_from_path(path: &Path) -> Option<String> {
             release_title(own).or_else(|| Some(own.to_owned()))
         };
     }
+
     if name.starts_with("vts_") || name == "video_ts" || whole.contains("/bdmv/stream/") {
-        // the other files of a disc must not all have one title
+        // The files of a disc must not all get the same title.
         return folder
             .map(|disc| if name == "vts_01_1" { disc } else { format!("{disc} ({stem})") });
     }
+
     if GENERIC_NAMES.contains(&name.trim_end_matches(|c: char| c.is_ascii_digit())) {
-        // the year tells the folder of a film from `Downloads`
-        let film = folder.filter(|folder| {
+        // A year in its name tells the folder of one video from a folder such as `Downloads`.
+        let title = folder.filter(|folder| {
             folder.split(' ').skip(1).any(|word| word.starts_with('(') && is_year(bare(word)))
         })?;
         return Some(if GENERIC_NAMES.contains(&name.trim_end_matches('0')) {
-            film
+            title
         } else {
-            format!("{film} ({stem})")
+            format!("{title} ({stem})")
         });
     }
     release_title(stem)
 }
 
-/// `City Lights (1931)` for `City.Lights.1931.1080p.BluRay.x264-GRP`; none for a name that is not that of a release.
+/// `City Lights (1931)` for `City.Lights.1931.1080p.BluRay.x264-GRP`; none for a name that is not
+/// that of a release.
 fn release_title(name: &str) -> Option<String> {
     let words: Vec<_> = name.split(['.', '_', ' ']).filter(|word| !word.is_empty()).collect();
     let is_tag = |word: &&str| {
@@ -60,11 +67,14 @@ fn release_title(name: &str) -> Option<String> {
             word.strip_prefix(tag).is_some_and(|group| group.is_empty() || group.starts_with('-'))
         })
     };
+
+    // The title is what stands before the first tag.
     let mut title: Vec<_> =
         words[..words.iter().position(is_tag)?].iter().map(|word| (*word).to_owned()).collect();
     title.pop_if(|word| word == "-");
+
     match title.iter().rposition(|word| is_year(bare(word))).filter(|at| *at > 0) {
-        // a date, as cameras write it
+        // A year that a month follows is a date, as cameras write it.
         Some(at)
             if title
                 .get(at + 1)
@@ -73,24 +83,22 @@ fn release_title(name: &str) -> Option<String> {
             return None;
         }
         Some(at) => title[at] = format!("({})", bare(&title[at])),
-        // `clip_720p` and `clip_1080p` differ only in their tag
-        None if title.is_empty()
-            || words.iter().filter(|word| is_tag(word)).count() < 2 && !name.contains('.') =>
-        {
+        None if title.is_empty() => return None,
+        // One tag is not enough: `clip_720p` and `clip_1080p` differ only in it.
+        None if words.iter().filter(|word| is_tag(word)).count() < 2 && !name.contains('.') => {
             return None;
         }
         None => {}
     }
-    title.extend(
-        words[title.len()..]
-            .iter()
-            .flat_map(|word| word.split('-'))
-            .find(|word| is_part(word))
-            .map(str::to_owned),
-    );
+
+    // A word such as `CD2` among the tags keeps the parts of one video apart.
+    let part =
+        words[title.len()..].iter().flat_map(|word| word.split('-')).find(|word| is_part(word));
+    title.extend(part.map(str::to_owned));
     Some(title.join(" "))
 }
 
+/// The word without brackets around it.
 fn bare(word: &str) -> &str {
     word.trim_matches(['(', ')', '[', ']'])
 }

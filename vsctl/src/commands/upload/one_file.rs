@@ -2,22 +2,23 @@
 
 use std::{io, path::PathBuf, time::Duration};
 
-use vs_client::{cli::config_file, json::values::non_empty};
+use vs_client::{cli::config_file, rpc};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::UploadId,
     text::sanitize,
 };
+use vs_json::values::non_empty;
 use vs_wire::v1::{self, SessionState};
 
 use super::{
     files::Input,
     limits::{RateLimiter, RetryBudget},
     options::{OnDuplicate, VideoOptions, WaitUntil},
-    resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload},
+    resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, not_resumable_warning},
     send::{Source, Uploader, session_failure},
-    sidecars::read_sidecars,
+    sidecars::read::{ReadSidecar, read_sidecars},
     source::{FileSource, StreamSource},
 };
 use crate::{
@@ -30,6 +31,7 @@ use crate::{
     },
     tables::video::{short_id, truncation_note},
 };
+use vs_json::video::is_stored;
 
 /// File name for standard input.
 const STDIN_NAME: &str = "stdin";
@@ -49,8 +51,11 @@ pub(crate) struct TransferOptions {
     pub(crate) roots: Vec<PathBuf>,
     /// The session to resume, if it was named.
     pub(crate) session: Option<UploadId>,
+    /// The encoding of subtitles that are not Unicode, if it was named.
+    pub(crate) encoding: Option<&'static encoding_rs::Encoding>,
 }
 
+/// How the upload of one file ended.
 #[derive(Debug, Default)]
 pub(crate) struct UploadOutcome {
     pub(crate) path: String,
@@ -60,15 +65,18 @@ pub(crate) struct UploadOutcome {
     pub(crate) failure: Option<Failure>,
     /// The resume record of a file that is uploaded, if it is one of several.
     pub(crate) record: Option<PathBuf>,
-    /// Files beside the video that it has as tracks.
+    /// Files beside the video that were stored as its tracks.
     pub(crate) sidecars: Vec<PathBuf>,
-    /// What the video lacks.
+    /// What is missing from the video.
     pub(crate) warnings: Vec<String>,
-    /// Whether known bytes become another video.
+    /// What was assumed, and what is still to be done.
+    pub(crate) notices: Vec<String>,
+    /// Whether bytes that the library has already become another video.
     pub(crate) is_new_video: bool,
 }
 
-/// `is_alone`: it is the only file of the command, and says what an interruption means.
+/// Uploads one input with its subtitles and poster. If it `is_alone` in its command, it also sets
+/// the message that an interruption prints.
 pub(crate) async fn upload_file(
     input: &Input,
     is_alone: bool,
@@ -79,52 +87,96 @@ pub(crate) async fn upload_file(
     let path = input.name();
     let is_new_video = transfer.options.on_duplicate == OnDuplicate::New;
     let mut outcome = UploadOutcome { path, is_new_video, ..UploadOutcome::default() };
+
     let files = if let Input::File(_, files) = input { files.as_slice() } else { &[] };
-    let sidecars = read_sidecars(files);
-    let sent =
-        sidecars.iter().flatten().chain(&transfer.options.restored.sidecars).cloned().collect();
-    match Box::pin(upload_input(input, sent, is_alone, transfer, reporter, app, &mut outcome)).await
-    {
-        Ok(session) => {
-            outcome.failure = session_failure(&session);
-            if session.size > 0 {
-                outcome.bytes = session.size;
-            }
-            let stored = vs_wire::hash_from_wire(&session.sha256).ok().map(|hash| hash.to_string());
-            outcome.sha256 = stored.or(outcome.sha256);
-            outcome.warnings.extend(truncation_note(session.duration_ms, session.missing_ms));
-            outcome.warnings.extend_from_slice(&session.warnings);
-            for (file, sidecar) in files
-                .iter()
-                .zip(sidecars)
-                .filter(|_| !session.video.is_empty() || outcome.failure.is_none())
-            {
-                match sidecar.and_then(|sidecar| check_stored(&sidecar, &session)) {
-                    Ok(()) => outcome.sidecars.push(file.path.clone()),
-                    Err(why) => outcome
-                        .warnings
-                        .push(format!("{} was not stored: {why}", file.path.display())),
-                }
-            }
-            outcome.session = Some(session);
+    let sidecars = read_sidecars(files, transfer.encoding);
+    let sent = sidecars
+        .iter()
+        .flatten()
+        .map(|read| &read.message)
+        .chain(&transfer.options.restored.sidecars)
+        .cloned()
+        .collect();
+
+    let upload = upload_input(input, sent, is_alone, transfer, reporter, app, &mut outcome);
+    let result = Box::pin(upload).await;
+    let session = match result {
+        Ok(session) => session,
+        Err(failure) => {
+            outcome.failure = Some(failure);
+            return outcome;
         }
-        Err(failure) => outcome.failure = Some(failure),
+    };
+
+    outcome.failure = session_failure(&session);
+    if session.size > 0 {
+        outcome.bytes = session.size;
     }
+    let stored = vs_wire::hash_from_wire(&session.sha256).ok().map(|hash| hash.to_string());
+    outcome.sha256 = stored.or(outcome.sha256);
+    outcome.warnings.extend(truncation_note(session.duration_ms, session.missing_ms));
+    outcome.warnings.extend_from_slice(&session.warnings);
+    outcome
+        .notices
+        .extend(session.notices.iter().map(|notice| format!("{}: {notice}", input.name())));
+
+    // An upload that failed without making a video needs no warning about its sidecars.
+    if !session.video.is_empty() || outcome.failure.is_none() {
+        for (file, sidecar) in files.iter().zip(sidecars) {
+            let path = file.path.display();
+            match Box::pin(ensure_stored(sidecar, &session, app)).await {
+                Ok(notices) => {
+                    outcome.sidecars.push(file.path.clone());
+                    outcome
+                        .notices
+                        .extend(notices.iter().map(|notice| format!("{path}: {notice}")));
+                }
+                Err(why) => outcome.warnings.push(format!("{path} was not stored: {why}")),
+            }
+        }
+    }
+
+    outcome.session = Some(session);
     outcome
 }
 
-/// Why a finished upload lacks a sidecar.
-fn check_stored(sidecar: &v1::Sidecar, session: &v1::Session) -> Result<(), String> {
-    let is_known = session.deduplicated || session.state() == SessionState::Ready;
-    if !is_known || session.sidecar_hashes.contains(&Hash::of(&sidecar.data).0.to_vec()) {
-        Ok(())
-    } else if session.deduplicated {
-        Err("a video that the library has already gets no further tracks".to_owned())
-    } else {
-        Err("a node may run an older vsd: `vsctl status`".to_owned())
+/// Checks that a finished upload has stored a sidecar, and adds it to a video that the library had
+/// already. Returns what the user should know of it, or why it is not stored.
+async fn ensure_stored(
+    sidecar: Result<ReadSidecar, String>,
+    session: &v1::Session,
+    app: &App,
+) -> Result<Vec<String>, String> {
+    let ReadSidecar { message, notice } = sidecar?;
+    let mut notices = Vec::from_iter(notice);
+    let is_stored = session.sidecar_hashes.contains(&Hash::of(&message.data).0.to_vec());
+
+    // A file that is stored may have come without the details in its name.
+    if session.deduplicated && (!is_stored || message.details.is_some()) {
+        let request = v1::AddTrackRequest {
+            video: session.video.clone(),
+            sidecar: Some(message),
+            ..Default::default()
+        };
+        match app.mutate("AddTrack", request, rpc!(meta.add_track)).await {
+            Ok(added) => {
+                notices.extend(added.tracks.iter().map(|name| format!("added as track {name}")))
+            }
+            Err(_) if is_stored => {}
+            Err(failure) => {
+                let hint =
+                    failure.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
+                return Err(format!("{failure}{hint}"));
+            }
+        }
+    } else if !is_stored && session.state() == SessionState::Ready {
+        return Err("a node may run an older vsd: `vsctl status`".to_owned());
     }
+    Ok(notices)
 }
 
+/// Opens the input, looks for a session to resume, and sends the bytes. What it learns about the
+/// input is noted in `outcome`, also if it fails.
 async fn upload_input(
     input: &Input,
     sidecars: Vec<v1::Sidecar>,
@@ -142,24 +194,24 @@ async fn upload_input(
             (Source::File(file), file_name)
         }
         Input::Stdin => (
-            Source::Stream(StreamSource::new(io::stdin(), transfer.limiter.piece_bytes())),
+            Source::Stream(StreamSource::new(io::stdin(), transfer.limiter.block_bytes())),
             STDIN_NAME.to_owned(),
         ),
     };
+
     let mut known_hash = None;
     let mut options = transfer.options.clone();
-    let (cluster, endpoints) =
-        (transfer.cluster.parse().ok(), app.connection.endpoints.value.clone());
     let mut new_record = ResumeRecord {
         upload: new_upload(),
         path: PathBuf::new(),
         node_addr: String::new(),
-        cluster,
-        endpoints,
+        cluster: transfer.cluster.parse().ok(),
+        endpoints: app.connection.endpoints.value.clone(),
         sending_time: Duration::ZERO,
         sha256: None,
     };
-    let (mut resume_file, mut record) = (None, None);
+    let mut resume_file = None;
+    let mut record = None;
     if let Source::File(file) = &source {
         options = options.for_file(&file.path, &transfer.roots);
         new_record.path = file.path.canonicalize().unwrap_or_default();
@@ -168,24 +220,28 @@ async fn upload_input(
         known_hash = file.hash_if_short().await?;
         outcome.sha256 = known_hash.map(|hash| hash.to_string());
         if transfer.resumable {
-            resume_file = open_resume_file(file, transfer);
+            resume_file = open_resume_file(file, transfer).unwrap_or_else(|error| {
+                reporter.suspend(|| app.print_message(&not_resumable_warning(&file_name, &error)));
+                None
+            });
             record = resume_file.as_mut().and_then(ResumeFile::read);
             known_hash = known_hash.or(record.as_ref().and_then(|record| record.sha256));
         }
     }
+
+    // A session that the user named comes first, then that of an earlier run, then a new one.
     let upload = transfer
         .session
         .or(record.as_ref().map(|record| record.upload))
         .unwrap_or(new_record.upload);
-    let client = match record
-        .as_ref()
-        .map(|record| record.node_addr.clone())
-        .filter(|addr| !addr.is_empty())
-    {
-        // first the node that had the bytes; other nodes know which one has them now
+    let earlier_host =
+        record.as_ref().map(|record| record.node_addr.clone()).filter(|addr| !addr.is_empty());
+    let client = match earlier_host {
+        // The node that had the bytes is tried first. The others know which one has them now.
         Some(addr) => app.connect_to(&app.endpoints_from(&addr)).await?,
         None => app.node_client().await?,
     };
+
     if is_alone {
         app.set_interrupt_message(Some(interrupt_message(input, resume_file.is_some(), upload)));
     }
@@ -209,34 +265,48 @@ async fn upload_input(
         client,
         retry_budget: RetryBudget::new(),
         has_begun: false,
+        has_warned_of_record: false,
     };
     let result = uploader.run(transfer.wait).await;
     outcome.record =
         uploader.resume_file.filter(|_| result.is_ok()).and_then(|(file, _)| file.keep_finished());
+
     match &source {
         Source::File(file) => {
             outcome.sha256 = outcome.sha256.take().or(file.hash().map(|hash| hash.to_string()))
         }
         Source::Stream(stream) => {
             let (bytes, hash) = stream.size_and_hash();
-            (outcome.bytes, outcome.sha256) = (bytes, Some(hash.to_string()));
+            outcome.bytes = bytes;
+            outcome.sha256 = Some(hash.to_string());
         }
     }
     result.map_err(|failure| with_resume_hint(failure, input, transfer))
 }
 
 /// Opens the resume record for this file, command and cluster.
-fn open_resume_file(file: &FileSource, transfer: &TransferOptions) -> Option<ResumeFile> {
-    let path = file.path.canonicalize().ok()?;
-    // all options are part of the key, because another title is another upload
+fn open_resume_file(
+    file: &FileSource,
+    transfer: &TransferOptions,
+) -> io::Result<Option<ResumeFile>> {
+    let Ok(state_dir) = config_file::state_dir() else { return Ok(None) };
+    let path = file.path.canonicalize()?;
+
+    // All options are part of the key, because another title is another upload.
     let options = format!("{:?}", transfer.options.begin(String::new(), "", 0, Vec::new()));
-    // as in the records of builds without these fields
+    // Empty fields that earlier builds did not have are left out, so that their records still
+    // match.
+    let options = options.replace(r#", tus_metadata: """#, "");
     let options = options.replace(r#", private: false, owner: "", video: """#, "");
-    let (size, modified_ns) = (file.version.size, file.version.modified_ns);
-    ResumeFile::open(
-        &config_file::state_dir().ok()?,
-        &ResumeKey { path: &path, size, modified_ns, cluster: &transfer.cluster, options },
-    )
+
+    let key = ResumeKey {
+        path: &path,
+        size: file.version.size,
+        modified_ns: file.version.modified_ns,
+        cluster: &transfer.cluster,
+        options,
+    };
+    ResumeFile::open(&state_dir, &key)
 }
 
 fn interrupt_message(input: &Input, is_resumable: bool, upload: UploadId) -> String {
@@ -274,11 +344,18 @@ impl UploadOutcome {
         let state = self.session.as_ref().map(v1::Session::state);
         match state {
             Some(SessionState::Ready) => Some("ready"),
-            Some(SessionState::Processing) => Some("stored"),
+            Some(SessionState::Processing) if self.session.as_ref().is_some_and(is_stored) => {
+                Some("stored")
+            }
             Some(SessionState::Rejected) => Some("rejected"),
             Some(SessionState::Failed | SessionState::Aborted) => Some("failed"),
-            // sent, but not processed yet
-            Some(SessionState::Probing | SessionState::Storing | SessionState::Receiving) => None,
+            // The file is sent, but not processed yet.
+            Some(
+                SessionState::Receiving
+                | SessionState::Probing
+                | SessionState::Storing
+                | SessionState::Processing,
+            ) => None,
             _ if self.failure.as_ref().is_some_and(|f| f.code == ErrorCode::MediaRejected) => {
                 Some("rejected")
             }
@@ -290,6 +367,7 @@ impl UploadOutcome {
         non_empty(&self.session.as_ref()?.video)
     }
 
+    /// What to tell the user if the library had the same bytes already.
     pub(crate) fn duplicate_note(&self) -> Option<String> {
         let session = self.session.as_ref().filter(|session| session.deduplicated)?;
         Some(match session.restored {
@@ -307,11 +385,13 @@ impl UploadOutcome {
             let id = short_id(&session.upload);
             return format!("✓ {title}  sent as session {id}  {}", human::bytes(style, self.bytes));
         };
+
         let mut words = vec![format!("✓ {title}"), video];
         if session.duration_ms > 0 {
             words.push(human::length(session.duration_ms));
         }
-        let (logical, physical) = (session.logical_bytes.max(self.bytes), session.physical_bytes);
+        let logical = session.logical_bytes.max(self.bytes);
+        let physical = session.physical_bytes;
         let stored = if physical > 0 {
             format!(" ({} stored)", human::bytes(style, physical))
         } else {
@@ -328,20 +408,25 @@ impl UploadOutcome {
 }
 
 row! {
+    /// The outcome of one file as it is printed.
     pub(crate) struct UploadOutcomeRow(outcome: &UploadOutcome) {
         pub(crate) path: String = outcome.path.clone(),
         pub(crate) status: Option<&'static str> = outcome.status(),
         pub(crate) video_id: Option<String> = outcome.video_id(),
         bytes: u64 = outcome.bytes,
         sha256: Option<String> = outcome.sha256.clone(),
-        pub(crate) deduplicated: bool = outcome.session.as_ref().is_some_and(|session| session.deduplicated),
+        pub(crate) deduplicated: bool =
+            outcome.session.as_ref().is_some_and(|session| session.deduplicated),
         code: Option<&'static str> = outcome.failure.as_ref().map(|failure| failure.code.name()),
         pub(crate) error: Option<String> = outcome.failure.as_ref().map(ToString::to_string),
         title: Option<String> = outcome.session.as_ref().map(|session| session.title.clone()),
-        pub(crate) restored: bool = outcome.session.as_ref().is_some_and(|session| session.restored),
+        pub(crate) restored: bool =
+            outcome.session.as_ref().is_some_and(|session| session.restored),
         missing_ms: u64 = outcome.session.as_ref().map_or(0, |session| session.missing_ms),
-        pub(crate) sidecars: Vec<String> = outcome.sidecars.iter().map(|path| path.display().to_string()).collect(),
+        pub(crate) sidecars: Vec<String> =
+            outcome.sidecars.iter().map(|path| path.display().to_string()).collect(),
         pub(crate) warnings: Vec<String> = outcome.warnings.clone(),
+        pub(crate) notices: Vec<String> = outcome.notices.clone(),
     }
 }
 
@@ -392,14 +477,16 @@ mod tests {
         let shown = outcome(SessionState::Ready).summary(&test_style(OutputFormat::Table));
         assert_eq!(
             shown,
-            "✓ Big Buck Bunny  8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35  9m56s  1.3 GiB (4.0 GiB stored)"
+            "✓ Big Buck Bunny  8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35  9m56s  1.3 GiB (4.0 GiB \
+             stored)"
         );
     }
 
     #[test]
     fn an_object_a_file() {
         let row = |state| UploadOutcomeRow::new(&outcome(state));
-        let keys = "path status video_id bytes sha256 deduplicated code error title restored missing_ms sidecars warnings";
+        let keys = "path status video_id bytes sha256 deduplicated code error title restored \
+                    missing_ms sidecars warnings";
         assert_keys(&UPLOAD_OUTCOMES, &row(SessionState::Ready), keys);
         for (state, status, code) in [
             (SessionState::Ready, Some("ready"), None),

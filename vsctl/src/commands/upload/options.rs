@@ -7,7 +7,6 @@ use std::{
 };
 
 use clap::{Args, ValueEnum};
-use vs_client::json::values::non_empty;
 use vs_core::{
     error::{ErrorCode, Failure},
     limit::{
@@ -15,6 +14,7 @@ use vs_core::{
     },
     unit::parse_rate,
 };
+use vs_json::values::non_empty;
 use vs_wire::v1;
 
 use super::naming::{FOLDER_TAG, folder_below, title_from_path};
@@ -125,11 +125,11 @@ pub(crate) struct VideoOptions {
     pub(crate) redundancy: Redundancy,
     pub(crate) on_duplicate: OnDuplicate,
     pub(crate) private: bool,
-    /// Of a video from a backup.
+    /// Set only for a video that is restored from a backup.
     pub(crate) restored: RestoredVideo,
 }
 
-/// What is empty is as for a new video.
+/// What a restored video keeps from its backup. An empty field is treated as for a new video.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RestoredVideo {
     pub(crate) id: String,
@@ -142,6 +142,7 @@ impl VideoOptions {
     /// Refuses what the server would refuse, before any byte is sent.
     pub(crate) fn check(&self) -> Result<(), Failure> {
         vs_core::media::rendition::Rendition::parse_list(&self.renditions)?;
+
         let longer = |text: &str, max: usize| text.chars().nth(max).is_some();
         let invalid = |what: String| Err(Failure::new(ErrorCode::Invalid, what));
         if self.title.as_deref().is_some_and(|title| longer(title, TITLE_CHARS_MAX)) {
@@ -155,6 +156,7 @@ impl VideoOptions {
         if self.tags.len() > TAGS_MAX {
             return invalid(format!("more than {TAGS_MAX} tags"));
         }
+
         let is_invalid = |tag: &&v1::Tag| {
             tag.key.is_empty()
                 || longer(&tag.key, TAG_CHARS_MAX)
@@ -169,17 +171,18 @@ impl VideoOptions {
         Ok(())
     }
 
-    /// With the title and the folder that the path of a file gives, unless they are set. `roots` are the uploaded folders.
+    /// These options with the title and the folder tag that the path of a file gives, unless they
+    /// are set. `roots` are the uploaded folders.
     pub(crate) fn for_file(&self, path: &Path, roots: &[PathBuf]) -> Self {
         let mut options =
             Self { title: self.title.clone().or_else(|| title_from_path(path)), ..self.clone() };
-        if self.tags.iter().all(|tag| tag.key != FOLDER_TAG) {
-            options.tags.extend(
-                folder_below(roots, path)
-                    .map(|value| v1::Tag { key: FOLDER_TAG.to_owned(), value }),
-            );
+        if self.tags.iter().all(|tag| tag.key != FOLDER_TAG)
+            && let Some(value) = folder_below(roots, path)
+        {
+            options.tags.push(v1::Tag { key: FOLDER_TAG.to_owned(), value });
         }
-        // a long path must not cost the upload
+
+        // A path that is too long for a title or a tag must not make the upload fail.
         if options.check().is_ok() { options } else { self.clone() }
     }
 
@@ -199,6 +202,7 @@ impl VideoOptions {
         sha256: Vec<u8>,
     ) -> v1::BeginRequest {
         v1::BeginRequest {
+            tus_metadata: String::new(),
             upload,
             file_name: non_empty(&self.restored.file_name).unwrap_or_else(|| file_name.to_owned()),
             private: self.private,

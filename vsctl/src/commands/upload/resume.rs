@@ -1,22 +1,24 @@
-//! Resume records: which upload session a file belongs to, kept on disk so that the same command can resume it.
+//! Resume records: which upload session a file belongs to, kept on disk so that the same command
+//! can resume it.
 //!
-//! The key of a record has the path, size and modification time of the file, the cluster, and all options. Records are files in the
-//! XDG state directory. Each is locked while its upload runs, and deleted when the command has ended.
+//! The key of a record has the path, size and modification time of the file, the cluster, and all
+//! options. Records are files in the XDG state directory. Each is locked while its upload runs, and
+//! deleted when the command has ended.
 
 use std::{
     fs::{self, File, OpenOptions},
-    io::{Read, Seek, Write},
+    io::{self, Read, Seek, Write},
     os::unix::fs::OpenOptionsExt,
     path::{Path, PathBuf},
     time::{Duration, SystemTime},
 };
 
 use serde::{Deserialize, Serialize};
-use tracing::warn;
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
     id::{ClusterId, UploadId},
+    text::sanitize,
 };
 
 /// How long records are kept. Sessions of the server expire sooner.
@@ -48,13 +50,14 @@ pub(crate) struct ResumeRecord {
     /// The cluster that has the session; none in records of earlier builds.
     #[serde(default)]
     pub(crate) cluster: Option<ClusterId>,
-    /// Where the command looked for it.
+    /// The endpoints that the command was given.
     #[serde(default)]
     pub(crate) endpoints: Vec<String>,
     /// About how long it took to send the bytes that the session has.
     #[serde(default)]
     pub(crate) sending_time: Duration,
-    /// Of a file that is uploaded. By it the cluster knows the file after it has forgotten the session.
+    /// The hash of the file, once it is uploaded. The cluster recognises the file by it even after
+    /// it has forgotten the session.
     #[serde(default)]
     pub(crate) sha256: Option<Hash>,
 }
@@ -67,28 +70,30 @@ pub(crate) struct ResumeFile {
 }
 
 impl ResumeFile {
-    /// Opens the record of a key. None when another process runs the same upload, or when the folder cannot be written.
-    pub(crate) fn open(state_dir: &Path, key: &ResumeKey<'_>) -> Option<Self> {
+    /// Opens the record of a key. None when it cannot be locked, as when another process runs the
+    /// same upload, or when the path in the key is not UTF-8.
+    pub(crate) fn open(state_dir: &Path, key: &ResumeKey<'_>) -> io::Result<Option<Self>> {
+        let Ok(key) = serde_json::to_string(key) else { return Ok(None) };
+        let name = format!("{}.json", Hash::of(key.as_bytes()));
         let folder = state_dir.join("uploads");
-        let name = Hash::of(serde_json::to_string(key).ok()?.as_bytes()).to_string();
-        let path = folder.join(format!("{name}.json"));
-        let open = || {
-            fs::create_dir_all(&folder)?;
-            let _ = fs::rename(folder.join(FINISHED).join(format!("{name}.json")), &path);
-            delete_old(&folder);
-            OpenOptions::new()
-                .read(true)
-                .write(true)
-                .create(true)
-                .truncate(false)
-                .mode(0o600)
-                .open(&path)
-        };
-        let file = open()
-            .inspect_err(|error| warn!(%error, "cannot save resume records, so this upload cannot be resumed"))
-            .ok()?;
-        file.try_lock().ok()?;
-        Some(Self { file, path })
+        let path = folder.join(&name);
+
+        fs::create_dir_all(&folder)?;
+        // If an earlier run finished this file, its record is taken back. Usually there is none.
+        let _ = fs::rename(folder.join(FINISHED).join(&name), &path);
+        delete_old(&folder);
+
+        let file = OpenOptions::new()
+            .read(true)
+            .write(true)
+            .create(true)
+            .truncate(false)
+            .mode(0o600)
+            .open(&path)?;
+        if file.try_lock().is_err() {
+            return Ok(None);
+        }
+        Ok(Some(Self { file, path }))
     }
 
     /// The saved record; none if it is missing or invalid.
@@ -99,32 +104,33 @@ impl ResumeFile {
         serde_json::from_str(&text).ok()
     }
 
-    /// Saves the record. If that fails, the upload goes on and cannot be resumed later.
-    pub(crate) fn write(&mut self, record: &ResumeRecord) {
-        let written = serde_json::to_vec(record).map_err(std::io::Error::other).and_then(|bytes| {
-            self.file.set_len(0)?;
-            self.file.rewind()?;
-            self.file.write_all(&bytes)?;
-            self.file.sync_data()
-        });
-        if let Err(error) = written {
-            warn!(%error, "cannot save the resume record, so this upload cannot be resumed");
-        }
+    /// Saves the record durably.
+    pub(crate) fn write(&mut self, record: &ResumeRecord) -> io::Result<()> {
+        let bytes = serde_json::to_vec(record).map_err(io::Error::other)?;
+        self.file.set_len(0)?;
+        self.file.rewind()?;
+        self.file.write_all(&bytes)?;
+        self.file.sync_data()
     }
 
-    /// Keeps the record of an uploaded file, so that an interrupted command does not send it again. Returns its path.
+    /// Keeps the record of an uploaded file, so that an interrupted command does not send it again.
+    /// Returns its path.
     pub(crate) fn keep_finished(self) -> Option<PathBuf> {
         let folder = self.path.with_file_name(FINISHED);
         let kept = folder.join(self.path.file_name()?);
-        fs::create_dir_all(folder).and_then(|()| fs::rename(&self.path, &kept)).ok().map(|()| kept)
+        fs::create_dir_all(folder).ok()?;
+        fs::rename(&self.path, &kept).ok()?;
+        Some(kept)
     }
 
+    /// Deletes the record. One that cannot be deleted is tried again once it is old.
     pub(crate) fn delete(self) {
         let _ = fs::remove_file(&self.path);
     }
 }
 
-/// Records of interrupted commands to these endpoints, when another cluster than `now` answered there.
+/// The records of interrupted commands that used these endpoints when a cluster other than `now`
+/// answered there.
 pub(crate) fn records_of_other_clusters(
     state_dir: &Path,
     now: ClusterId,
@@ -133,24 +139,27 @@ pub(crate) fn records_of_other_clusters(
     let folder = state_dir.join("uploads");
     let files =
         [folder.join(FINISHED), folder].into_iter().flat_map(fs::read_dir).flatten().flatten();
-    files
-        .filter_map(|file| {
-            Some((
-                file.path(),
-                serde_json::from_slice::<ResumeRecord>(&fs::read(file.path()).ok()?).ok()?,
-            ))
-        })
-        .filter(|(_, record)| {
-            record.cluster.is_some_and(|cluster| cluster != now) && record.endpoints == endpoints
-        })
-        .collect()
+
+    let mut records = Vec::new();
+    for file in files {
+        // Entries that are not records, such as the subfolder, are skipped.
+        let Ok(bytes) = fs::read(file.path()) else { continue };
+        let Ok(record) = serde_json::from_slice::<ResumeRecord>(&bytes) else { continue };
+        if record.cluster.is_some_and(|cluster| cluster != now) && record.endpoints == endpoints {
+            records.push((file.path(), record));
+        }
+    }
+    records
 }
 
 /// Deletes the records of a command that has ended, and those of commands that were never resumed.
 pub(crate) fn delete_finished(records: &[PathBuf]) {
-    records.iter().for_each(|record| drop(fs::remove_file(record)));
+    for record in records {
+        let _ = fs::remove_file(record);
+    }
     if let Some(folder) = records.first().and_then(|record| record.parent()) {
         delete_old(folder);
+        // This fails, as it should, while the folder holds records of other commands.
         let _ = fs::remove_dir(folder);
     }
 }
@@ -165,6 +174,13 @@ fn delete_old(folder: &Path) {
     for path in entries.map(|entry| entry.path()).filter(|path| is_old(path)) {
         let _ = fs::remove_file(path);
     }
+}
+
+/// What the user is told when the record of a file cannot be opened or saved.
+pub(crate) fn not_resumable_warning(file_name: &str, error: &io::Error) -> String {
+    sanitize(&format!(
+        "! {file_name}: cannot save the resume record, so this upload cannot be resumed: {error}"
+    ))
 }
 
 /// A new random session id.
@@ -193,15 +209,16 @@ mod tests {
             path: video.into(),
             node_addr: "h:1".to_owned(),
         };
-        let mut entry = ResumeFile::open(dir.path(), &key(video, 9)).unwrap();
+        let open = |size| ResumeFile::open(dir.path(), &key(video, size)).unwrap();
+        let mut entry = open(9).unwrap();
         assert_eq!(entry.read(), None);
-        entry.write(&record);
-        assert!(ResumeFile::open(dir.path(), &key(video, 9)).is_none(), "locked");
+        entry.write(&record).unwrap();
+        assert!(open(9).is_none(), "locked");
         drop(entry);
-        let mut entry = ResumeFile::open(dir.path(), &key(video, 9)).unwrap();
+        let mut entry = open(9).unwrap();
         assert_eq!(entry.read(), Some(record));
-        assert_eq!(ResumeFile::open(dir.path(), &key(video, 10)).unwrap().read(), None);
+        assert_eq!(open(10).unwrap().read(), None);
         entry.delete();
-        assert_eq!(ResumeFile::open(dir.path(), &key(video, 9)).unwrap().read(), None);
+        assert_eq!(open(9).unwrap().read(), None);
     }
 }

@@ -1,5 +1,5 @@
-//! Sends one upload: begin, append, finish, watch. When the connection breaks, it starts again from the server's offset.
-//! When the node with the bytes is lost, it starts over on another one.
+//! Sends one upload: begin, append, finish, watch. When the connection breaks, it starts again from
+//! the server's offset. When the node with the bytes is lost, it starts over on another one.
 
 use std::{
     pin::pin,
@@ -13,36 +13,38 @@ use std::{
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tracing::{debug, info};
-use vs_client::connect::Client;
+use vs_client::{connect::Client, rpc};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{NodeId, UploadId},
-    state::NodeState,
 };
+use vs_json::video::is_stored;
 use vs_wire::{
     failure_from_status, failure_from_wire,
     v1::{self, SessionState},
 };
 
 use super::{
-    append::{AbortOnDrop, SendResult, Watchdog, send_pieces},
+    append::{AbortOnDrop, SendResult, Watchdog, send_blocks},
     limits::{RateLimiter, RetryBudget},
     options::{VideoOptions, WaitUntil},
-    resume::{ResumeFile, ResumeRecord, new_upload},
-    source::{FileSource, Pieces, StreamSource},
+    resume::{ResumeFile, ResumeRecord, new_upload, not_resumable_warning},
+    source::{Blocks, FileSource, StreamSource},
 };
 use crate::{app::App, output::progress::ProgressTask};
 
-/// The longest wait for the node with the bytes, while another node could take them again: enough for a reboot.
+/// The longest wait for the node with the bytes, while another node could take them again: enough
+/// for a reboot.
 const HOST_WAIT_MAX: Duration = Duration::from_secs(300);
-/// How far the sending time in the resume record may be behind.
+/// How far the sending time in the resume record may lag behind.
 const RECORD_INTERVAL: Duration = Duration::from_secs(5);
 /// How long a watch may be silent before it is checked whether that node is still up.
 const HOST_CHECK_INTERVAL: Duration = Duration::from_secs(2);
-/// Messages that wait for the network.
+/// How many requests may wait for the network.
 const QUEUE_LENGTH: usize = 2;
 
+/// The opened input of an upload.
 #[derive(Clone, Debug)]
 pub(crate) enum Source {
     File(FileSource),
@@ -67,23 +69,28 @@ pub(crate) struct Uploader<'a> {
     pub(crate) known_hash: Option<Hash>,
     pub(crate) client: Client,
     pub(crate) retry_budget: RetryBudget,
+    /// Whether a node has answered `Begin`. Until then only `Busy` is retried.
     pub(crate) has_begun: bool,
     /// Whether it is the only file of its command.
     pub(crate) is_alone: bool,
-    /// Not if the user named the session: a new one would lack its options.
+    /// False if the user named the session, because its options are not known for a new one.
     pub(crate) may_start_over: bool,
     /// How long it took to send the bytes that the session has.
     pub(crate) sending_time: Duration,
-    /// Since when the node with the bytes does not answer.
+    /// Since when the node with the bytes has not answered.
     pub(crate) host_lost_at: Option<Instant>,
+    /// Whether the user has been told that the resume record cannot be saved.
+    pub(crate) has_warned_of_record: bool,
 }
 
 impl Uploader<'_> {
     /// Sends the whole upload, and waits for the state that was asked for.
     pub(crate) async fn run(&mut self, wait: WaitUntil) -> Result<v1::Session, Failure> {
         let result = self.send_and_watch(wait).await;
+
+        // The resume record is deleted unless a later command has a use for it.
         let is_over = match &result {
-            // once all bytes are sent, the cluster finishes the upload itself
+            // Once all bytes are sent, the cluster finishes the upload by itself.
             Ok(session) if self.is_alone || session_failure(session).is_some() => true,
             Ok(session) => {
                 if let Some((_, record)) = &mut self.resume_file {
@@ -113,12 +120,14 @@ impl Uploader<'_> {
         }
     }
 
-    /// Gives up a session whose node does not answer, once that has lasted as long as sending its bytes again would. Returns
-    /// whether it did: the next attempt begins a new session on the node that answers.
+    /// Gives up a session whose node does not answer, once the wait has lasted as long as sending
+    /// its bytes again would. Returns whether it did. The next attempt then begins a new session on
+    /// a node that answers.
     async fn leave_lost_host(&mut self, session: &v1::Session) -> bool {
         let waited = self.host_lost_at.get_or_insert_with(Instant::now).elapsed();
         let waited = waited.max(self.host_silence(session).await.unwrap_or_default());
-        // acknowledged bytes of standard input cannot be read again
+
+        // Acknowledged bytes of standard input cannot be read again.
         let has_all_bytes = matches!(self.source, Source::File(_)) || self.sending_time.is_zero();
         if !self.may_start_over || !has_all_bytes {
             return false;
@@ -127,7 +136,8 @@ impl Uploader<'_> {
             self.retry_budget.reset();
             return false;
         }
-        // the cluster refuses the abort once the original is stored, and then goes on by itself
+
+        // The cluster refuses the abort once the original is stored, and then continues by itself.
         if !self.abort().await {
             return false;
         }
@@ -136,13 +146,16 @@ impl Uploader<'_> {
             NodeId(session.node),
             self.client.addr()
         ));
-        (self.upload, self.is_resumed) = (new_upload(), false);
-        (self.sending_time, self.host_lost_at) = (Duration::ZERO, None);
+
+        self.upload = new_upload();
+        self.is_resumed = false;
+        self.sending_time = Duration::ZERO;
+        self.host_lost_at = None;
         self.retry_budget.reset();
         true
     }
 
-    /// Whether only the spool of a node that is silent has the bytes.
+    /// Whether the bytes are only in the spool of another node, and that node is not up.
     async fn is_host_silent(&self, session: &v1::Session) -> bool {
         if !matches!(session.state(), SessionState::Probing | SessionState::Storing)
             || session.node_addr == self.client.addr()
@@ -152,7 +165,8 @@ impl Uploader<'_> {
         self.host_silence(session).await.is_some()
     }
 
-    /// For how long the cluster has not heard the node with the bytes: none if it is up, for ever if it was removed.
+    /// How long the cluster has not heard from the node with the bytes. `None` if it is up or the
+    /// cluster cannot be asked, and `Duration::MAX` if it was removed.
     async fn host_silence(&self, session: &v1::Session) -> Option<Duration> {
         let nodes = self
             .call("ListNodes", self.client.admin().list_nodes(v1::ListNodesRequest::default()))
@@ -161,8 +175,8 @@ impl Uploader<'_> {
         let host = nodes
             .items
             .into_iter()
-            .find(|node| node.id == session.node && !NodeState::from_name(&node.state).is_up())?;
-        Some(if host.state == "out" {
+            .find(|node| node.id == session.node && !node.status().is_up())?;
+        Some(if host.is_removed() {
             Duration::MAX
         } else {
             Duration::from_millis(host.heard_ms.unwrap_or(0))
@@ -181,26 +195,31 @@ impl Uploader<'_> {
         }
     }
 
-    /// Waits, and connects again: to the same node first, or last.
+    /// Waits and connects again. The current node is tried first, or last if `prefers_others`.
     async fn reconnect(&mut self, failure: Failure, prefers_others: bool) -> Result<(), Failure> {
         self.task.note(&format!("waiting: {}", failure.what));
         self.retry_budget.backoff_or_fail(failure).await?;
+
         let mut endpoints = self.app.endpoints_from(self.client.addr());
-        endpoints.rotate_left(usize::from(prefers_others));
+        if prefers_others {
+            endpoints.rotate_left(1);
+        }
         match self.app.connect_to(&endpoints).await {
             Ok(client) => self.client = client,
-            // the next attempt fails too, and is retried
+            // The next attempt fails too, and is retried.
             Err(failure) => debug!(what = failure.what, "cannot reconnect"),
         }
         self.task.note("");
         Ok(())
     }
 
+    /// Begins or finds the session, and sends the bytes that it does not have yet.
     async fn attempt(&mut self) -> Result<v1::Session, Failure> {
         let mut session = self.begin().await?;
         if self.is_resumed && self.has_ended(&session).await? {
             info!(upload = %self.upload, "the earlier session has ended, starting a new one");
-            (self.is_resumed, self.sending_time) = (false, Duration::ZERO);
+            self.is_resumed = false;
+            self.sending_time = Duration::ZERO;
             self.upload = new_upload();
             self.save_resume_record(&session.node_addr);
             session = self.begin().await?;
@@ -209,11 +228,12 @@ impl Uploader<'_> {
         if session.state() != SessionState::Receiving {
             return Ok(session);
         }
+
         self.save_resume_record(&session.node_addr);
         let answering = self.client.clone();
         let unreachable = self.connect_to_upload_host(&session).await.err();
         match (self.send(session.durable_offset).await, unreachable) {
-            // this node is not the one that has the bytes
+            // The node with the bytes cannot be reached, and the one that answers refuses them.
             (Err(failure), Some(unreachable)) if failure.code == ErrorCode::Conflict => {
                 self.leave_lost_host(&session).await;
                 let what =
@@ -224,7 +244,7 @@ impl Uploader<'_> {
                     unreachable
                 })
             }
-            // its address is that of another node now
+            // The address of the node with the bytes may belong to another node now.
             (Err(failure), None) if failure.code == ErrorCode::Conflict => {
                 let has_left = self.host_silence(&session).await == Some(Duration::MAX)
                     && self.leave_lost_host(&session).await;
@@ -234,7 +254,7 @@ impl Uploader<'_> {
                     failure
                 })
             }
-            // a frozen node, or a proxy in front of a dead one, accepts connections
+            // A frozen node, or a proxy in front of a dead one, still accepts connections.
             (Err(failure), None)
                 if failure.code == ErrorCode::Unreachable
                     && answering.addr() != self.client.addr() =>
@@ -252,19 +272,22 @@ impl Uploader<'_> {
         if from > 0 {
             info!(from, "resuming from the offset of the server");
         }
-        let pieces = self.pieces_from(from).await?;
-        self.append(pieces, from).await?;
+        let blocks = self.blocks_from(from).await?;
+        self.append(blocks, from).await?;
         self.finish().await
     }
 
-    /// Starts a session. If the server has no space, it hashes the file and tries again: the library may have its bytes.
+    /// Starts a session. If the server has no space, it hashes the file and tries again: the
+    /// library may have its bytes.
     async fn begin(&mut self) -> Result<v1::Session, Failure> {
         let session = self.begin_session().await;
         let has_no_space =
             session.as_ref().is_err_and(|failure| failure.code == ErrorCode::NoSpace);
-        let (true, None, Source::File(file)) = (has_no_space, self.known_hash, &self.source) else {
+        if !has_no_space || self.known_hash.is_some() {
             return session;
-        };
+        }
+        let Source::File(file) = &self.source else { return session };
+
         let size = file.version.size;
         self.task.start_stage("hashing", self.file_name, 0, size, "bytes");
         self.known_hash = file.hash_whole(|done| self.task.set(done, size)).await?;
@@ -279,7 +302,8 @@ impl Uploader<'_> {
         if let Source::File(file) = &self.source {
             request.file_modified_ms = file.version.modified_ns / 1_000_000;
         }
-        let begin = |client: Client, request| async move { client.upload().begin(request).await };
+
+        let begin = rpc!(upload.begin);
         let answer = self.app.mutate_via("Begin", &self.client, request, begin).await?;
         self.client = answer.client;
         answer.value.session.ok_or_else(|| {
@@ -287,7 +311,8 @@ impl Uploader<'_> {
         })
     }
 
-    /// Whether a session is of no more use. One that succeeded is as long as its video exists.
+    /// Whether a session is of no more use. One that made a video is useful as long as that video
+    /// is intact and not in the trash.
     async fn has_ended(&self, session: &v1::Session) -> Result<bool, Failure> {
         match session.state() {
             SessionState::Rejected | SessionState::Aborted => Ok(true),
@@ -296,8 +321,7 @@ impl Uploader<'_> {
                     video: session.video.clone(),
                     ..v1::GetVideoRequest::default()
                 };
-                let get =
-                    |client: Client, request| async move { client.meta().get_video(request).await };
+                let get = rpc!(meta.get_video);
                 match self.app.query("GetVideo", request, get).await {
                     Ok(detail) => Ok(detail.video.is_none_or(|video| {
                         video.damaged || video.status() == v1::VideoStatus::Trashed
@@ -311,30 +335,46 @@ impl Uploader<'_> {
     }
 
     fn add_sending_time(&mut self, more: Duration) {
-        (self.sending_time, self.host_lost_at) = (self.sending_time + more, None);
-        if let Some((file, record)) = &mut self.resume_file
+        self.sending_time += more;
+        self.host_lost_at = None;
+        if let Some((_, record)) = &mut self.resume_file
             && record.sending_time + RECORD_INTERVAL < self.sending_time
         {
             record.sending_time = self.sending_time;
-            file.write(record);
+            self.write_resume_record();
         }
     }
 
     fn save_resume_record(&mut self, node_addr: &str) {
-        if let Some((file, record)) = &mut self.resume_file {
-            (record.upload, record.node_addr) = (self.upload, node_addr.to_owned());
+        if let Some((_, record)) = &mut self.resume_file {
+            record.upload = self.upload;
+            record.node_addr = node_addr.to_owned();
             record.sending_time = self.sending_time;
-            file.write(record);
+            self.write_resume_record();
         }
     }
 
-    /// Connects to the node that has the bytes, because only that node accepts more. If that fails, the current connection may
-    /// lead to the same node by another address, so the failure counts only if that one refuses.
+    /// Writes the record to its file. If that fails, the upload goes on after one warning.
+    fn write_resume_record(&mut self) {
+        let Some((file, record)) = &mut self.resume_file else { return };
+        let Err(error) = file.write(record) else { return };
+
+        if !self.has_warned_of_record {
+            self.has_warned_of_record = true;
+            let warning = not_resumable_warning(self.file_name, &error);
+            self.task.suspend(|| self.app.print_message(&warning));
+        }
+    }
+
+    /// Connects to the node that has the bytes, because only that node accepts more. If that fails,
+    /// the current connection may lead to the same node by another address, so the failure counts
+    /// only if that one refuses.
     async fn connect_to_upload_host(&mut self, session: &v1::Session) -> Result<(), Failure> {
         let addr = &session.node_addr;
         if addr.is_empty() || addr == self.client.addr() {
             return Ok(());
         }
+
         match self.app.connect_to(std::slice::from_ref(addr)).await {
             Ok(client) => {
                 info!(addr, "connected to the node that has the bytes");
@@ -358,7 +398,7 @@ impl Uploader<'_> {
         }
     }
 
-    async fn pieces_from(&self, from: u64) -> Result<Pieces, Failure> {
+    async fn blocks_from(&self, from: u64) -> Result<Blocks, Failure> {
         match &self.source {
             Source::File(file) => {
                 if from > file.version.size {
@@ -369,21 +409,22 @@ impl Uploader<'_> {
                     .because(format!("{from} of {}", file.version.size))
                     .hint(format!("cancel that upload: `vsctl session cancel {}`", self.upload)));
                 }
+
                 if self.known_hash.is_none() {
                     file.hash_up_to(from).await?;
                 }
-                Ok(file.pieces(from, self.limiter.piece_bytes()))
+                Ok(file.blocks(from, self.limiter.block_bytes()))
             }
-            Source::Stream(stream) => Ok(stream.pieces(from)),
+            Source::Stream(stream) => Ok(stream.blocks(from)),
         }
     }
 
-    /// Sends all pieces, and waits until they are durable on the server.
-    async fn append(&mut self, pieces: Pieces, from: u64) -> Result<(), Failure> {
+    /// Sends all blocks, and waits until they are durable on the server.
+    async fn append(&mut self, blocks: Blocks, from: u64) -> Result<(), Failure> {
         let (queue, requests) = mpsc::channel(QUEUE_LENGTH);
         let sent = Arc::new(AtomicU64::new(from));
-        let send = send_pieces(
-            pieces,
+        let send = send_blocks(
+            blocks,
             queue,
             self.upload.to_string(),
             self.limiter.clone(),
@@ -391,13 +432,16 @@ impl Uploader<'_> {
         );
         let sender = AbortOnDrop(tokio::spawn(send));
         let durable = self.acknowledgements(requests, from, &sent).await;
-        // a file that cannot be read ends the stream early, and its error says more than the server's
+
+        // A file that cannot be read ends the stream early, and its error says more than the
+        // server's.
         let result = if durable.is_ok() || sender.0.is_finished() {
             sender.result().await?
         } else {
             SendResult::Part
         };
-        let (durable, sent) = (durable?, sent.load(Ordering::Relaxed));
+        let durable = durable?;
+        let sent = sent.load(Ordering::Relaxed);
         if result == SendResult::Part || durable < sent {
             return Err(Failure::new(ErrorCode::Unreachable, "the connection ended early")
                 .because(format!("{durable} of {sent} bytes sent were acknowledged")));
@@ -405,6 +449,7 @@ impl Uploader<'_> {
         Ok(())
     }
 
+    /// Makes the `Append` call and reads its acknowledgements. Returns the last durable offset.
     async fn acknowledgements(
         &mut self,
         requests: mpsc::Receiver<v1::AppendRequest>,
@@ -416,17 +461,22 @@ impl Uploader<'_> {
         let mut watchdog = Watchdog::new(sent);
         let mut acks = loop {
             tokio::select! {
-                response = &mut response => break response.map_err(|status| failure(&status))?.into_inner(),
+                response = &mut response => {
+                    break response.map_err(|status| failure(&status))?.into_inner();
+                }
                 () = watchdog.tick() => watchdog.check(from)?,
             }
         };
-        let (mut durable, mut acknowledged_at) = (from, Instant::now());
+
+        let mut durable = from;
+        let mut acknowledged_at = Instant::now();
         loop {
             tokio::select! {
                 ack = acks.message() => match ack.map_err(|status| failure(&status))? {
                     Some(ack) => {
                         durable = ack.durable_offset.max(durable);
-                        self.add_sending_time(std::mem::replace(&mut acknowledged_at, Instant::now()).elapsed());
+                        self.add_sending_time(acknowledged_at.elapsed());
+                        acknowledged_at = Instant::now();
                         watchdog.reset();
                         self.retry_budget.reset();
                         self.task.set(durable, self.size().unwrap_or(0));
@@ -441,6 +491,7 @@ impl Uploader<'_> {
         }
     }
 
+    /// Tells the server that all bytes are sent, with the size and the hash for it to check.
     async fn finish(&mut self) -> Result<v1::Session, Failure> {
         let (size, hash) = match &self.source {
             Source::File(file) => {
@@ -459,6 +510,7 @@ impl Uploader<'_> {
                 (size, Some(hash))
             }
         };
+
         let sha256 = hash.map(|hash| hash.0.to_vec()).unwrap_or_default();
         let request = v1::FinishRequest {
             upload: self.upload.to_string(),
@@ -469,7 +521,8 @@ impl Uploader<'_> {
         self.call("Finish", self.client.upload().finish(request)).await
     }
 
-    /// Watches the session until it has reached the state to wait for, or has ended. None if it was given up.
+    /// Watches the session until it has reached the state to wait for, or has ended. None if it was
+    /// given up.
     async fn watch(
         &mut self,
         mut session: v1::Session,
@@ -478,6 +531,7 @@ impl Uploader<'_> {
         let sent = "interrupted; all bytes are sent, and processing goes on: `vsctl session ls`";
         let while_sending =
             self.is_alone.then(|| self.app.set_interrupt_message(Some(sent.to_owned())));
+
         let watched = self.upload;
         while self.upload == watched {
             self.show(&session);
@@ -485,10 +539,13 @@ impl Uploader<'_> {
                 return Ok(Some(session));
             }
             if let Err(failure) = self.watch_once(&mut session, wait).await {
-                // any node can be watched, and a proxy in front of a dead one goes on accepting connections
+                // Any node can be watched, and a proxy in front of a dead one keeps accepting
+                // connections, so the others are tried first.
                 self.reconnect(failure, true).await?;
             }
         }
+
+        // The session was replaced, so the file is sent again.
         if let Some(message) = while_sending {
             self.app.set_interrupt_message(message);
         }
@@ -525,10 +582,13 @@ impl Uploader<'_> {
     fn show(&self, session: &v1::Session) {
         let label = match session.state() {
             SessionState::Probing => "probing".to_owned(),
-            SessionState::Storing => "original".to_owned(),
-            SessionState::Processing => format!("tracks {}", session.tracks_total),
+            SessionState::Storing if session.tracks_total == 0 => "original".to_owned(),
+            SessionState::Storing | SessionState::Processing => {
+                format!("tracks {}", session.tracks_total)
+            }
             _ => return,
         };
+
         let unit = match session.unit.as_str() {
             "chunks" => "chunks",
             "ms" => "ms",
@@ -538,6 +598,7 @@ impl Uploader<'_> {
         self.task.label(&label);
         self.task.unit(unit);
         self.task.set(session.done, session.total);
+
         if let Some(failure) = &session.failure {
             self.task.note(&waiting_note(failure));
         } else if session.replicas > 0 {
@@ -548,7 +609,7 @@ impl Uploader<'_> {
     /// Cancels the session, and returns whether it did. Otherwise the session expires.
     async fn abort(&self) -> bool {
         let request = v1::SessionRef { upload: self.upload.to_string(), dry_run: false };
-        let abort = |client: Client, request| async move { client.upload().abort(request).await };
+        let abort = rpc!(upload.abort);
         let aborted = self.app.mutate_via("Abort", &self.client, request, abort).await;
         aborted
             .inspect_err(|failure| {
@@ -575,9 +636,12 @@ fn is_reached(session: &v1::Session, wait: WaitUntil) -> bool {
         | SessionState::Rejected
         | SessionState::Failed
         | SessionState::Aborted => true,
-        SessionState::Processing => wait != WaitUntil::Ready,
+        // An earlier `vsd` also says `Processing` while only its spool has the file.
+        SessionState::Processing if is_stored(session) => wait != WaitUntil::Ready,
         SessionState::Unspecified | SessionState::Receiving => false,
-        SessionState::Probing | SessionState::Storing => wait == WaitUntil::None,
+        SessionState::Probing | SessionState::Storing | SessionState::Processing => {
+            wait == WaitUntil::None
+        }
     }
 }
 
@@ -610,7 +674,7 @@ fn failure(status: &tonic::Status) -> Failure {
     failure_from_status(transport_failure(status).as_ref().unwrap_or(status))
 }
 
-/// The same as unavailable, where a status is about the connection and not about the call.
+/// Turns an internal error of the connection into `Unavailable`. `None` for any other status.
 fn transport_failure(status: &tonic::Status) -> Option<tonic::Status> {
     let is_about_connection =
         status.code() == tonic::Code::Internal && std::error::Error::source(status).is_some();

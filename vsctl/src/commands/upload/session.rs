@@ -5,11 +5,7 @@ use std::{path::PathBuf, time::Duration};
 use clap::{Args, Subcommand};
 use clap_complete::{ArgValueCompleter, PathCompleter};
 use futures::future::join_all;
-use vs_client::{
-    cli::OutputFormat,
-    connect::Client,
-    json::{values::non_empty, video::SessionRow},
-};
+use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::UploadId,
@@ -17,6 +13,7 @@ use vs_core::{
     text::sanitize,
     unit::human_bytes,
 };
+use vs_json::{values::non_empty, video::SessionRow};
 use vs_wire::v1;
 
 use super::{
@@ -91,6 +88,7 @@ pub(crate) struct CancelArgs {
     id: String,
 }
 
+/// Runs a subcommand of `vsctl session`.
 pub(crate) async fn run(command: SessionCommand, app: &App) -> anyhow::Result<Exit> {
     match command {
         SessionCommand::Ls(args) => ls(args, app).await,
@@ -111,12 +109,14 @@ async fn ls(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     Ok(Exit::Ok)
 }
 
-/// Only the node that receives an upload knows how many bytes it has.
+/// Adds the offset from the node that receives the upload, since only that node knows it. If it
+/// does not answer in time, the offset stays 0.
 async fn with_progress(session: v1::Session, app: &App) -> v1::Session {
     const HOST_TIMEOUT: Duration = Duration::from_secs(1);
     if session.state() != v1::SessionState::Receiving || session.durable_offset > 0 {
         return session;
     }
+
     let ask_host = async {
         let host = app.connect_to(std::slice::from_ref(&session.node_addr)).await.ok()?;
         let states =
@@ -128,12 +128,12 @@ async fn with_progress(session: v1::Session, app: &App) -> v1::Session {
 }
 
 async fn fetch_sessions(include_finished: bool, app: &App) -> Result<Vec<v1::Session>, Failure> {
-    let (mut items, mut page_token) = (Vec::new(), String::new());
+    let mut items = Vec::new();
+    let mut page_token = String::new();
     loop {
         let request =
             v1::ListSessionsRequest { limit: PAGE_ITEMS_MAX, page_token, all: include_finished };
-        let list =
-            |client: Client, request| async move { client.upload().list_sessions(request).await };
+        let list = rpc!(upload.list_sessions);
         let page = app.query("ListSessions", request, list).await?;
         items.extend(page.items);
         page_token = page.next_page_token;
@@ -148,7 +148,9 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
     let id: UploadId = session.upload.parse().map_err(|_| {
         Failure::new(ErrorCode::Internal, "the server sent a session with an invalid id")
     })?;
+
     UPLOAD_OUTCOMES.check(&app.style)?;
+    // The session exists already and keeps the options that it began with.
     let options = VideoOptions {
         title: non_empty(&session.title),
         description: String::new(),
@@ -161,12 +163,16 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         restored: Default::default(),
     };
     let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
+
     if app.dry_run {
-        let (done, id) = (human_bytes(session.durable_offset), short_id(&session.upload));
+        let done = human_bytes(session.durable_offset);
+        let id = short_id(&session.upload);
         app.print_plan(&format!("plan: resume {id} from {done}"));
         return print_upload_plan(inputs, &options, app);
     }
+
     let transfer = TransferOptions {
+        encoding: None,
         options,
         wait: args.transfer.wait,
         limiter: RateLimiter::new(args.transfer.bwlimit),
@@ -187,6 +193,7 @@ async fn find(prefix: &str, app: &App) -> Result<v1::Session, Failure> {
         let why = format!("it takes at least {ID_PREFIX_MIN} hexadecimal digits");
         return Err(invalid().because(why).hint("list them: `vsctl session ls`"));
     }
+
     let prefix = prefix.to_ascii_lowercase();
     let mut found: Vec<_> = fetch_sessions(false, app).await?;
     found.retain(|session| session.upload.starts_with(&prefix));
@@ -208,8 +215,9 @@ async fn find(prefix: &str, app: &App) -> Result<v1::Session, Failure> {
 async fn cancel(args: CancelArgs, app: &App) -> anyhow::Result<Exit> {
     SESSIONS.check(&app.style)?;
     let request = v1::SessionRef { upload: args.id, dry_run: app.dry_run };
-    let abort = |client: Client, request| async move { client.upload().abort(request).await };
+    let abort = rpc!(upload.abort);
     let session = app.mutate("Abort", request, abort).await?;
+
     if app.style.format == OutputFormat::Table {
         let upload = format!(
             "the upload of {}  {}",

@@ -1,10 +1,12 @@
-//! Reads the bytes of an upload: from a file or the parts of a DVD, at any offset, or from standard input, which is read once.
+//! Reads the bytes of an upload: from a file or the parts of a DVD, at any offset, or from standard
+//! input, which is read once.
 //!
-//! Both hand out pieces in order, hash them the first time, and can start again from the offset of the server. Standard input keeps
-//! its bytes until the server has them durable.
+//! Both hand out blocks in order, hash them the first time, and can start again from the server's
+//! offset. The bytes of standard input are kept until they are durable on the server.
 //!
-//! Files below [`HASH_FIRST_BYTES_MAX`] are hashed before they are sent, because that takes milliseconds and may make sending
-//! unnecessary. Longer ones are hashed while they are sent, unless the cluster has no space for them.
+//! Files below [`HASH_FIRST_BYTES_MAX`] are hashed before they are sent, because that takes
+//! milliseconds and may make sending unnecessary. Longer ones are hashed while they are sent,
+//! unless the cluster has no space for them.
 
 use std::{
     collections::VecDeque,
@@ -12,7 +14,7 @@ use std::{
     io::{self, Read, Seek, SeekFrom},
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex},
     time::{Duration, UNIX_EPOCH},
 };
 
@@ -22,6 +24,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
     limit::APPEND_BYTES_MAX,
+    sync::lock,
 };
 
 use super::{dvd, naming::title_from_path};
@@ -29,28 +32,32 @@ use crate::output::human::shell_quote_path;
 
 /// Files below this are hashed before they are sent.
 pub(crate) const HASH_FIRST_BYTES_MAX: u64 = 64 << 20;
-/// A file must not have grown for this long before it is sent, and for longer if a program has it open for writing.
+/// A file must not have grown for this long before it is sent, and for longer if a program has it
+/// open for writing.
 const QUIET_TIME: Duration = Duration::from_secs(1);
 const QUIET_TIME_WHILE_OPEN: Duration = Duration::from_secs(15);
 const GROWTH_CHECK_INTERVAL: Duration = Duration::from_millis(50);
-/// Pieces to read ahead of the network.
+/// How many blocks to read ahead of the network.
 const READ_AHEAD: usize = 4;
-/// Most bytes of standard input to keep for a retry. The server must acknowledge them at least this often.
+/// Most bytes of standard input to keep for a retry. The server must acknowledge them at least this
+/// often.
 const REPLAY_BYTES_MAX: usize = 64 << 20;
 
+/// Consecutive bytes of the input, which one `Append` request carries.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Piece {
+pub(crate) struct Block {
     pub(crate) offset: u64,
     pub(crate) data: Bytes,
 }
 
-impl Piece {
+impl Block {
     fn end(&self) -> u64 {
         self.offset + self.data.len() as u64
     }
 }
 
-pub(crate) type Pieces = mpsc::Receiver<Result<Piece, Failure>>;
+/// The blocks of an input in order. An error is the last item.
+pub(crate) type Blocks = mpsc::Receiver<Result<Block, Failure>>;
 
 /// Tells whether a file has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,6 +80,7 @@ impl FileVersion {
     }
 }
 
+/// A file or a DVD to upload. Its clones share one running hash.
 #[derive(Clone, Debug)]
 pub(crate) struct FileSource {
     pub(crate) path: PathBuf,
@@ -92,7 +100,8 @@ struct RunningHash {
 }
 
 impl RunningHash {
-    /// Hashes the new part of these bytes. Bytes after a gap are ignored, and then there is no hash of the whole.
+    /// Hashes the new part of these bytes. Bytes after a gap are ignored, and then there is no hash
+    /// of the whole.
     fn update(&mut self, offset: u64, data: &[u8]) {
         let known = self.bytes.checked_sub(offset).and_then(|known| usize::try_from(known).ok());
         if let Some(new) = known.and_then(|known| data.get(known..)) {
@@ -102,16 +111,13 @@ impl RunningHash {
     }
 }
 
-fn locked<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 impl FileSource {
     /// Checks that the path is a readable file with contents, or a DVD.
     pub(crate) fn open(path: &Path) -> Result<Self, Failure> {
         let shown = path.display();
-        let parts =
-            dvd::title_sets(path).into_iter().next().unwrap_or_else(|| vec![path.to_owned()]);
+        let sets = dvd::title_sets(path).map_err(|error| unreadable(path, &error))?;
+        let parts = sets.into_iter().next().unwrap_or_else(|| vec![path.to_owned()]);
+
         if path.try_exists().is_ok_and(|exists| !exists) {
             return Err(Failure::new(ErrorCode::NotFound, format!("no such file: {shown}")));
         }
@@ -132,6 +138,7 @@ impl FileSource {
             return Err(Failure::new(ErrorCode::MediaRejected, format!("{shown} is empty")));
         }
         File::open(path).map_err(|error| unreadable(path, &error))?;
+
         Ok(Self {
             path: path.to_owned(),
             version: FileVersion::of(&parts)?,
@@ -142,26 +149,23 @@ impl FileSource {
 
     /// The name that it is stored with.
     pub(crate) fn file_name(&self) -> String {
-        match self.parts[0] == self.path {
-            true => self
-                .path
-                .file_name()
-                .unwrap_or(self.path.as_os_str())
-                .to_string_lossy()
-                .into_owned(),
-            false => format!("{}.vob", title_from_path(&self.path).as_deref().unwrap_or("DVD")),
+        if self.parts[0] != self.path {
+            return format!("{}.vob", title_from_path(&self.path).as_deref().unwrap_or("DVD"));
         }
+        self.path.file_name().unwrap_or(self.path.as_os_str()).to_string_lossy().into_owned()
     }
 
     /// Watches a file that was written just now, and fails if it grows.
     pub(crate) async fn wait_until_quiet(&self) -> Result<(), Failure> {
-        // the clock of a network share may be ahead
+        // The clock of a network share may be ahead. Such a file counts as just written.
         let age = (UNIX_EPOCH + Duration::from_nanos(self.version.modified_ns))
             .elapsed()
             .unwrap_or_default();
         let is_open =
             age < QUIET_TIME_WHILE_OPEN && self.parts.iter().any(|part| is_open_for_writing(part));
-        let left = if is_open { QUIET_TIME_WHILE_OPEN } else { QUIET_TIME }.saturating_sub(age);
+        let quiet_time = if is_open { QUIET_TIME_WHILE_OPEN } else { QUIET_TIME };
+        let left = quiet_time.saturating_sub(age);
+
         for _ in 0..left.as_millis() / GROWTH_CHECK_INTERVAL.as_millis() {
             tokio::time::sleep(GROWTH_CHECK_INTERVAL).await;
             self.check_size()?;
@@ -195,7 +199,7 @@ impl FileSource {
 
     /// The hash of the whole file, once all of it was read.
     pub(crate) fn hash(&self) -> Option<Hash> {
-        let running_hash = locked(&self.running_hash);
+        let running_hash = lock(&self.running_hash);
         (running_hash.bytes == self.version.size).then(|| running_hash.hasher.clone().finish())
     }
 
@@ -203,52 +207,54 @@ impl FileSource {
     pub(crate) async fn hash_up_to(&self, offset: u64) -> Result<(), Failure> {
         let source = self.clone();
         let read = move || {
-            let from = locked(&source.running_hash).bytes;
-            source.read(from, offset, APPEND_BYTES_MAX, |piece| {
-                locked(&source.running_hash).update(piece.offset, &piece.data);
+            let from = lock(&source.running_hash).bytes;
+            source.read(from, offset, APPEND_BYTES_MAX, |block| {
+                lock(&source.running_hash).update(block.offset, &block.data);
                 true
             })
         };
         tokio::task::spawn_blocking(read).await.map_err(reader_panicked)?
     }
 
-    /// The bytes from an offset to the end, in pieces of at most `piece_bytes`.
-    pub(crate) fn pieces(&self, from: u64, piece_bytes: usize) -> Pieces {
-        let (queue, pieces) = mpsc::channel(READ_AHEAD);
+    /// The bytes from an offset to the end, in blocks of at most `block_bytes`.
+    pub(crate) fn blocks(&self, from: u64, block_bytes: usize) -> Blocks {
+        let (queue, blocks) = mpsc::channel(READ_AHEAD);
         let source = self.clone();
         tokio::task::spawn_blocking(move || {
-            let hand_out = |piece: Piece| {
-                locked(&source.running_hash).update(piece.offset, &piece.data);
-                queue.blocking_send(Ok(piece)).is_ok()
+            let hand_out = |block: Block| {
+                lock(&source.running_hash).update(block.offset, &block.data);
+                queue.blocking_send(Ok(block)).is_ok()
             };
-            let read = source.read(from, source.version.size, piece_bytes, hand_out);
+            let read = source.read(from, source.version.size, block_bytes, hand_out);
             if let Err(failure) = read {
                 let _ = queue.blocking_send(Err(failure));
             }
         });
-        pieces
+        blocks
     }
 
+    /// Passes the bytes `from..to` to `take`, until that returns false.
     fn read(
         &self,
         from: u64,
         to: u64,
-        piece_bytes: usize,
-        mut take: impl FnMut(Piece) -> bool,
+        block_bytes: usize,
+        mut take: impl FnMut(Block) -> bool,
     ) -> Result<(), Failure> {
         let fail = |error: io::Error| unreadable(&self.path, &error);
         let mut file = self.reader_at(from).map_err(fail)?;
         let mut offset = from;
         while offset < to {
             self.check_size()?;
-            let length = usize::try_from(to - offset).unwrap_or(usize::MAX).min(piece_bytes);
+            let length = usize::try_from(to - offset).unwrap_or(usize::MAX).min(block_bytes);
             let mut buffer = vec![0; length];
             let read = read_some(&mut file, &mut buffer).map_err(fail)?;
             if read == 0 {
                 return Err(self.changed());
             }
+
             buffer.truncate(read);
-            if !take(Piece { offset, data: buffer.into() }) {
+            if !take(Block { offset, data: buffer.into() }) {
                 return Ok(());
             }
             offset += read as u64;
@@ -256,6 +262,7 @@ impl FileSource {
         Ok(())
     }
 
+    /// Reads all parts as one stream, without the first `skip` bytes.
     fn reader_at(&self, mut skip: u64) -> io::Result<Box<dyn Read>> {
         let mut reader: Box<dyn Read> = Box::new(io::empty());
         for part in &self.parts {
@@ -275,7 +282,8 @@ impl FileSource {
         }
     }
 
-    /// Fails unless the file still has the bytes that were read. It is read again if its time stamp has changed.
+    /// Fails unless the file still has the bytes that were read. It is read again if its time stamp
+    /// has changed.
     pub(crate) async fn check_unchanged(&self) -> Result<(), Failure> {
         if self.check_size()? == self.version {
             return Ok(());
@@ -303,7 +311,8 @@ fn metadata(path: &Path) -> Result<Metadata, Failure> {
     fs::metadata(path).map_err(|error| unreadable(path, &error))
 }
 
-/// As far as `/proc` tells this user. The mode of a descriptor's link shows how it was opened.
+/// Whether a process has the file open for writing, as far as `/proc` shows it to this user. The
+/// mode of a descriptor's link tells how it was opened.
 fn is_open_for_writing(path: &Path) -> bool {
     let Ok(path) = path.canonicalize() else { return false };
     let list = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten();
@@ -338,44 +347,48 @@ fn reader_panicked(error: tokio::task::JoinError) -> Failure {
 /// Standard input, or another input that can be read only once.
 #[derive(Clone, Debug)]
 pub(crate) struct StreamSource {
-    live: Arc<tokio::sync::Mutex<Pieces>>,
-    replay: Arc<Mutex<VecDeque<Piece>>>,
+    /// The blocks that no attempt has taken yet.
+    live: Arc<tokio::sync::Mutex<Blocks>>,
+    /// The blocks that were handed out and are not durable yet.
+    replay: Arc<Mutex<VecDeque<Block>>>,
     replay_freed: Arc<Notify>,
     running_hash: Arc<Mutex<RunningHash>>,
 }
 
 impl StreamSource {
     /// Starts to read on a thread of its own.
-    pub(crate) fn new(mut from: impl Read + Send + 'static, piece_bytes: usize) -> Self {
+    pub(crate) fn new(mut from: impl Read + Send + 'static, block_bytes: usize) -> Self {
         let (queue, live) = mpsc::channel(READ_AHEAD);
         let running_hash = Arc::new(Mutex::new(RunningHash::default()));
         let hash = Arc::clone(&running_hash);
         tokio::task::spawn_blocking(move || {
             let mut offset = 0;
             loop {
-                let mut buffer = vec![0; piece_bytes];
-                let piece = match read_some(&mut from, &mut buffer) {
+                let mut buffer = vec![0; block_bytes];
+                let block = match read_some(&mut from, &mut buffer) {
                     Ok(0) => {
-                        locked(&hash).complete = true;
+                        lock(&hash).complete = true;
                         return;
                     }
                     Ok(read) => {
                         buffer.truncate(read);
-                        locked(&hash).update(offset, &buffer);
+                        lock(&hash).update(offset, &buffer);
+                        let block = Block { offset, data: buffer.into() };
                         offset += read as u64;
-                        Ok(Piece { offset: offset - read as u64, data: buffer.into() })
+                        Ok(block)
                     }
                     Err(error) => {
                         Err(Failure::new(ErrorCode::LocalFile, "cannot read standard input")
                             .because(error))
                     }
                 };
-                let is_over = piece.is_err();
-                if queue.blocking_send(piece).is_err() || is_over {
+                let is_over = block.is_err();
+                if queue.blocking_send(block).is_err() || is_over {
                     return;
                 }
             }
         });
+
         Self {
             live: Arc::new(tokio::sync::Mutex::new(live)),
             replay: Arc::default(),
@@ -384,58 +397,63 @@ impl StreamSource {
         }
     }
 
-    /// Forgets the bytes before this offset, which the server has durable.
+    /// Forgets the bytes before this offset, which are durable on the server.
     pub(crate) fn acknowledged(&self, durable: u64) {
-        locked(&self.replay).retain(|piece| piece.end() > durable);
+        lock(&self.replay).retain(|block| block.end() > durable);
         self.replay_freed.notify_one();
     }
 
     /// Whether the end was read.
     pub(crate) fn is_complete(&self) -> bool {
-        locked(&self.running_hash).complete
+        lock(&self.running_hash).complete
     }
 
     /// The number of bytes read so far, and their hash.
     pub(crate) fn size_and_hash(&self) -> (u64, Hash) {
-        let running_hash = locked(&self.running_hash);
+        let running_hash = lock(&self.running_hash);
         (running_hash.bytes, running_hash.hasher.clone().finish())
     }
 
-    /// The pieces from an offset on. The receiver of an earlier attempt must have been dropped.
-    pub(crate) fn pieces(&self, from: u64) -> Pieces {
-        let (queue, pieces) = mpsc::channel(READ_AHEAD);
+    /// The blocks from an offset on. The receiver of an earlier attempt must have been dropped.
+    pub(crate) fn blocks(&self, from: u64) -> Blocks {
+        let (queue, blocks) = mpsc::channel(READ_AHEAD);
         let source = self.clone();
         tokio::spawn(async move {
             if let Err(failure) = source.hand_out(from, &queue).await {
                 let _ = queue.send(Err(failure)).await;
             }
         });
-        pieces
+        blocks
     }
 
     async fn hand_out(
         &self,
         from: u64,
-        queue: &mpsc::Sender<Result<Piece, Failure>>,
+        queue: &mpsc::Sender<Result<Block, Failure>>,
     ) -> Result<(), Failure> {
         let mut live = tokio::select! {
             live = self.live.lock() => live,
             () = queue.closed() => return Ok(()),
         };
+
+        // First repeat what an earlier attempt sent and the server has not acknowledged.
         let kept: Vec<_> =
-            locked(&self.replay).iter().filter(|piece| piece.end() > from).cloned().collect();
+            lock(&self.replay).iter().filter(|block| block.end() > from).cloned().collect();
+
         let mut expected = from;
-        for piece in kept {
-            check_contiguous(&piece, expected)?;
-            expected = piece.end();
-            let skip = usize::try_from(from.saturating_sub(piece.offset)).unwrap_or(0);
-            let rest = Piece { offset: piece.offset + skip as u64, data: piece.data.slice(skip..) };
+        for block in kept {
+            check_contiguous(&block, expected)?;
+            expected = block.end();
+            let skip = usize::try_from(from.saturating_sub(block.offset)).unwrap_or(0);
+            let rest = Block { offset: block.offset + skip as u64, data: block.data.slice(skip..) };
             if queue.send(Ok(rest)).await.is_err() {
                 return Ok(());
             }
         }
+
+        // Then pass on new blocks, pausing while too many bytes are unacknowledged.
         loop {
-            while locked(&self.replay).iter().map(|piece| piece.data.len()).sum::<usize>()
+            while lock(&self.replay).iter().map(|block| block.data.len()).sum::<usize>()
                 > REPLAY_BYTES_MAX
             {
                 tokio::select! {
@@ -443,24 +461,25 @@ impl StreamSource {
                     () = queue.closed() => return Ok(()),
                 }
             }
-            let piece = tokio::select! {
-                piece = live.recv() => piece,
+
+            let block = tokio::select! {
+                block = live.recv() => block,
                 () = queue.closed() => return Ok(()),
             };
-            let Some(piece) = piece.transpose()? else { return Ok(()) };
-            check_contiguous(&piece, expected)?;
-            expected = piece.end();
-            locked(&self.replay).push_back(piece.clone());
-            if queue.send(Ok(piece)).await.is_err() {
+            let Some(block) = block.transpose()? else { return Ok(()) };
+            check_contiguous(&block, expected)?;
+            expected = block.end();
+            lock(&self.replay).push_back(block.clone());
+            if queue.send(Ok(block)).await.is_err() {
                 return Ok(());
             }
         }
     }
 }
 
-/// Fails if bytes are missing before this piece: acknowledged ones are not kept.
-fn check_contiguous(piece: &Piece, expected: u64) -> Result<(), Failure> {
-    if piece.offset <= expected {
+/// Fails if bytes are missing before this block, since acknowledged ones are not kept.
+fn check_contiguous(block: &Block, expected: u64) -> Result<(), Failure> {
+    if block.offset <= expected {
         return Ok(());
     }
     Err(Failure::new(ErrorCode::Conflict, "the server has lost bytes that it had acknowledged")
@@ -471,10 +490,10 @@ fn check_contiguous(piece: &Piece, expected: u64) -> Result<(), Failure> {
 mod tests {
     use super::*;
 
-    async fn all(mut pieces: Pieces) -> Result<Vec<u8>, Failure> {
+    async fn all(mut blocks: Blocks) -> Result<Vec<u8>, Failure> {
         let mut bytes = Vec::new();
-        while let Some(piece) = pieces.recv().await {
-            bytes.extend_from_slice(&piece?.data);
+        while let Some(block) = blocks.recv().await {
+            bytes.extend_from_slice(&block?.data);
         }
         Ok(bytes)
     }
@@ -489,12 +508,12 @@ mod tests {
     async fn a_file_is_read_from_any_offset_and_hashed_once() {
         let dir = tempfile::tempdir().unwrap();
         let source = file(&dir, b"0123456789");
-        assert_eq!(all(source.pieces(0, 3)).await.unwrap(), b"0123456789");
-        assert_eq!(all(source.pieces(7, 3)).await.unwrap(), b"789");
+        assert_eq!(all(source.blocks(0, 3)).await.unwrap(), b"0123456789");
+        assert_eq!(all(source.blocks(7, 3)).await.unwrap(), b"789");
         assert_eq!(source.hash(), Some(Hash::of(b"0123456789")));
         let resumed = file(&dir, b"0123456789");
         resumed.hash_up_to(4).await.unwrap();
-        assert_eq!(all(resumed.pieces(4, 3)).await.unwrap(), b"456789");
+        assert_eq!(all(resumed.blocks(4, 3)).await.unwrap(), b"456789");
         assert_eq!(resumed.hash(), Some(Hash::of(b"0123456789")));
     }
 
@@ -503,16 +522,16 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let source = file(&dir, b"0123456789");
         fs::write(&source.path, b"01234567").unwrap();
-        assert_eq!(all(source.pieces(0, 3)).await.unwrap_err().code, ErrorCode::LocalFile);
+        assert_eq!(all(source.blocks(0, 3)).await.unwrap_err().code, ErrorCode::LocalFile);
         fs::write(&source.path, b"0123456789abc").unwrap();
-        assert!(all(source.pieces(0, 3)).await.is_err());
+        assert!(all(source.blocks(0, 3)).await.is_err());
     }
 
     #[tokio::test]
     async fn a_new_time_stamp_counts_only_with_new_bytes() {
         let dir = tempfile::tempdir().unwrap();
         let source = file(&dir, b"0123456789");
-        all(source.pieces(0, 3)).await.unwrap();
+        all(source.blocks(0, 3)).await.unwrap();
         for (bytes, is_accepted) in [(b"0123456789", true), (b"0123456780", false)] {
             fs::write(&source.path, bytes).unwrap();
             File::open(&source.path).unwrap().set_modified(UNIX_EPOCH).unwrap();
@@ -555,14 +574,14 @@ mod tests {
     #[tokio::test]
     async fn stream_replays_unacknowledged_pieces() {
         let source = StreamSource::new(io::Cursor::new(b"0123456789".to_vec()), 3);
-        let mut first = source.pieces(0);
+        let mut first = source.blocks(0);
         for _ in 0..3 {
             first.recv().await.unwrap().unwrap();
         }
         drop(first);
         source.acknowledged(4);
-        assert_eq!(all(source.pieces(4)).await.unwrap(), b"456789");
+        assert_eq!(all(source.blocks(4)).await.unwrap(), b"456789");
         assert_eq!(source.size_and_hash(), (10, Hash::of(b"0123456789")));
-        assert_eq!(all(source.pieces(0)).await.unwrap_err().code, ErrorCode::Conflict);
+        assert_eq!(all(source.blocks(0)).await.unwrap_err().code, ErrorCode::Conflict);
     }
 }

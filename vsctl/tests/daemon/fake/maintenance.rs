@@ -56,6 +56,7 @@ pub(crate) fn part() -> Part {
         segments: vec![segment(1), segment(2)],
         parity: vec![],
         misplaced: vec![misplaced_replica(1, Some(NodeId(4))), misplaced_replica(2, None)],
+        recipes: None,
     }
 }
 

@@ -1,4 +1,5 @@
-//! What goes into the audit log. Strangers can cause refusals, so those are written at a limited rate and counted together.
+//! What goes into the audit log. Anybody can cause refusals without logging in, so those are
+//! written at a limited rate, and equal ones are counted in one entry.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -12,6 +13,7 @@ const REFUSALS_PER_HOUR: u64 = 500;
 /// Further kinds of refusals are counted as one entry without details.
 const WAITING_MAX: usize = 200;
 
+/// Refusals that wait to be written to the audit log.
 #[derive(Debug)]
 pub struct RefusalQueue {
     waiting: BTreeMap<AuditFacts, AuditEntry>,
@@ -28,6 +30,7 @@ impl Default for RefusalQueue {
 }
 
 impl RefusalQueue {
+    /// Queues a refusal, or counts it in a waiting entry with the same facts.
     pub fn push(&mut self, mut entry: AuditEntry) {
         if self.waiting.len() >= WAITING_MAX && !self.waiting.contains_key(&entry.facts) {
             entry.facts = AuditFacts {
@@ -43,7 +46,7 @@ impl RefusalQueue {
             .or_insert(entry);
     }
 
-    /// The oldest one, if it may be written now.
+    /// Takes the oldest refusal, if the rate limit allows writing one now.
     pub fn pop(&mut self, now: Duration) -> Option<AuditEntry> {
         let oldest = self.waiting.values().min_by_key(|entry| entry.wall_ms)?.facts.clone();
         self.rate.try_take(&(), now).ok()?;
@@ -51,7 +54,8 @@ impl RefusalQueue {
     }
 }
 
-/// What a command of a client changes. None for those that only serve other ones, or that their service describes.
+/// What a client's command changes, as the audit log names it. None for commands that are only a
+/// step of another one, and for those whose service writes the description itself.
 #[must_use]
 pub fn subject_of(command: &Command) -> Option<String> {
     Some(match command {

@@ -13,28 +13,35 @@ use crate::meta::table::{
     AccountRecord, AccountRole, Grant, Scope, TokenRecord, VideoAccess, VideoRecord,
 };
 
+/// The hint for a caller who has to log in.
 pub const LOGIN_HINT: &str = "log in: `vsctl login --user NAME`, or with a token `vsctl login`";
 
+/// Who makes a request.
 #[derive(Clone, Debug, Default)]
 pub enum Caller {
+    /// A caller without a valid token, who gets only what needs none.
     #[default]
     Nobody,
     /// Whoever reaches a library that requires no token.
     Anybody,
+    /// A node of the cluster.
     Node(NodeId),
+    /// The holder of a valid token: a session, an API token, a link or a join token.
     Token(Box<TokenHolder>),
 }
 
+/// A valid token and the account that it belongs to.
 #[derive(Clone, Debug)]
 pub struct TokenHolder {
     pub token: TokenRecord,
     pub account: AccountRecord,
 }
 
-/// The record of a token that is known, not revoked and not expired.
+/// Returns the record of a token that is known, not revoked and not expired. `noun` is what error
+/// messages call the token.
 ///
 /// # Errors
-/// Which of these it is not.
+/// `Unauthenticated`, saying whether it is unknown, revoked or expired.
 pub fn check_token(
     token: Option<TokenRecord>,
     noun: &str,
@@ -45,6 +52,7 @@ pub fn check_token(
     let token = token.ok_or_else(|| {
         refused("is not known to this library").because("it is wrong, or has ended long ago")
     })?;
+
     match token.ended_ms(now_ms) {
         None => Ok(token),
         Some(_) if token.revoked_ms.is_some() => Err(refused("was revoked")),
@@ -56,6 +64,7 @@ pub fn check_token(
 }
 
 impl Caller {
+    /// The caller's token and account, if it has sent a token.
     #[must_use]
     pub fn holder(&self) -> Option<&TokenHolder> {
         if let Self::Token(holder) = self { Some(holder) } else { None }
@@ -66,6 +75,7 @@ impl Caller {
         self.holder().map(|holder| holder.account.id)
     }
 
+    /// Whether the caller has a scope. Both the token and the role of its account have to allow it.
     #[must_use]
     pub fn has(&self, scope: Scope) -> bool {
         match self {
@@ -74,7 +84,8 @@ impl Caller {
             Self::Token(holder) => {
                 let is_granted = match &holder.token.grant {
                     Grant::Session => true,
-                    // nothing can be changed without naming it
+                    // Any scope but `Metrics` includes reading: to change a thing, one has to look
+                    // it up.
                     Grant::Api { scopes } if scope == Scope::Read => {
                         scopes.iter().any(|scope| *scope != Scope::Metrics)
                     }
@@ -88,13 +99,17 @@ impl Caller {
         }
     }
 
+    /// All scopes that the caller [has](Self::has).
     #[must_use]
     pub fn scopes(&self) -> BTreeSet<Scope> {
         AccountRole::Admin.scopes().into_iter().filter(|scope| self.has(*scope)).collect()
     }
 
+    /// Checks that the caller has what a route needs. Access to a particular video is checked by
+    /// [`may_see`](Self::may_see) and [`may_change`](Self::may_change).
+    ///
     /// # Errors
-    /// When the caller lacks what is needed.
+    /// `Unauthenticated` without a token, and `Denied` with one that does not allow it.
     pub fn require(&self, need: Need) -> Result<(), Failure> {
         let denied = |why: String| Failure::new(ErrorCode::Denied, "not allowed").because(why);
         let TokenHolder { token, account } = match (self, need) {
@@ -108,6 +123,8 @@ impl Caller {
             }
             (Self::Token(holder), _) => &**holder,
         };
+
+        // The kind of token decides some needs by itself. The others come down to a scope.
         let scope = match (&token.grant, need) {
             (Grant::Link { .. }, Need::Play)
             | (Grant::Link { may_download: true, .. }, Need::Download) => {
@@ -126,10 +143,15 @@ impl Caller {
             (_, Need::Play | Need::Download) => Scope::Read,
             (_, Need::Scope(scope)) => scope,
         };
-        let (name, role, needed) = (&account.name, account.role, scope.lowest_role());
         if self.has(scope) {
-            Ok(())
-        } else if role < needed {
+            return Ok(());
+        }
+
+        // Say whether the account or the token is in the way, because the remedy differs.
+        let name = &account.name;
+        let role = account.role;
+        let needed = scope.lowest_role();
+        if role < needed {
             Err(denied(format!("this needs the role {needed}, and {name} is {role}"))
                 .hint(format!("ask an admin for `vsctl user set {name} --role {needed}`")))
         } else {
@@ -138,33 +160,36 @@ impl Caller {
         }
     }
 
+    /// Whether the caller may see a video, and so play it.
     #[must_use]
     pub fn may_see(&self, video: &VideoRecord) -> bool {
         let Some(TokenHolder { token, account }) = self.holder() else {
             return self.has(Scope::Read);
         };
         let is_owner = video.access.owner == Some(account.id);
-        match token.grant {
-            // for as long as its maker could make it again
-            Grant::Link { video: shared, .. } => {
-                let needed = if is_owner { AccountRole::Uploader } else { AccountRole::Operator };
-                shared == video.id && video.trashed.is_none() && account.role >= needed
-            }
-            _ => {
-                let is_viewer = video
-                    .access
-                    .viewers
-                    .as_ref()
-                    .is_none_or(|viewers| viewers.contains(&account.id));
-                self.has(Scope::Operate)
-                    || self.has(Scope::Read) && (is_owner || is_viewer && video.trashed.is_none())
-            }
+
+        // A link works only for as long as the account that made it could make it again.
+        if let Grant::Link { video: shared, .. } = token.grant {
+            let needed = if is_owner { AccountRole::Uploader } else { AccountRole::Operator };
+            return shared == video.id && video.trashed.is_none() && account.role >= needed;
         }
+
+        if self.has(Scope::Operate) {
+            return true;
+        }
+
+        // A video without a list of viewers is for all accounts. In the trash, viewers do not see
+        // it.
+        let is_viewer =
+            video.access.viewers.as_ref().is_none_or(|viewers| viewers.contains(&account.id));
+        let is_shared_with_caller = is_viewer && video.trashed.is_none();
+        self.has(Scope::Read) && (is_owner || is_shared_with_caller)
     }
 
-    /// For a video or an upload.
+    /// Whether the caller may change a video or an upload: operators any, uploaders their own.
     #[must_use]
     pub fn may_change(&self, access: &VideoAccess) -> bool {
-        self.has(Scope::Operate) || self.has(Scope::Upload) && access.owner == self.account()
+        let is_owner = access.owner == self.account();
+        self.has(Scope::Operate) || (self.has(Scope::Upload) && is_owner)
     }
 }

@@ -1,14 +1,16 @@
-//! Rate limits for many callers, by the generic cell rate algorithm: one time for each, until which it has used its rate.
+//! Rate limits for many callers, by the generic cell rate algorithm. It keeps one value for each
+//! caller: the time until which that caller has used up its rate.
 
 use core::net::{IpAddr, Ipv6Addr};
 use std::{collections::BTreeMap, time::Duration};
 
-/// Callers that are remembered. Beyond that, those that owe least are forgotten.
+/// Most callers that are remembered. Beyond that, those that have used least are forgotten.
 const KEYS_MAX: usize = 100_000;
 
+/// One rate, which applies to each key separately.
 #[derive(Debug)]
 pub struct RateLimit<K> {
-    /// So many units in each period, also all at once. 0: any number.
+    /// The units allowed in each period, which may be taken all at once. 0 means no limit.
     units: u64,
     period: Duration,
     used_until: BTreeMap<K, Duration>,
@@ -26,25 +28,19 @@ impl<K: Ord + Clone> RateLimit<K> {
             return Duration::ZERO;
         }
         if self.used_until.len() >= KEYS_MAX {
-            let median = *self
-                .used_until
-                .values()
-                .copied()
-                .collect::<Vec<_>>()
-                .select_nth_unstable(KEYS_MAX / 2)
-                .1;
-            self.used_until.retain(|_, until| *until > median.max(now));
+            self.forget_lightest_users(now);
         }
+
         let cost = self.cost(units);
         let until = self.used_until.entry(key.clone()).or_default();
         *until = now.max(*until).saturating_add(cost);
         until.saturating_sub(now + self.period)
     }
 
-    /// Takes one unit if it is there.
+    /// Takes one unit if that needs no wait.
     ///
     /// # Errors
-    /// How long it is until then.
+    /// How long the caller has to wait for one.
     pub fn try_take(&mut self, key: &K, now: Duration) -> Result<(), Duration> {
         match self.take(key, 1, now) {
             Duration::ZERO => Ok(()),
@@ -55,6 +51,7 @@ impl<K: Ord + Clone> RateLimit<K> {
         }
     }
 
+    /// Returns one unit that was taken.
     pub fn give_back(&mut self, key: &K) {
         let cost = self.cost(1);
         if let Some(until) = self.used_until.get_mut(key) {
@@ -62,6 +59,15 @@ impl<K: Ord + Clone> RateLimit<K> {
         }
     }
 
+    /// Forgets the half of the keys that have used least, and any whose use is over.
+    fn forget_lightest_users(&mut self, now: Duration) {
+        let mut times: Vec<Duration> = self.used_until.values().copied().collect();
+        let (_, median, _) = times.select_nth_unstable(KEYS_MAX / 2);
+        let cutoff = now.max(*median);
+        self.used_until.retain(|_, until| *until > cutoff);
+    }
+
+    /// The time in which the rate allows so many units.
     fn cost(&self, units: u64) -> Duration {
         let nanos = (self.period.as_nanos() * u128::from(units))
             .checked_div(self.units.into())

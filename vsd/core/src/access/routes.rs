@@ -1,7 +1,11 @@
-//! What every RPC and HTTP route needs. What is not listed here is not served to a token.
+//! What a caller needs for each RPC, and for chunks. The other HTTP routes say it where they are
+//! defined. What has no need is not served to a token.
+
+use std::fmt;
 
 use crate::meta::table::Scope;
 
+/// What a route asks of its caller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Need {
     Nothing,
@@ -16,22 +20,23 @@ pub enum Need {
     Node,
 }
 
-/// The path of an RPC, or method and path of a route. `*` is one part of a path, and `GET` covers `HEAD`.
+/// As the OpenAPI file names it.
+impl fmt::Display for Need {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Nothing => f.write_str("nothing"),
+            Self::Account => f.write_str("account"),
+            Self::Play => f.write_str("play"),
+            Self::Download => f.write_str("download"),
+            Self::Scope(scope) => write!(f, "{scope}"),
+            Self::Node => f.write_str("node"),
+        }
+    }
+}
+
+/// The paths of RPCs, and method and path of the routes of chunks.
 pub const ROUTES: &[(Need, &[&str])] = &[
-    (
-        Need::Nothing,
-        &[
-            "GET /ping",
-            "GET /livez",
-            "GET /readyz",
-            "GET /login",
-            "POST /login",
-            "POST /logout",
-            "GET /assets/*/*",
-            "/grpc.health.v1.Health/Check",
-            "/vs.v1.Access/Login",
-        ],
-    ),
+    (Need::Nothing, &["/grpc.health.v1.Health/Check", "/vs.v1.Access/Login"]),
     (
         Need::Account,
         &[
@@ -44,23 +49,8 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Meta/CloseClient",
             "/grpc.health.v1.Health/Watch",
             "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
-            "GET /openapi.json",
         ],
     ),
-    (
-        Need::Play,
-        &[
-            "GET /watch/*",
-            "POST /videos/*/views",
-            "GET /videos/*/thumbnail",
-            "GET /videos/*/master.m3u8",
-            "GET /videos/*/source.m3u8",
-            "GET /videos/*/manifest.mpd",
-            "GET /videos/*/source.mpd",
-            "GET /videos/*/tracks/*/*/*",
-        ],
-    ),
-    (Need::Download, &["GET /videos/*/stream"]),
     (
         Need::Scope(Scope::Read),
         &[
@@ -75,18 +65,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Admin/ListNodes",
             "/vs.v1.Admin/GetLayout",
             "/vs.v1.Cluster/Watch",
-            "GET /",
             "GET /chunk/*/*",
-            "GET /videos",
-            "GET /search",
-            "GET /videos/*",
-            "GET /videos/*/views",
-            "GET /videos/*/manifest",
-            "GET /videos/*/thumbnail.ppm",
-            "GET /nodes",
-            "GET /cluster/status",
-            "GET /redundancy",
-            "GET /health",
         ],
     ),
     (
@@ -98,6 +77,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Meta/PurgeVideo",
             "/vs.v1.Meta/AddTrack",
             "/vs.v1.Meta/RemoveTrack",
+            "/vs.v1.Meta/ReprocessVideo",
             "/vs.v1.Meta/SetRedundancy",
             "/vs.v1.Upload/Begin",
             "/vs.v1.Upload/Append",
@@ -107,20 +87,8 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Upload/ListSessions",
             "/vs.v1.Access/SetViewers",
             "/vs.v1.Admin/GetJob",
-            "POST /watch/*",
-            "PATCH /videos/*",
-            "DELETE /videos/*",
-            "POST /videos/*/restore",
-            "GET /upload",
-            "POST /upload",
-            "OPTIONS /uploads",
-            "POST /uploads",
-            "GET /uploads/*",
-            "PATCH /uploads/*",
-            "DELETE /uploads/*",
         ],
     ),
-    (Need::Scope(Scope::Metrics), &["GET /metrics", "GET /healthz"]),
     (
         Need::Scope(Scope::Operate),
         &[
@@ -157,9 +125,8 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Operations/FinishUpgrade",
             "/vs.v1.Operations/RecordBackup",
             "/vs.v1.Operations/HideNode",
-            "GET /status",
-            "GET /jobs",
-            "GET /events",
+            "/vs.v1.Access/SetOwner",
+            "/vs.v1.Backup/RestoreVideoDetails",
         ],
     ),
     (
@@ -172,28 +139,33 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Access/RemoveAccount",
             "/vs.v1.Access/ListAudit",
             "/vs.v1.Operations/SaveSnapshot",
+            "/vs.v1.Backup/SaveAccess",
+            "/vs.v1.Backup/RestoreAccess",
         ],
     ),
     (Need::Node, &["PUT /chunk/*/*"]),
 ];
 
-/// The line of the table for a request. An RPC has no method.
+/// The line of [`ROUTES`] for a request. An RPC has no method.
 #[must_use]
 pub fn find_route(method: Option<&str>, path: &str) -> Option<(&'static str, Need)> {
-    let method = method.map(|method| if method == "HEAD" { "GET" } else { method });
-    let matches = |route: &str| {
-        let Some(method) = method else { return route == path };
-        let Some(pattern) = route.strip_prefix(method).and_then(|rest| rest.strip_prefix(' '))
-        else {
-            return false;
-        };
-        let mut parts = path.split('/');
-        pattern
-            .split('/')
-            .all(|wanted| parts.next().is_some_and(|part| wanted == "*" || wanted == part))
-            && parts.next().is_none()
+    let is_meant = |route: &&&str| match method {
+        Some(method) => matches_route(route, method, path),
+        None => **route == path,
     };
-    ROUTES
-        .iter()
-        .find_map(|(need, routes)| Some((*routes.iter().find(|route| matches(route))?, *need)))
+    ROUTES.iter().find_map(|(need, routes)| Some((*routes.iter().find(is_meant)?, *need)))
+}
+
+/// Whether a request is for a route such as `GET /videos/*`. `*` is one part of a path, and `GET`
+/// covers `HEAD`.
+#[must_use]
+pub fn matches_route(route: &str, method: &str, path: &str) -> bool {
+    let method = if method == "HEAD" { "GET" } else { method };
+    let Some(pattern) = route.strip_prefix(method).and_then(|rest| rest.strip_prefix(' ')) else {
+        return false;
+    };
+
+    let mut parts = path.split('/');
+    let is_next = |wanted| parts.next().is_some_and(|part| wanted == "*" || wanted == part);
+    pattern.split('/').all(is_next) && parts.next().is_none()
 }

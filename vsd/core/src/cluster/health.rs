@@ -16,6 +16,7 @@ pub const SUSPECT_AFTER_MS: u64 = 3_000;
 /// A longer gap between calls of [`FailureDetector::check_stall`] is a stall.
 pub const STALL_AFTER_MS: u64 = 2_000;
 
+/// Judges nodes by the age of their last heartbeat. Times are passed in, in milliseconds.
 #[derive(Clone, Debug)]
 pub struct FailureDetector {
     down_after_ms: u64,
@@ -37,13 +38,14 @@ impl FailureDetector {
         }
     }
 
+    /// Records that a heartbeat of the node has arrived.
     pub fn record_heartbeat(&mut self, node: NodeId, now_ms: u64) {
         let heard_ms = self.last_heartbeat_ms.entry(node).or_insert(now_ms);
         *heard_ms = now_ms.max(*heard_ms);
     }
 
-    /// Whether this leader stalled since the last call, which restarts monitoring. Must be called several times within
-    /// [`STALL_AFTER_MS`].
+    /// Whether this leader stalled since the last call, which restarts monitoring. Must be called
+    /// several times within [`STALL_AFTER_MS`].
     pub fn check_stall(&mut self, now_ms: u64) -> bool {
         let stalled = self.is_stalled(now_ms);
         if stalled {

@@ -1,11 +1,15 @@
-//! The I/O that repair and uploads need: clock, metadata, other nodes. The daemon and the simulator implement it.
+//! The I/O that repair and uploads need: clock, metadata, other nodes. The daemon and the simulator
+//! implement it.
 //!
-//! An implementation decides nothing: it neither retries nor chooses nodes. It keeps these invariants:
+//! An implementation decides nothing: it neither retries nor chooses nodes. It keeps these
+//! invariants:
 //! - A [`MetaState`] is one consistent state and does not change. That of
-//!   [`linearizable_state`](NodeHost::linearizable_state) has everything that was acknowledged before the call.
-//! - Answers are facts. A chunk is [`ReplicaState::Stored`] in the answer to a query with `verify_data` only if it was
-//!   read and hashed after the query arrived; [`put_chunk`](NodeHost::put_chunk) returns `Ok` only for a durable chunk.
-//!   Anything else is unknown or an error.
+//!   [`linearizable_state`](NodeHost::linearizable_state) has everything that was acknowledged
+//!   before the call.
+//! - Answers are facts. A chunk is [`ReplicaState::Stored`] in the answer to a query with
+//!   `verify_data` only if it was read and hashed after the query arrived;
+//!   [`put_chunk`](NodeHost::put_chunk) returns `Ok` only for a durable chunk. Anything else is
+//!   unknown or an error.
 //! - Every call but [`sleep`](NodeHost::sleep) has a timeout of its own.
 //! - Any future may be dropped at any time. Its request may then take effect, also later.
 
@@ -43,6 +47,7 @@ pub enum Purpose {
 }
 
 impl Purpose {
+    /// The name in metrics.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -54,6 +59,41 @@ impl Purpose {
     }
 }
 
+/// Work that runs in the background and has no caller to return an error to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum BackgroundWork {
+    PlanRenditions,
+    PlanProbes,
+    Encode,
+    Index,
+    ReadParts,
+    NodeJobs,
+    Migrate,
+}
+
+impl BackgroundWork {
+    /// What the work does, in words that can follow "cannot".
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::PlanRenditions => "plan renditions",
+            Self::PlanProbes => "look for videos to probe again",
+            Self::Encode => "begin a rendition",
+            Self::Index => "look for videos to index",
+            Self::ReadParts => "read a manifest part",
+            Self::NodeJobs => "check the jobs",
+            Self::Migrate => "check pending migrations",
+        }
+    }
+
+    /// Tells the host that this work has failed and will be tried again.
+    pub(crate) fn report(self, host: &impl NodeHost, failure: impl Into<Failure>) {
+        let failure: Failure = failure.into();
+        host.on_event(RepairEvent::BackgroundWorkFailed { work: self, failure: &failure });
+    }
+}
+
+/// What repair, uploads and background work report through [`NodeHost::on_event`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RepairEvent<'a> {
     /// A node has stored a chunk that it did not have.
@@ -95,6 +135,17 @@ pub enum RepairEvent<'a> {
         scheme: Scheme,
     },
     MigrationFailed(&'a Failure),
+    /// The original of the asset is derived now, and this many bytes of each copy come back.
+    Shrunk {
+        asset: AssetId,
+        saved_bytes: u64,
+    },
+    /// The original of the asset stays stored, for good or until the next attempt.
+    NotShrunk {
+        asset: AssetId,
+        why: &'a str,
+        is_final: bool,
+    },
     /// The search for assets to migrate failed; the next one starts soon.
     MigrationScanFailed(&'a Unavailable),
     /// The metadata log refused a step of a drain or remove job.
@@ -105,6 +156,12 @@ pub enum RepairEvent<'a> {
     /// Drain and remove jobs are interrupted for a moment.
     NodeJobsFailed(&'a Unavailable),
     UploadStepRetried(&'a Failure),
+    /// Background work cannot read the metadata, or cannot begin for another reason. This is
+    /// reported at every attempt, so a host that logs it has to limit the rate.
+    BackgroundWorkFailed {
+        work: BackgroundWork,
+        failure: &'a Failure,
+    },
 }
 
 /// The metadata at one moment. It may be kept, and does not change.
@@ -140,11 +197,29 @@ impl From<Unavailable> for Failure {
 pub struct ChunkQuery {
     pub node: NodeId,
     pub asset: AssetId,
-    /// The log index that the sender has applied. Garbage collection on the node checks it. With 0 nothing may rely on
-    /// the answer.
+    /// The log index that the sender has applied. Garbage collection on the node checks it. With 0
+    /// nothing may rely on the answer.
     pub log_index: u64,
     /// Whether the node reads and hashes the chunks.
     pub verify_data: bool,
+}
+
+/// What a node is told with a chunk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PutTerms {
+    /// The log index up to which the sender knows that the chunk is needed. Garbage collection on
+    /// the node checks it.
+    pub log_index: u64,
+    /// See [`Put::frees_space`](crate::storage::Put::frees_space).
+    pub frees_space: bool,
+}
+
+impl PutTerms {
+    /// The terms of an ordinary chunk.
+    #[must_use]
+    pub fn at_index(log_index: u64) -> Self {
+        Self { log_index, frees_space: false }
+    }
 }
 
 /// Why a chunk is not known to be durable on a node, with a readable message.
@@ -172,7 +247,7 @@ pub trait NodeHost: ChunkSource {
 
     fn sleep(&self, wait: Duration) -> impl Future<Output = ()> + Send;
 
-    /// How long the long waits of this node are.
+    /// The durations of this node's long waits.
     fn timing(&self) -> &Timing {
         &Timing::STANDARD
     }
@@ -201,27 +276,35 @@ pub trait NodeHost: ChunkSource {
         command: Command,
     ) -> impl Future<Output = Result<Response, Unavailable>> + Send;
 
-    /// The state of each of these chunks on a node; [`ReplicaState::Unknown`] when the node does not answer.
+    /// The state of each of these chunks on a node; [`ReplicaState::Unknown`] when the node does
+    /// not answer.
     fn query_chunks(
         &self,
         question: ChunkQuery,
         chunks: &[ChunkHash],
     ) -> impl Future<Output = Vec<ReplicaState>> + Send;
 
-    /// Writes a chunk to a node; it is durable there when this returns `Ok`. `index` is the log index up to which the
-    /// sender knows that the chunk is needed: garbage collection on the node checks it.
+    /// Writes a chunk to a node; it is durable there when this returns `Ok`.
     fn put_chunk(
         &self,
         node: NodeId,
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        index: u64,
+        terms: PutTerms,
         within: Duration,
     ) -> impl Future<Output = Result<(), PutError>> + Send;
 
-    /// Reports the nodes that have no space for what is placed on them: the [weights](crate::layout::weights) of the
-    /// next layout follow.
+    /// A chunk from this node's own disks, checked by its CRC-32C (INT-1); `None` if they have no
+    /// intact copy.
+    fn read_own_copy(
+        &self,
+        asset: AssetId,
+        chunk: ChunkHash,
+    ) -> impl Future<Output = Option<Bytes>> + Send;
+
+    /// Reports the nodes that have no space for what is placed on them: the
+    /// [weights](crate::layout::weights) of the next layout follow.
     fn report_full_nodes(&self, found: FullNodeReport);
 
     /// For logs, metrics and traces. Nothing depends on it.

@@ -1,9 +1,14 @@
-//! The other nodes: who is up, the cluster view, the trait that does I/O, and writing a group with quorum and handoff.
+//! The other nodes: who is up, the cluster view, the trait that does I/O, and writing a group with
+//! quorum and handoff.
 
 pub mod health;
 pub mod io;
+pub(crate) mod read;
 pub mod view;
 pub mod write;
 
-pub use io::{ChunkQuery, MetaState, NodeHost, Purpose, PutError, RepairEvent, Unavailable};
+pub use io::{
+    BackgroundWork, ChunkQuery, MetaState, NodeHost, Purpose, PutError, PutTerms, RepairEvent,
+    Unavailable,
+};
 pub use view::{ClusterNode, ClusterView, FullNodeReport};

@@ -1,15 +1,15 @@
-//! Writes a group of chunks: which node gets which member, when a handoff node is used, and when the quorum is reached
-//! (DUR-1). [`GroupWrite`] decides, [`store_group`] sends.
+//! Writes a group of chunks: which node gets which member, when a handoff node is used, and when
+//! the quorum is reached (DUR-1). [`GroupWrite`] decides, [`store_group`] sends.
 //!
 //! Invariants:
-//! - No node is recorded for two members of a group. A node gets another member only when everything it was sent before
-//!   is durable there and recorded for another node.
+//! - No node is recorded for two members of a group. A node gets another member only when
+//!   everything it was sent before is durable there and recorded for another node.
 //! - Without failures each location gets one PUT, and no other node gets any.
 //! - A write fails only when too few locations and handoff nodes answer for a quorum.
 //! - No PUT is in flight after the write ends.
 //!
-//! A handoff node is in the layout of the asset or in the current one, is up, not full and no location of the group: a
-//! location that is down may get its member from repair at any time.
+//! A handoff node is in the layout of the asset or in the current one, is up, not full and no
+//! location of the group: a location that is down may get its member from repair at any time.
 
 #[cfg(test)]
 mod tests;
@@ -27,13 +27,12 @@ use vs_core::{
     group::ChunkGroup,
     hash::{ChunkHash, Hash},
     id::{AssetId, NodeId},
-    injected,
     layout::{DesiredState, Layout},
     manifest::MisplacedReplica,
     state::NodeState,
 };
 
-use super::io::{MetaState, NodeHost, PutError, RepairEvent};
+use super::io::{MetaState, NodeHost, PutError, PutTerms, RepairEvent};
 use crate::meta::{incarnation::global_log_index, kv::TableError};
 
 /// How often the cluster view is read.
@@ -43,7 +42,8 @@ const RETRY_BUDGET: Duration = Duration::from_secs(60);
 const RETRY_MIN: Duration = Duration::from_millis(200);
 const RETRY_MAX: Duration = Duration::from_secs(5);
 
-/// Retries a step after transient errors, so that one connection reset does not restart a whole upload.
+/// Retries a step after transient errors, so that one connection reset does not restart a whole
+/// upload.
 ///
 /// # Errors
 /// When the error is permanent or the retry budget is spent.
@@ -68,8 +68,8 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
     }
 }
 
-/// Stores a group according to `layout`, the layout of its asset. Returns the misplaced members once a quorum is
-/// durable.
+/// Stores a group according to `layout`, the layout of its asset. Returns the misplaced members
+/// once a quorum is durable.
 ///
 /// # Errors
 /// When there is no quorum. Some members may still be stored.
@@ -80,15 +80,14 @@ pub async fn store_group<S: NodeHost>(
     members: &[Bytes],
     layout: &Layout,
 ) -> Result<Vec<MisplacedReplica>, Failure> {
-    if injected!(CommitBeforeWrite) {
-        return Ok(Vec::new());
-    }
     let started = host.now();
     let elapsed = || host.now().saturating_sub(started);
-    // without the current layout there are fewer handoff nodes
+
+    // If the current layout cannot be read, the write goes on with fewer handoff nodes.
     let current = host.layouts().current(&host.local_state().view()).ok().flatten();
     let mut write = GroupWrite::new(group.clone(), layout, current.as_deref().unwrap_or(layout));
     let mut in_flight = FuturesUnordered::new();
+
     loop {
         let cluster = host.cluster_view();
         let until = match write.next(elapsed(), |node| cluster.target_state(node)) {
@@ -102,6 +101,8 @@ pub async fn store_group<S: NodeHost>(
             WriteStep::Stored { misplaced } => return Ok(misplaced),
             WriteStep::Failed(error) => return Err(error.into()),
         };
+
+        // Wait for an answer or the deadline, but look at the cluster view again in any case.
         let sleep = pin!(host.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
         if in_flight.is_empty() {
             sleep.await;
@@ -124,7 +125,10 @@ async fn put_on<S: NodeHost>(
         Ok(index) => index,
         Err(error) => return (node, PutOutcome::Failed(error.to_string())),
     };
-    let answer = match host.put_chunk(node, asset, chunk, bytes, index, PUT_TIMEOUT).await {
+    let answer = match host
+        .put_chunk(node, asset, chunk, bytes, PutTerms::at_index(index), PUT_TIMEOUT)
+        .await
+    {
         Ok(()) => PutOutcome::Durable,
         Err(PutError::Full(_)) => PutOutcome::Full,
         Err(PutError::Failed(why)) => PutOutcome::Failed(why),
@@ -137,6 +141,7 @@ fn index_now(host: &impl NodeHost) -> Result<u64, TableError> {
     Ok(global_log_index(host.incarnation(), host.local_state().applied_index()?))
 }
 
+/// The failure when the members of a group could not be computed.
 #[must_use]
 pub fn encoding_failed() -> Failure {
     Failure::new(ErrorCode::Internal, "encoding a group of chunks failed")
@@ -155,6 +160,7 @@ pub const STRAGGLER_MAX: Duration = Duration::from_secs(10);
 /// Most nodes that an error lists.
 const LINES_MAX: usize = 16;
 
+/// A PUT to send: which member of the group, and to which node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MemberPut {
     pub node: NodeId,
@@ -173,7 +179,8 @@ pub enum PutOutcome {
 /// The next step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WriteStep {
-    /// Send these PUTs. Ask again when one is answered, when the state of a node changes, and at `until`.
+    /// Send these PUTs. Ask again when one is answered, when the state of a node changes, and at
+    /// `until`.
     Wait {
         puts: Vec<MemberPut>,
         until: Duration,
@@ -215,9 +222,9 @@ impl QuorumError {
     /// Whether the full nodes alone prevent a quorum.
     #[must_use]
     pub fn is_out_of_space(&self) -> bool {
-        self.stored
-            + self.missing.iter().filter(|(_, reason)| *reason != MissingReason::Full).count()
-            < self.quorum
+        let not_full =
+            self.missing.iter().filter(|(_, reason)| *reason != MissingReason::Full).count();
+        self.stored + not_full < self.quorum
     }
 }
 
@@ -237,19 +244,18 @@ impl From<QuorumError> for Failure {
 
 /// One line per item, truncated after [`LINES_MAX`].
 pub(crate) fn shortened<T>(items: &[T], line: impl Fn(&T) -> String) -> Vec<String> {
-    let more = items.len().checked_sub(LINES_MAX).filter(|more| *more > 0);
-    items
-        .iter()
-        .take(LINES_MAX)
-        .map(line)
-        .chain(more.map(|more| format!("and {more} more")))
-        .collect()
+    let mut lines: Vec<String> = items.iter().take(LINES_MAX).map(line).collect();
+    if items.len() > LINES_MAX {
+        lines.push(format!("and {} more", items.len() - LINES_MAX));
+    }
+    lines
 }
 
 /// A PUT of a member to a node, for one location of the group.
 #[derive(Clone, Debug)]
 struct PutAttempt {
     node: NodeId,
+    /// The index of the location.
     place: usize,
     started: Duration,
     answer: Option<PutOutcome>,
@@ -261,6 +267,7 @@ impl PutAttempt {
     }
 }
 
+/// The write of one group, as a state machine without I/O. Times count from its start.
 #[derive(Clone, Debug)]
 pub struct GroupWrite {
     group: ChunkGroup,
@@ -272,10 +279,12 @@ pub struct GroupWrite {
 }
 
 impl GroupWrite {
-    /// `layout` is the one that the asset is placed by. `current` may have nodes that joined since the upload began.
+    /// `layout` is the one that the asset is placed by. `current` may have nodes that joined since
+    /// the upload began.
     #[must_use]
     pub fn new(group: ChunkGroup, layout: &Layout, current: &Layout) -> Self {
         let locations = layout.nodes_for(&group.key, group.width);
+
         let listed = layout.nodes.iter().chain(&current.nodes);
         let eligible =
             listed.filter(|node| node.desired_state == DesiredState::In).map(|node| node.id);
@@ -283,6 +292,7 @@ impl GroupWrite {
             eligible.filter(|node| !locations.contains(node)).collect();
         handoff_candidates.sort_unstable();
         handoff_candidates.dedup();
+
         let quorum = group.write_quorum(layout.width());
         Self { group, locations, handoff_candidates, quorum, attempts: Vec::new(), quorum_at: None }
     }
@@ -292,7 +302,7 @@ impl GroupWrite {
         &self.group
     }
 
-    /// The node has answered its last PUT.
+    /// Records the answer of a node to its last PUT.
     pub fn on_answer(&mut self, node: NodeId, answer: PutOutcome, now: Duration) {
         let Some(attempt) = self
             .attempts
@@ -302,6 +312,7 @@ impl GroupWrite {
             return;
         };
         attempt.answer = Some(answer);
+
         if self.quorum_at.is_none() && self.stored_count() >= self.quorum {
             self.quorum_at = Some(now);
         }
@@ -314,6 +325,8 @@ impl GroupWrite {
         } else {
             self.begin(now, &state_of)
         };
+
+        // The write ends when no PUT that still matters has a deadline ahead.
         let waits = self.attempts.iter().filter(|attempt| self.is_awaited(attempt));
         let limits = waits.flat_map(|attempt| {
             [self.handoff_deadline(attempt, &state_of), self.answer_deadline(attempt, &state_of)]
@@ -335,11 +348,13 @@ impl GroupWrite {
                 puts.push(self.send(place, node, now));
             }
         }
+
         let covered = (0..self.locations.len())
             .filter(|place| self.is_covered(*place, now, state_of))
             .count();
         if covered < self.quorum {
-            // The last resort: the state of the nodes may be wrong, and a location that answers frees its handoff node.
+            // The last resort: the state of the nodes may be wrong, and a location that answers
+            // frees its handoff node.
             for place in 0..self.locations.len() {
                 if !self.was_sent(self.locations[place]) {
                     puts.push(self.send(place, self.locations[place], now));
@@ -354,7 +369,8 @@ impl GroupWrite {
         MemberPut { node, member: self.group.member_at(place) }
     }
 
-    /// The location itself while it is up, else a handoff node; a suspect location rather than none.
+    /// The location itself while it is up, else a handoff node; a suspect location rather than
+    /// none.
     fn next_node(&self, place: usize, state_of: &impl Fn(NodeId) -> NodeState) -> Option<NodeId> {
         let own = self.locations[place];
         let own_if = |state| (!self.was_sent(own) && state_of(own) == state).then_some(own);
@@ -378,9 +394,6 @@ impl GroupWrite {
 
     /// Whether a member can be sent to this handoff node.
     fn can_take_member(&self, node: NodeId) -> bool {
-        if injected!(TwoMembersOnOneHandoff) {
-            return true;
-        }
         let mut sent = self.attempts.iter().filter(|sent| sent.node == node);
         sent.all(|sent| sent.is_durable() && self.holder(sent.place) != Some(node))
     }
@@ -401,6 +414,7 @@ impl GroupWrite {
         (0..self.locations.len()).filter(|place| self.holder(*place).is_some()).count()
     }
 
+    /// Whether a location has its member, or a PUT for it that is not due for a handoff yet.
     fn is_covered(
         &self,
         place: usize,
@@ -438,7 +452,8 @@ impl GroupWrite {
         self.until(attempt, PUT_TIMEOUT, STRAGGLER_MAX)
     }
 
-    /// The deadline of a PUT: `timeout` after its start, or `grace` after the quorum if that is earlier.
+    /// The deadline of a PUT: `timeout` after its start, or `grace` after the quorum if that is
+    /// earlier.
     fn until(&self, attempt: &PutAttempt, timeout: Duration, grace: Duration) -> Duration {
         let timeout = attempt.started + timeout;
         self.quorum_at.map_or(timeout, |at| {
@@ -452,6 +467,7 @@ impl GroupWrite {
             && (self.quorum_at.is_none() || self.holder(attempt.place).is_none())
     }
 
+    /// The members that are not at their location: on a handoff node, or missing.
     fn misplaced(&self) -> Vec<MisplacedReplica> {
         let locations = self.locations.iter().enumerate();
         let elsewhere = locations.filter_map(|(at, place)| {
@@ -463,7 +479,7 @@ impl GroupWrite {
                 handoff,
             })
         });
-        elsewhere.filter(|_| !injected!(HandoffNotRecorded)).collect()
+        elsewhere.collect()
     }
 
     fn quorum_error(&self, state_of: &impl Fn(NodeId) -> NodeState) -> QuorumError {
@@ -476,7 +492,9 @@ impl GroupWrite {
             .filter(|node| !holders.contains(node));
         let missing =
             nodes.map(|node| (*node, self.missing_reason(*node, state_of(*node)))).collect();
-        let (stripe, locations) = (self.group.is_stripe(), self.locations.len());
+
+        let stripe = self.group.is_stripe();
+        let locations = self.locations.len();
         QuorumError { stripe, stored: holders.len(), quorum: self.quorum, locations, missing }
     }
 

@@ -3,7 +3,7 @@
 use std::{
     pin::pin,
     sync::{
-        Mutex,
+        Arc, Mutex,
         atomic::{AtomicU64, Ordering::Relaxed},
     },
     time::Duration,
@@ -55,12 +55,13 @@ impl<N: NodeHost> TrackHost for OneTrack<'_, N> {
 pub(crate) struct NewTrack<'a, N> {
     pub(crate) asset: AssetRecord,
     pub(crate) writer: TrackWriter<'a, OneTrack<'a, N>>,
-    /// Of the job: the bytes that it has read, and that it has to.
-    pub(crate) bytes_done: AtomicU64,
+    /// The progress of the job: the bytes of its sources that are read, and all of them.
+    pub(crate) bytes_done: Arc<AtomicU64>,
     pub(crate) bytes_total: AtomicU64,
 }
 
 impl<'a, N: NodeHost> NewTrack<'a, N> {
+    /// Opens a pending version of the asset, under a lease for this node.
     pub(crate) async fn begin(
         host: &'a OneTrack<'a, N>,
         id: AssetId,
@@ -75,10 +76,13 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
         let Response::Pending { version, ballot, scheme, epoch, .. } = begun else {
             return Err(gone());
         };
-        // chunks are sent with this node's log index, which garbage collection needs to be that of the version at least
+
+        // Chunks are sent with this node's log index, and garbage collection needs that to be at
+        // least the index of the version. The linearizable read makes this node catch up.
         let state = node.linearizable_state().await?;
         let asset = state.view().asset(id).map_err(Unavailable::from)?.ok_or_else(gone)?;
         let layout = state.view().layout(epoch).map_err(Unavailable::from)?.ok_or_else(gone)?;
+
         let writer = TrackWriter {
             host,
             asset: id,
@@ -88,47 +92,59 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
             layout,
             committed: Mutex::default(),
         };
-        Ok(Self { asset, writer, bytes_done: 0.into(), bytes_total: 0.into() })
+        Ok(Self { asset, writer, bytes_done: Arc::default(), bytes_total: 0.into() })
     }
 
-    /// Keeps the lease while the track is written, and commits it. Fails with `Fenced` once the version is dropped.
+    /// Keeps the lease while the track is written, and commits it. Fails with `Fenced` once the
+    /// version is dropped.
     pub(crate) async fn commit(
         &self,
         writing: impl Future<Output = Result<Track, Failure>>,
     ) -> Result<(), Failure> {
-        let (node, asset, version) =
-            (self.writer.host.node(), self.writer.asset, self.writer.version);
-        let renewing = async {
-            loop {
-                let (bytes_done, bytes_total) =
-                    (self.bytes_done.load(Relaxed), self.bytes_total.load(Relaxed));
-                // without a quorum cluster time stands still, so the lease lasts
-                if let Ok(Response::Rejected(why)) = node
-                    .propose(Command::TrackRenew { asset, version, bytes_done, bytes_total })
-                    .await
-                {
-                    return Err(Failure::new(ErrorCode::Fenced, why.to_string()));
-                }
-                node.sleep(RENEW_INTERVAL).await;
-            }
-        };
-        let track = Box::new(select(pin!(writing), pin!(renewing)).await.factor_first().0?);
+        let track = Box::new(self.while_leased(writing).await?);
+        let asset = self.writer.asset;
+        let version = self.writer.version;
         self.propose(Command::TrackCommit { asset, version, track }).await
     }
 
-    /// With a failure, the job ends too.
-    pub(crate) async fn abort(&self, failure: Option<String>) {
-        // otherwise the lease ends it
-        drop(
-            self.propose(Command::TrackAbort {
-                asset: self.writer.asset,
-                version: self.writer.version,
-                failure,
-            })
-            .await,
-        );
+    /// Keeps the lease until `work` is done. Fails with `Fenced` once the version is dropped.
+    pub(crate) async fn while_leased<T>(
+        &self,
+        work: impl Future<Output = Result<T, Failure>>,
+    ) -> Result<T, Failure> {
+        select(pin!(work), pin!(self.renew_until_fenced())).await.factor_first().0
     }
 
+    /// Renews the lease and reports the progress. It ends only with an error; the type of its
+    /// result is that of the writing, which it races against.
+    async fn renew_until_fenced<T>(&self) -> Result<T, Failure> {
+        let node = self.writer.host.node();
+        loop {
+            let bytes_total = self.bytes_total.load(Relaxed);
+            let renew = Command::TrackRenew {
+                asset: self.writer.asset,
+                version: self.writer.version,
+                bytes_done: self.bytes_done.load(Relaxed).min(bytes_total),
+                bytes_total,
+            };
+            // Other errors do no harm: without a quorum cluster time stands still, so the lease
+            // lasts.
+            if let Ok(Response::Rejected(why)) = node.propose(renew).await {
+                return Err(Failure::new(ErrorCode::Fenced, why.to_string()));
+            }
+            node.sleep(RENEW_INTERVAL).await;
+        }
+    }
+
+    /// Drops the pending version. With a failure, the job ends too.
+    pub(crate) async fn abort(&self, failure: Option<String>) {
+        let abort =
+            Command::TrackAbort { asset: self.writer.asset, version: self.writer.version, failure };
+        // If this fails, the version is dropped when its lease expires.
+        let _ = self.propose(abort).await;
+    }
+
+    /// Proposes a command, with retries. A rejection is an error.
     pub(crate) async fn propose(&self, command: Command) -> Result<(), Failure> {
         let node = self.writer.host.node();
         with_retries(node, || async {
@@ -143,10 +159,12 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
 /// # Errors
 /// When it is neither subtitles nor a poster.
 pub fn sidecar_track(asset: &AssetRecord, sidecar: &Sidecar) -> Result<Track, Failure> {
+    // Subtitles are named `s0`, `s1` and so on. New ones get the number after the highest.
     let numbers =
         asset.tracks.iter().filter_map(|track| track.name.strip_prefix('s')?.parse::<usize>().ok());
-    Ok(sidecar_tracks(std::slice::from_ref(sidecar), numbers.max().map_or(0, |last| last + 1))?
-        .remove(0))
+    let next_number = numbers.max().map_or(0, |last| last + 1);
+    let mut tracks = sidecar_tracks(std::slice::from_ref(sidecar), next_number)?;
+    Ok(tracks.remove(0))
 }
 
 /// Adds subtitles or a poster.
@@ -160,16 +178,13 @@ pub async fn add_sidecar(
 ) -> Result<(), Failure> {
     let host = OneTrack(node);
     let new = NewTrack::begin(&host, asset, None).await?;
+
     let writing = async {
         let track = sidecar_track(&new.asset, &sidecar)?;
-        let whole = ChunkedSegment {
-            start_us: 0,
-            duration_us: 0,
-            chunks: new.writer.chunks(sidecar.data),
-            memory: None,
-        };
+        let whole = ChunkedSegment::untimed(new.writer.chunks(sidecar.data));
         new.writer.write(track, stream::iter([whole]), |_, _| {}).await
     };
+
     let committed = new.commit(writing).await;
     if committed.is_err() {
         new.abort(None).await;

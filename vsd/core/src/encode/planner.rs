@@ -1,6 +1,8 @@
-//! Opens a job for each video that lacks the renditions of its upload, or one that browsers can play.
+//! Opens a job for each video with a missing rendition: one that its upload asked for, or one that
+//! browsers need. Also opens one for each video that an earlier release has probed.
 //!
-//! Every worker does this; the log takes one such job for an asset. Few are open at a time, so the library is the queue.
+//! Every worker does this; the log takes one such job for an asset. Few are open at a time, so the
+//! library is the queue.
 
 use std::{collections::VecDeque, time::Duration};
 
@@ -8,13 +10,14 @@ use vs_core::{id::AssetId, limit::PAGE_ITEMS_MAX, media::rendition::Rendition};
 
 use super::ladder::missing_renditions;
 use crate::{
-    cluster::io::{MetaState, NodeHost, Unavailable},
+    cluster::io::{BackgroundWork, MetaState, NodeHost, Unavailable},
     meta::{
         command::Command,
         table::{
-            assets::AssetState,
+            assets::{AssetRecord, AssetState},
             jobs::{JobKind, JobState},
         },
+        view::View,
     },
     stream::presentation::Presentation,
 };
@@ -23,26 +26,61 @@ use crate::{
 const SCAN_ASSETS: u32 = 20;
 const SCAN_PAUSE: Duration = Duration::from_millis(50);
 const IDLE_PAUSE: Duration = Duration::from_secs(1);
+const PROBE_PAUSE: Duration = Duration::from_millis(400);
 /// Leaves room for the jobs of `vsctl track add`.
 const WAITING_JOBS_MAX: usize = 10;
 
-pub async fn keep_planning(node: &impl NodeHost) {
-    let (mut last_seen, mut later) = (None, VecDeque::new());
+/// Few, so that the renditions of a new upload do not wait for an old library.
+const OPEN_PROBES_MAX: usize = 2;
+
+/// What a planner opens jobs for. Each has its own, because it waits while its jobs do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Planned {
+    Renditions,
+    Probes,
+}
+
+/// Looks at each asset once, and again later if it could not be planned. Never returns.
+pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
+    let work = match planned {
+        Planned::Renditions => BackgroundWork::PlanRenditions,
+        Planned::Probes => BackgroundWork::PlanProbes,
+    };
+
+    let mut last_seen = None;
+    let mut later = VecDeque::new();
     loop {
-        let new = node.local_state().view().assets(last_seen, SCAN_ASSETS).unwrap_or_default();
+        // After an error of the database the same page is read again in the next round.
+        let new = node.local_state().view().assets(last_seen, SCAN_ASSETS);
+        let new = new.unwrap_or_else(|error| {
+            work.report(node, error);
+            Vec::new()
+        });
         last_seen = new.last().map(|asset| asset.id).or(last_seen);
+
         let again: Vec<_> = later.drain(..later.len().min(SCAN_ASSETS as usize)).collect();
         for asset in again.into_iter().chain(new.iter().map(|asset| asset.id)) {
-            if !plan_asset(node, asset).await.unwrap_or(false) {
+            // After an error, too, the asset is tried again later.
+            let is_planned = match planned {
+                Planned::Renditions => plan_renditions(node, asset).await,
+                Planned::Probes => plan_probe(node, asset).await,
+            };
+            let is_planned = is_planned.unwrap_or_else(|error| {
+                work.report(node, error);
+                false
+            });
+            if !is_planned {
                 later.push_back(asset);
             }
         }
+
         node.sleep(if new.is_empty() { IDLE_PAUSE } else { SCAN_PAUSE }).await;
     }
 }
 
 /// Returns whether nothing is left to plan for the asset.
-async fn plan_asset(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
+async fn plan_renditions(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
+    // The block ends the view of the database before anything is awaited.
     let renditions = {
         let state = node.local_state();
         let view = state.view();
@@ -50,11 +88,11 @@ async fn plan_asset(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailab
             .asset(id)?
             .filter(|asset| asset.state != AssetState::Dead && !asset.has_automatic_job);
         let Some(asset) = asset else { return Ok(true) };
-        let is_trashed =
-            view.videos_of(id, PAGE_ITEMS_MAX)?.iter().all(|video| video.trashed.is_some());
-        if is_trashed || !asset.is_finished() || !view.upgrade()?.has_track_changes() {
+
+        if !is_in_use(&view, &asset)? || !view.upgrade()?.has_track_changes() {
             return Ok(false);
         }
+
         let Some(presentation) = Presentation::load(&view, &asset)? else { return Ok(false) };
         let wanted =
             asset.options.renditions.iter().filter_map(|name| Rendition::from_name(name)).collect();
@@ -63,21 +101,55 @@ async fn plan_asset(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailab
     if renditions.is_empty() {
         return Ok(true);
     }
-    let is_held = |state| matches!(state, JobState::Waiting | JobState::Paused);
-    while node
-        .local_state()
-        .view()
-        .jobs(None, PAGE_ITEMS_MAX)?
-        .iter()
-        .filter(|job| job.kind == JobKind::Encode && is_held(job.state))
-        .count()
-        >= WAITING_JOBS_MAX
-    {
+
+    while waiting_jobs(node)? >= WAITING_JOBS_MAX {
         node.sleep(IDLE_PAUSE).await;
     }
-    Ok(node
-        .propose(Command::EncodeRequest { asset: id, renditions, is_automatic: true })
-        .await?
-        .into_result()
-        .is_ok())
+
+    let request = Command::EncodeRequest { asset: id, renditions, is_automatic: true };
+    let response = node.propose(request).await?;
+    Ok(response.into_result().is_ok())
+}
+
+/// Returns whether nothing is left to plan for the asset.
+async fn plan_probe(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
+    loop {
+        // The asset is read again after each pause, because another worker may have probed it.
+        {
+            let state = node.local_state();
+            let view = state.view();
+            let asset = view.asset(id)?.filter(|asset| asset.state != AssetState::Dead);
+            let Some(asset) = asset.filter(|asset| !asset.is_finished() || asset.needs_probe())
+            else {
+                return Ok(true);
+            };
+            if !is_in_use(&view, &asset)? || asset.damaged || !view.upgrade()?.has_track_details() {
+                return Ok(false);
+            }
+
+            let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
+            let open = jobs.iter().filter(|job| job.kind == JobKind::Probe && !job.state.is_over());
+            if open.count() < OPEN_PROBES_MAX {
+                break;
+            }
+        }
+        node.sleep(PROBE_PAUSE).await;
+    }
+
+    let response =
+        node.propose(Command::ReprocessRequest { asset: id, is_automatic: true }).await?;
+    Ok(response.into_result().is_ok())
+}
+
+/// Whether the asset is finished, and one of its videos is not in the trash.
+fn is_in_use(view: &View<'_>, asset: &AssetRecord) -> Result<bool, Unavailable> {
+    let videos = view.videos_of(asset.id, PAGE_ITEMS_MAX)?;
+    Ok(asset.is_finished() && videos.iter().any(|video| video.trashed.is_none()))
+}
+
+/// How many encode jobs are waiting or paused.
+fn waiting_jobs(node: &impl NodeHost) -> Result<usize, Unavailable> {
+    let jobs = node.local_state().view().jobs(None, PAGE_ITEMS_MAX)?;
+    let is_held = |state| matches!(state, JobState::Waiting | JobState::Paused);
+    Ok(jobs.iter().filter(|job| job.kind == JobKind::Encode && is_held(job.state)).count())
 }

@@ -1,7 +1,9 @@
-//! The worker: takes the oldest encode job that can run, and makes its next rendition.
+//! The worker: takes the oldest job that can run, and makes its next rendition, or
+//! [its tracks anew](super::reprocess).
 //!
-//! The stored track flows through ffmpeg into new chunks, so a worker needs neither the original nor room on its disk.
-//! Invariant: a rendition is committed only if ffmpeg has taken all of its source and ended well.
+//! The stored track flows through ffmpeg into new chunks, so a rendition needs neither the
+//! original nor room on its disk. Invariant: a rendition is committed only if ffmpeg has taken all
+//! of its source and exited successfully.
 
 use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed, time::Duration};
 
@@ -27,12 +29,14 @@ use vs_core::{
 use super::{
     ladder::{plan, source_of},
     new_track::{NewTrack, OneTrack},
+    reprocess::{Originals, reprocess},
 };
 use crate::{
-    cluster::io::{MetaState, NodeHost, Unavailable},
+    cluster::io::{BackgroundWork, MetaState, NodeHost, Unavailable},
     meta::{
         apply::would_accept,
         command::Command,
+        kv::TableError,
         table::jobs::{JobKind, JobRecord},
     },
     stream::{presentation::Presentation, retime::Retimer},
@@ -57,6 +61,8 @@ const ATTEMPTS_MAX: u32 = 3;
 pub trait Encoder: Sync {
     type Process: Program;
 
+    /// The version of ffmpeg.
+    ///
     /// # Errors
     /// When it cannot be run.
     fn version(&self) -> impl Future<Output = Result<FfmpegVersion, Failure>> + Send;
@@ -73,29 +79,60 @@ pub trait Encoder: Sync {
     ) -> impl Future<Output = Result<Self::Process, Failure>> + Send;
 }
 
+/// Does the jobs for workers, one at a time. Never returns. `on_failure` is told of each failed
+/// attempt.
 pub async fn keep_encoding(
     node: &impl NodeHost,
     encoder: &impl Encoder,
+    originals: &impl Originals,
     on_failure: impl Fn(JobId, &Failure) + Send,
 ) {
-    let (host, mut failures) = (OneTrack(node), BTreeMap::new());
+    let host = OneTrack(node);
+    let mut failures = BTreeMap::new();
     loop {
         node.sleep(POLL_INTERVAL).await;
-        let Some((asset, job)) = next_job(node) else { continue };
-        // a node without ffmpeg leaves the jobs to others
-        let Ok(version) = encoder.version().await else {
-            node.sleep(node.timing().encode_retry).await;
-            continue;
+        let next = next_job(node).unwrap_or_else(|error| {
+            BackgroundWork::Encode.report(node, error);
+            None
+        });
+        let Some((asset, job)) = next else { continue };
+
+        // A node without ffmpeg leaves the jobs to others.
+        let version = match encoder.version().await {
+            Ok(version) => version,
+            Err(failure) => {
+                BackgroundWork::Encode.report(node, failure);
+                node.sleep(node.timing().encode_retry).await;
+                continue;
+            }
         };
-        let Ok(new) = NewTrack::begin(&host, asset, Some(job.id)).await else { continue };
+
+        let new = match NewTrack::begin(&host, asset, Some(job.id)).await {
+            Ok(new) => new,
+            // Another worker has taken the job first, or the job or its video is gone.
+            Err(failure) if matches!(failure.code, ErrorCode::Conflict | ErrorCode::NotFound) => {
+                continue;
+            }
+            Err(failure) => {
+                BackgroundWork::Encode.report(node, failure);
+                continue;
+            }
+        };
+
         let attempts = failures.remove(&job.id).unwrap_or(0) + 1;
-        let Err(failure) = new.commit(Box::pin(encode(&new, &job, encoder, version))).await else {
-            continue;
+        let done = if job.kind == JobKind::Encode {
+            new.commit(Box::pin(encode(&new, &job, encoder, version))).await
+        } else {
+            Box::pin(reprocess(&new, job.kind, originals, attempts > 1)).await
         };
+        let Err(failure) = done else { continue };
+
+        // A fenced attempt has lost its lease, which is no failure of the job.
         if failure.code == ErrorCode::Fenced {
             new.abort(None).await;
             continue;
         }
+
         on_failure(job.id, &failure);
         if attempts >= ATTEMPTS_MAX || failure.code == ErrorCode::MediaRejected {
             new.abort(Some(failure.to_string())).await;
@@ -107,25 +144,32 @@ pub async fn keep_encoding(
     }
 }
 
-fn next_job(node: &impl NodeHost) -> Option<(AssetId, JobRecord)> {
+/// The oldest job that this node could begin. None also while a disk is too full.
+fn next_job(node: &impl NodeHost) -> Result<Option<(AssetId, JobRecord)>, TableError> {
     let state = node.local_state();
-    let layout = node.layouts().current(&state.view()).ok()??;
-    if node.cluster_view().nodes.iter().any(|other| {
+    let Some(layout) = node.layouts().current(&state.view())? else { return Ok(None) };
+    let is_short_of_space = node.cluster_view().nodes.iter().any(|other| {
         layout.contains(other.id) && other.state.is_up() && other.used_percent() >= DISK_PERCENT_MAX
-    }) {
-        return None;
+    });
+    if is_short_of_space {
+        return Ok(None);
     }
-    let jobs = state.view().jobs(None, PAGE_ITEMS_MAX).ok()?.into_iter();
-    let open = jobs.filter(|job| job.kind == JobKind::Encode && !job.state.is_over());
-    open.filter_map(|job| Some((job.asset?, job))).find(|(asset, job)| {
-        would_accept(
-            &state.view(),
-            Command::TrackBegin { asset: *asset, node: node.node_id(), job: Some(job.id) },
-        )
-    })
+
+    let jobs = state.view().jobs(None, PAGE_ITEMS_MAX)?;
+    for job in jobs {
+        if !job.kind.is_for_workers() || job.state.is_over() {
+            continue;
+        }
+        let Some(asset) = job.asset else { continue };
+        let begin = Command::TrackBegin { asset, node: node.node_id(), job: Some(job.id) };
+        if would_accept(&state.view(), begin) {
+            return Ok(Some((asset, job)));
+        }
+    }
+    Ok(None)
 }
 
-/// Writes the first rendition of the job that the asset lacks.
+/// Writes the first rendition of the job that the asset does not have yet.
 async fn encode<N: NodeHost>(
     new: &NewTrack<'_, N>,
     job: &JobRecord,
@@ -136,6 +180,8 @@ async fn encode<N: NodeHost>(
         .map_err(Unavailable::from)?;
     let presentation = presentation
         .ok_or_else(|| Failure::new(ErrorCode::Busy, "the video is not indexed yet"))?;
+
+    // Progress is that of the whole job, so the renditions that exist count as done.
     let mut next = None;
     for rendition in job.renditions.iter().filter_map(|name| Rendition::from_name(name)) {
         let source = source_of(&presentation, &rendition)
@@ -150,24 +196,30 @@ async fn encode<N: NodeHost>(
     let (rendition, source) = next.ok_or_else(|| invalid("the job names no known rendition"))?;
     let (track, args) = plan(&rendition, source, version);
 
-    let ((input, read), (init, has_init), (segments, cut)) =
-        (mpsc::channel(0), oneshot::channel(), mpsc::channel(0));
-    let mut process = encoder.start("-copyts -f mp4", read, &args).await?;
+    // Three steps run side by side, joined by channels: feeding ffmpeg, cutting its output into
+    // segments, and storing those.
+    let (input_sender, input_receiver) = mpsc::channel(0);
+    let (init_sender, init_receiver) = oneshot::channel();
+    let (segment_sender, segment_receiver) = mpsc::channel(0);
+    let mut process = encoder.start("-copyts -f mp4", input_receiver, &args).await?;
     let writing = async {
-        let init = has_init.await.map_err(invalid)?;
-        new.writer.write(Track { init, ..track }, cut, |_, _| {}).await
+        let init = init_receiver.await.map_err(invalid)?;
+        new.writer.write(Track { init, ..track }, segment_receiver, |_, _| {}).await
     };
     let ended = try_join3(
-        feed(new, &source.track, input),
-        cut_output(new, &mut process, init, segments),
+        feed(new, &source.track, input_sender),
+        cut_output(new, &mut process, init_sender, segment_sender),
         writing,
     )
     .await;
+
+    // ffmpeg is stopped before any error is returned.
     process.kill().await;
     let (is_fed, index, track) = ended?;
     if !is_fed {
         return Err(invalid("ffmpeg stopped before the end of the track"));
     }
+
     for command in
         index_commands(new.asset.id, &[MadeTrack { stream: 0, track: track.clone(), index }])
     {
@@ -176,7 +228,7 @@ async fn encode<N: NodeHost>(
     Ok(track)
 }
 
-/// Returns whether all of the track was taken.
+/// Sends the stored track to ffmpeg. Returns whether ffmpeg took all of it.
 async fn feed<N: NodeHost>(
     new: &NewTrack<'_, N>,
     track: &Track,
@@ -186,16 +238,14 @@ async fn feed<N: NodeHost>(
     let head = new.asset.clone().into_head().ok_or_else(|| invalid("the video was purged"))?;
     let (mut retimer, init) = Retimer::new(&track.init);
     let mut slices = vec![init];
+
     for no in 0..track.parts.len() {
-        let mut stored = StoredPart::load(node, &head, track, no).await?;
-        for Segment { chunks, .. } in stored.part.segments.clone() {
+        let stored = StoredPart::load(node, &head, track, no).await?;
+        for Segment { chunks, .. } in &stored.part.segments {
             for chunk in chunks {
-                slices.extend(retimer.push(stored.read(node, &head, &chunk).await?));
-                if input
-                    .send_all(&mut stream::iter(std::mem::take(&mut slices)).map(Ok))
-                    .await
-                    .is_err()
-                {
+                slices.extend(retimer.push(stored.read(chunk).await?));
+                let mut batch = stream::iter(std::mem::take(&mut slices)).map(Ok);
+                if input.send_all(&mut batch).await.is_err() {
                     return Ok(false);
                 }
                 new.bytes_done.fetch_add(chunk.bytes.into(), Relaxed);
@@ -212,16 +262,24 @@ async fn cut_output<N: NodeHost>(
     init: oneshot::Sender<Vec<u8>>,
     mut segments: mpsc::Sender<ChunkedSegment<()>>,
 ) -> Result<Vec<Vec<FragmentRef>>, Failure> {
-    let (mut splitter, mut segmenter, mut init, mut index) =
-        (Splitter::default(), Segmenter::default(), Some(init), Vec::new());
+    let mut splitter = Splitter::default();
+    let mut segmenter = Segmenter::default();
+    let mut init = Some(init);
+    let mut index = Vec::new();
     let mut chunked = |MediaSegment { start_us, duration_us, bytes, fragments }| {
         index.push(fragments);
         ChunkedSegment { start_us, duration_us, chunks: new.writer.chunks(bytes), memory: None }
     };
+
     while let Some((_, bytes)) = process.read().await? {
-        for piece in splitter.push(&bytes).map_err(invalid)? {
-            match piece {
-                Mp4Piece::Init(bytes) => drop(init.take().map(|init| init.send(bytes.to_vec()))),
+        for item in splitter.push(&bytes).map_err(invalid)? {
+            match item {
+                Mp4Piece::Init(bytes) => {
+                    if let Some(init) = init.take() {
+                        // The receiver is gone only if the writing has been dropped.
+                        let _ = init.send(bytes.to_vec());
+                    }
+                }
                 Mp4Piece::Fragment(fragment) => {
                     if let Some(segment) = segmenter.push(&fragment).map_err(invalid)? {
                         segments.send(chunked(segment)).await.map_err(invalid)?;
@@ -230,12 +288,11 @@ async fn cut_output<N: NodeHost>(
             }
         }
     }
+
     process.wait().await?;
     splitter.finish().map_err(invalid)?;
-    segments
-        .send(chunked(segmenter.finish().ok_or_else(|| invalid("ffmpeg wrote no frames"))?))
-        .await
-        .map_err(invalid)?;
+    let last = segmenter.finish().ok_or_else(|| invalid("ffmpeg wrote no frames"))?;
+    segments.send(chunked(last)).await.map_err(invalid)?;
     Ok(index)
 }
 

@@ -1,4 +1,5 @@
-//! Garbage collection: which copies a node still needs, which it deletes, and what makes such a decision void.
+//! Garbage collection: which replicas a node still needs ([`needed`]), when it deletes the others
+//! ([`planner`]), and what makes such a decision void ([`fence`]).
 
 pub mod fence;
 pub mod needed;

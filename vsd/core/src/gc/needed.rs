@@ -1,9 +1,10 @@
 //! Which chunks a node has to keep. Garbage collection, repair and replica counts share this rule.
 //!
-//! A node needs a chunk while its asset is being written, when any layout from the asset's to the current one places it
-//! there, or when the node is its handoff. Uncertain cases count as needed. So do all chunks of an asset placed by a
-//! layout of an earlier incarnation: the lost log entries may have moved them.
-//! A node that rejoined under a new id needs all chunks that it brought along, until their asset is placed again.
+//! A node needs a chunk while its asset is being written, when any layout from the asset's to the
+//! current one places it there, or when the node is its handoff. Uncertain cases count as needed.
+//! So do all chunks of an asset placed by a layout of an earlier incarnation: the lost log entries
+//! may have moved them. A node that rejoined under a new id needs all chunks that it brought along,
+//! until their asset is placed again.
 
 #[cfg(test)]
 mod tests;
@@ -13,7 +14,6 @@ use std::collections::BTreeSet;
 use vs_core::{
     hash::ChunkHash,
     id::{AssetId, Epoch, NodeId},
-    injected,
     layout::Layout,
     limit::PAGE_ITEMS_MAX,
 };
@@ -35,7 +35,7 @@ pub enum NeededChunks {
     Only(BTreeSet<ChunkHash>),
 }
 
-/// The chunks that one node has to keep, by one state of the metadata.
+/// The chunks that one node has to keep, according to one state of the metadata.
 #[derive(Debug)]
 pub struct NodeRetention<'a> {
     view: View<'a>,
@@ -47,43 +47,53 @@ pub struct NodeRetention<'a> {
 }
 
 impl<'a> NodeRetention<'a> {
+    /// Loads the layouts that decide what `node` has to keep.
+    ///
     /// # Errors
     /// When the tables cannot be read.
     pub fn new(view: View<'a>, node: NodeId) -> Result<Self, TableError> {
         let incarnation = view.cluster()?.map_or(0, |cluster| cluster.incarnation);
-        let epoch_min = Epoch(global_log_index(incarnation.into(), 0));
+        let mut epoch_min = Epoch(global_log_index(incarnation.into(), 0));
+
         let mut layouts: Vec<Layout> = Vec::new();
         loop {
             let from = layouts.last().map_or(Epoch(0), |layout| layout.epoch.next());
             let page = view.layouts_since(from, PAGE_ITEMS_MAX)?;
             if page.is_empty() {
-                let previous_ids =
-                    view.node(node)?.map(|node| node.previous_ids).unwrap_or_default();
-                let last_before = layouts
-                    .iter()
-                    .rfind(|layout| previous_ids.iter().any(|id| layout.contains(*id)));
-                let epoch_min =
-                    last_before.map_or(epoch_min, |layout| layout.epoch.next().max(epoch_min));
-                return Ok(Self { view, node, layouts, epoch_min });
+                break;
             }
             layouts.extend(page);
         }
+
+        // A node that rejoined may hold chunks that a layout placed on one of its earlier ids.
+        let previous_ids = view.node(node)?.map(|node| node.previous_ids).unwrap_or_default();
+        let last_with_previous_id =
+            layouts.iter().rfind(|layout| previous_ids.iter().any(|id| layout.contains(*id)));
+        if let Some(layout) = last_with_previous_id {
+            epoch_min = layout.epoch.next().max(epoch_min);
+        }
+
+        Ok(Self { view, node, layouts, epoch_min })
     }
 
+    /// Which chunks of the asset the node has to keep.
+    ///
     /// # Errors
-    /// When the tables cannot be read, or lack what a live asset needs: then nothing may be deleted.
+    /// When the tables cannot be read, or rows of a live asset are missing. Nothing may be
+    /// deleted then.
     pub fn needed_chunks(&self, id: AssetId) -> Result<NeededChunks, TableError> {
         let Some(asset) = self.view.asset(id)? else {
             return Ok(match self.view.asset_id_state(id)? {
-                AssetIdState::Dead => desired_of_dead_asset(),
+                AssetIdState::Dead => NeededChunks::Nothing,
                 AssetIdState::Unallocated => NeededChunks::Unallocated,
                 AssetIdState::Open | AssetIdState::Live | AssetIdState::Unknown => {
                     NeededChunks::All
                 }
             });
         };
+
         match asset.state {
-            AssetState::Dead => Ok(desired_of_dead_asset()),
+            AssetState::Dead => Ok(NeededChunks::Nothing),
             AssetState::Live if self.has_exact_list(&asset) => {
                 self.exact_list(&asset).map(NeededChunks::Only)
             }
@@ -93,15 +103,17 @@ impl<'a> NodeRetention<'a> {
 
     /// Whether the needed chunks of a live asset can be listed.
     fn has_exact_list(&self, asset: &AssetRecord) -> bool {
-        let is_pending = asset.pending.is_some() && !injected!(GcIgnoresPending);
-        let is_being_written = is_pending || asset.status == IngestStatus::Processing;
+        let is_being_written = asset.pending.is_some() || asset.status == IngestStatus::Processing;
         !is_being_written && asset.placement_epoch >= self.epoch_min
     }
 
+    /// The chunks that the asset's layout, or any later one, places on the node, and those that
+    /// were handed off to it.
     fn exact_list(&self, asset: &AssetRecord) -> Result<BTreeSet<ChunkHash>, TableError> {
         let placement =
             self.layouts.iter().skip_while(|layout| layout.epoch < asset.placement_epoch);
         let placement: Vec<_> = placement.filter(|layout| layout.contains(self.node)).collect();
+
         let mut needed = BTreeSet::new();
         for part in self.view.parts_of(asset) {
             for group in part?.groups(asset.id, asset.scheme) {
@@ -111,12 +123,14 @@ impl<'a> NodeRetention<'a> {
                 );
             }
         }
+
         if asset.has_misplaced_replicas() {
             self.add_handoffs(asset.id, &mut needed)?;
         }
         Ok(needed)
     }
 
+    /// Adds the chunks that this node holds in place of another.
     fn add_handoffs(
         &self,
         asset: AssetId,
@@ -132,8 +146,4 @@ impl<'a> NodeRetention<'a> {
             );
         }
     }
-}
-
-fn desired_of_dead_asset() -> NeededChunks {
-    if injected!(DeadAssetKept) { NeededChunks::All } else { NeededChunks::Nothing }
 }

@@ -1,14 +1,14 @@
 //! Garbage collection: decides which of its own chunks a node deletes.
 //!
-//! A pass lists all chunks of the node in slices. It tracks their assets ([`fence`](super::fence)) and asks the
-//! metadata which chunks are needed. Unneeded chunks are queried again after `drop.delay`. The delete carries the log
-//! index of the second answer.
+//! A pass lists all chunks of the node in slices. It tracks their assets ([`fence`](super::fence))
+//! and asks the metadata which chunks are needed. Unneeded chunks are queried again after
+//! `drop.delay`. The delete carries the log index of the second answer.
 //!
 //! Invariants:
 //! - An asset is tracked from before the first query until its last delete has ended.
 //! - A failed query ends the pass and discards earlier answers.
-//! - All state is in memory. A new process starts over, and waits a day before it deletes chunks of an asset that the
-//!   metadata never allocated.
+//! - All state is in memory. A new process starts over, and waits a day before it deletes chunks of
+//!   an asset that the metadata never allocated.
 //! - At most two slices are in memory.
 
 #[cfg(test)]
@@ -41,7 +41,7 @@ const IDLE_DELAY_FACTOR: u32 = 20;
 /// Longest pause: a pass may have taken hours because the process or the quorum was gone.
 const IDLE_DELAY_MAX: Duration = Duration::from_secs(6 * 3_600);
 
-/// The next step.
+/// What the caller of [`GcPlanner::next_step`] has to do next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GcStep {
     Wait(Duration),
@@ -64,11 +64,17 @@ type Chunks = BTreeMap<AssetId, Vec<ChunkHash>>;
 
 #[derive(Debug)]
 enum Phase {
+    /// Pauses between two passes.
     Idle,
+    /// Lists the next slice of the node's chunks.
     List,
+    /// Asks the metadata for the first time which chunks of the slice are needed.
     Query { slice: Chunks },
+    /// Waits for `drop.delay` before the second query.
     Delay,
+    /// Asks again about the chunks that were not needed. Both answers must agree (DUR-2).
     Recheck,
+    /// Deletes the garbage. `decided_at` is the log index of the second answer.
     Delete { decided_at: u64 },
 }
 
@@ -94,6 +100,7 @@ pub struct GcPlanner {
 }
 
 impl GcPlanner {
+    /// A planner whose first pass starts after a pause.
     #[must_use]
     pub fn new(now: Duration) -> Self {
         Self {
@@ -112,6 +119,7 @@ impl GcPlanner {
 
     /// The next step. It is repeated until its result is given.
     pub fn next_step(&mut self, now: Duration, delay: Duration) -> GcStep {
+        // First end the pause, if there is one and it is over.
         let elapsed = now.saturating_sub(self.since);
         match &self.phase {
             Phase::Idle => {
@@ -122,7 +130,9 @@ impl GcPlanner {
                 if elapsed < idle_delay {
                     return GcStep::Wait(idle_delay - elapsed);
                 }
-                (self.after, self.active_time, self.active_since) = (None, Duration::ZERO, now);
+                self.after = None;
+                self.active_time = Duration::ZERO;
+                self.active_since = now;
                 self.phase = Phase::List;
             }
             Phase::Delay if elapsed < delay => return GcStep::Wait(delay - elapsed),
@@ -132,6 +142,7 @@ impl GcPlanner {
             }
             _ => {}
         }
+
         match &self.phase {
             Phase::Query { slice } => {
                 GcStep::QueryMetadata { assets: slice.keys().copied().collect() }
@@ -150,10 +161,12 @@ impl GcPlanner {
         }
     }
 
-    /// The result of [`GcStep::List`]; fewer than [`SLICE_KEYS_MAX`] chunks are the last.
+    /// Takes the result of [`GcStep::List`]. A slice of fewer than [`SLICE_KEYS_MAX`] chunks is the
+    /// last.
     pub fn add_listed(&mut self, keys: &[ChunkKey], now: Duration) {
         self.has_more = keys.len() >= SLICE_KEYS_MAX;
         self.after = keys.last().copied();
+
         let mut slice = Chunks::new();
         for key in keys {
             slice.entry(key.asset).or_default().push(key.hash);
@@ -164,8 +177,8 @@ impl GcPlanner {
         }
     }
 
-    /// The result of [`GcStep::QueryMetadata`]: what each asset needs, from metadata that has at least the log index
-    /// `index` and was read after the assets were tracked.
+    /// The result of [`GcStep::QueryMetadata`]: what each asset needs, from metadata that has at
+    /// least the log index `index` and was read after the assets were tracked.
     ///
     /// # Errors
     /// The first error of `desired`. It ends the pass.
@@ -184,6 +197,7 @@ impl GcPlanner {
                 return Ok(());
             }
         };
+
         for (asset, mut hashes) in queried {
             let desired = desired(asset).inspect_err(|_| self.abort_pass(now))?;
             self.retain_garbage(asset, &mut hashes, &desired, now);
@@ -191,6 +205,7 @@ impl GcPlanner {
                 self.garbage.entry(asset).or_default().append(&mut hashes);
             }
         }
+
         if is_recheck {
             self.phase = Phase::Delete { decided_at: index };
         } else {
@@ -203,14 +218,18 @@ impl GcPlanner {
     pub fn abort_pass(&mut self, now: Duration) {
         self.garbage.clear();
         self.unallocated_seen.clear();
-        (self.phase, self.since) = (Phase::Idle, now);
+        self.phase = Phase::Idle;
+        self.since = now;
     }
 
     /// Assets that have to stay tracked.
     #[must_use]
     pub fn tracked_assets(&self) -> BTreeSet<AssetId> {
-        let queried = if let Phase::Query { slice } = &self.phase { Some(slice) } else { None };
-        queried.into_iter().chain([&self.garbage]).flat_map(BTreeMap::keys).copied().collect()
+        let mut assets: BTreeSet<AssetId> = self.garbage.keys().copied().collect();
+        if let Phase::Query { slice } = &self.phase {
+            assets.extend(slice.keys().copied());
+        }
+        assets
     }
 
     #[must_use]
@@ -240,6 +259,7 @@ impl GcPlanner {
         if *desired != NeededChunks::Unallocated {
             self.never_allocated.remove(&asset);
         }
+
         match desired {
             NeededChunks::All => hashes.clear(),
             NeededChunks::Nothing => {}
@@ -247,8 +267,10 @@ impl GcPlanner {
             NeededChunks::Unallocated => {
                 let is_full = self.never_allocated.len() >= UNALLOCATED_ASSETS_MAX;
                 if is_full && !self.never_allocated.contains_key(&asset) {
-                    return hashes.clear();
+                    hashes.clear();
+                    return;
                 }
+
                 self.unallocated_seen.insert(asset);
                 let first_seen = *self.never_allocated.entry(asset).or_insert(now);
                 if now.saturating_sub(first_seen) < UNALLOCATED_GRACE {
@@ -261,13 +283,14 @@ impl GcPlanner {
     /// After a slice: lists the next one, or goes on with what was found.
     fn continue_scan(&mut self, now: Duration) {
         let found: usize = self.garbage.values().map(Vec::len).sum();
-        match () {
-            () if self.has_more && found < GARBAGE_KEYS_MAX => self.phase = Phase::List,
-            () if found == 0 => self.end_pass(now),
-            () => {
-                self.active_time += now.saturating_sub(self.active_since);
-                (self.phase, self.since) = (Phase::Delay, now);
-            }
+        if self.has_more && found < GARBAGE_KEYS_MAX {
+            self.phase = Phase::List;
+        } else if found == 0 {
+            self.end_pass(now);
+        } else {
+            self.active_time += now.saturating_sub(self.active_since);
+            self.phase = Phase::Delay;
+            self.since = now;
         }
     }
 
@@ -281,16 +304,22 @@ impl GcPlanner {
 
     fn end_pass(&mut self, now: Duration) {
         self.passes += 1;
+
+        // Forget the unallocated assets of which this pass found no chunks.
         let seen = std::mem::take(&mut self.unallocated_seen);
         self.never_allocated.retain(|asset, _| seen.contains(asset));
+
         self.active_time += now.saturating_sub(self.active_since);
-        (self.phase, self.since) = (Phase::Idle, now);
+        self.phase = Phase::Idle;
+        self.since = now;
     }
 
+    /// Takes up to [`DELETE_BATCH_KEYS`] chunks out of the garbage.
     fn take_delete_batch(&mut self) -> Vec<ChunkKey> {
         let mut keys = Vec::new();
         while let Some(mut next) = self.garbage.first_entry() {
-            let (asset, hashes) = (*next.key(), next.get_mut());
+            let asset = *next.key();
+            let hashes = next.get_mut();
             let left = hashes.len().saturating_sub(DELETE_BATCH_KEYS - keys.len());
             keys.extend(hashes.drain(left..).map(|hash| ChunkKey { hash, asset }));
             if left > 0 {

@@ -1,7 +1,8 @@
-//! Estimates what a layout change moves: chunks and bytes into and out of each node, and whether they fit.
+//! Estimates what a layout change moves: chunks and bytes into and out of each node, and whether
+//! they fit.
 //!
-//! The estimate compares the two layouts alone, and assumes that every chunk is where the old layout places it. A
-//! member stays when the old layout has the same chunk on its new node.
+//! The estimate compares the two layouts alone, and assumes that every chunk is where the old
+//! layout places it. A member stays when the old layout has the same chunk on its new node.
 
 #[cfg(test)]
 mod tests;
@@ -15,6 +16,7 @@ use vs_core::{group::ChunkGroup, hash::ChunkHash, id::NodeId, layout::Layout, un
 
 use crate::cluster::view::DiskUsage;
 
+/// A number of chunks, and their bytes together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub struct ChunkTotals {
     pub chunks: u64,
@@ -42,19 +44,21 @@ pub struct LayoutDiff {
 }
 
 impl LayoutDiff {
-    /// Adds groups of one asset that moves from the layout `from` to `to`. A node stores a chunk of several groups
-    /// once, so a part of a manifest has to be added in one call.
+    /// Adds groups of one asset that moves from the layout `from` to `to`. A node stores a chunk of
+    /// several groups once, so a part of a manifest has to be added in one call.
     pub fn add<'a>(
         &mut self,
         from: &Layout,
         to: &Layout,
         groups: impl IntoIterator<Item = &'a ChunkGroup>,
     ) {
-        let (mut before, mut after) = (BTreeMap::new(), BTreeMap::new());
+        let mut before = BTreeMap::new();
+        let mut after = BTreeMap::new();
         for group in groups {
             add_placements(&mut before, group, from);
             add_placements(&mut after, group, to);
         }
+
         for ((node, _), bytes) in after.iter().filter(|(copy, _)| !before.contains_key(*copy)) {
             self.nodes.entry(*node).or_default().incoming.add(*bytes);
         }
@@ -63,7 +67,7 @@ impl LayoutDiff {
         }
     }
 
-    /// A chunk counts for every node that it moves to.
+    /// All that moves. A chunk counts for every node that it moves to.
     #[must_use]
     pub fn total(&self) -> ChunkTotals {
         let mut total = ChunkTotals::default();
@@ -87,7 +91,7 @@ impl LayoutDiff {
     }
 }
 
-/// Chunks by node, with their lengths.
+/// Adds the chunks of a group by the node on which `layout` places them, with their lengths.
 fn add_placements(
     copies: &mut BTreeMap<(NodeId, ChunkHash), u64>,
     group: &ChunkGroup,
@@ -113,6 +117,7 @@ pub enum SpaceCheck {
     TooFull,
 }
 
+/// What a layout change means for the disks of one node. It is displayed as a sentence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeForecast {
     pub node: NodeId,
@@ -121,6 +126,7 @@ pub struct NodeForecast {
 }
 
 impl NodeForecast {
+    /// Whether the incoming chunks fit.
     #[must_use]
     pub fn check_space(&self) -> SpaceCheck {
         let Some(usage) = self.usage else {
@@ -130,15 +136,19 @@ impl NodeForecast {
                 SpaceCheck::Unknown
             };
         };
+
         let peak_bytes = usage.used_bytes.saturating_add(self.shift.incoming.bytes);
         let fits = |bytes: u64| bytes <= usage.limit_bytes();
-        match () {
-            () if self.shift.incoming.bytes == 0 || fits(peak_bytes) => SpaceCheck::Fits,
-            () if fits(self.bytes_after()) => SpaceCheck::FitsAfterDeletes,
-            () => SpaceCheck::TooFull,
+        if self.shift.incoming.bytes == 0 || fits(peak_bytes) {
+            SpaceCheck::Fits
+        } else if fits(self.bytes_after()) {
+            SpaceCheck::FitsAfterDeletes
+        } else {
+            SpaceCheck::TooFull
         }
     }
 
+    /// The bytes in use after all moves. A node that has not reported its usage counts as empty.
     #[must_use]
     pub fn bytes_after(&self) -> u64 {
         let used_bytes = self.usage.unwrap_or_default().used_bytes;
@@ -150,15 +160,18 @@ impl NodeForecast {
 
 impl fmt::Display for NodeForecast {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (node, NodeTransfer { incoming, outgoing }) = (self.node, self.shift);
+        let node = self.node;
+        let NodeTransfer { incoming, outgoing } = self.shift;
         let usage = self.usage.unwrap_or_default();
         let percent = |bytes: u64| {
             (u128::from(bytes) * 100).checked_div(usage.total_bytes.into()).unwrap_or_default()
         };
+
         match self.check_space() {
             SpaceCheck::Fits => write!(f, "{node} has room for {}", human_bytes(incoming.bytes)),
             SpaceCheck::FitsAfterDeletes => {
-                let (comes, goes) = (human_bytes(incoming.bytes), human_bytes(outgoing.bytes));
+                let comes = human_bytes(incoming.bytes);
+                let goes = human_bytes(outgoing.bytes);
                 write!(
                     f,
                     "{node} has room for {comes} only after the {goes} that move away are deleted"
@@ -172,7 +185,8 @@ impl fmt::Display for NodeForecast {
                 )
             }
             SpaceCheck::TooFull => {
-                let (after, total) = (self.bytes_after(), human_bytes(usage.total_bytes));
+                let after = self.bytes_after();
+                let total = human_bytes(usage.total_bytes);
                 write!(
                     f,
                     "{node} would be {} % full: {} of {total}",
@@ -185,8 +199,9 @@ impl fmt::Display for NodeForecast {
     }
 }
 
-/// The least that has to move when a cluster of equal nodes grows or shrinks: the share of the nodes that come or go.
-/// With fewer nodes than replicas, `stored_bytes` is what is stored after the change.
+/// The least that has to move when a cluster of equal nodes grows or shrinks: the share of the
+/// nodes that come or go. With fewer nodes than replicas, `stored_bytes` is what is stored after
+/// the change.
 #[must_use]
 pub fn minimal_moved_bytes(stored_bytes: u64, nodes_before: u64, nodes_after: u64) -> u64 {
     let changed = u128::from(stored_bytes) * u128::from(nodes_before.abs_diff(nodes_after));

@@ -1,9 +1,9 @@
-//! Plans the next layout: all storage nodes except those that are down for longer than `repair.grace`, weighted by disk
-//! usage.
+//! Plans the next layout: all storage nodes except those that are down for longer than
+//! `repair.grace`, weighted by disk usage.
 //!
 //! Invariants:
-//! - A change waits for [`SETTLE_DELAY`] without another change, so that several nodes that join together get one
-//!   layout.
+//! - A change waits for [`SETTLE_DELAY`] without another change, so that several nodes that join
+//!   together get one layout.
 //! - A new leader waits again and decides the same.
 
 use std::{
@@ -49,6 +49,7 @@ pub struct NodeObservation {
     pub usage: Option<DiskUsage>,
 }
 
+/// The layout that the leader is to propose.
 #[derive(Clone, Debug)]
 pub enum NextLayout {
     /// The slots of an earlier layout, under the next epoch.
@@ -66,6 +67,7 @@ pub struct LayoutPlanner {
     /// Nodes without a writable chunk directory, and since when.
     unusable_since: HashMap<NodeId, Duration>,
     idle: IdleTracker,
+    /// The last result of [`bytes_by_scheme_width`], and when it was computed.
     widths: Option<(BTreeMap<usize, u64>, Duration)>,
 }
 
@@ -81,7 +83,8 @@ impl LayoutPlanner {
         }
     }
 
-    /// The next layout, if a change is due. `found` lists nodes without space for what is placed on them.
+    /// The next layout, if a change is due. `found` lists nodes without space for what is placed on
+    /// them.
     ///
     /// # Errors
     /// When the tables cannot be read.
@@ -103,6 +106,7 @@ impl LayoutPlanner {
         let settled = self.idle.update(current.epoch, &view.epochs_in_use()?, found, gc_time, now);
         let widths =
             if settled { self.widths(view, current.width(), now)? } else { BTreeMap::new() };
+
         let usage = records.iter().filter_map(|node| Some((node.id, observe(node.id).usage?)));
         let mut usage: BTreeMap<_, _> = usage.collect();
         for (node, placed_bytes) in &found.nodes {
@@ -118,6 +122,8 @@ impl LayoutPlanner {
             self.pending_nodes = None;
             return Ok(None);
         }
+
+        // A change is proposed only after it has been wanted for `SETTLE_DELAY`.
         let since = self
             .pending_nodes
             .as_ref()
@@ -130,6 +136,7 @@ impl LayoutPlanner {
         if now.saturating_sub(since) < SETTLE_DELAY {
             return Ok(None);
         }
+
         self.pending_nodes = None;
         let again = reusable_layout(layouts, view, &current, &desired)?;
         Ok(Some(match again {
@@ -138,7 +145,8 @@ impl LayoutPlanner {
         }))
     }
 
-    /// Storage nodes that are up and ready, and nodes of the current layout until `repair.grace` has passed.
+    /// Storage nodes that are up and ready, and nodes of the current layout until `repair.grace`
+    /// has passed.
     fn desired_nodes(
         &mut self,
         view: &View<'_>,
@@ -148,12 +156,12 @@ impl LayoutPlanner {
         now: Duration,
     ) -> Result<Vec<LayoutNode>, TableError> {
         let grace = Duration::from_millis(view.setting(SettingName::RepairGrace)?);
-        let sound = view.all_dirs()?.into_iter().filter(|dir| dir.state == DirState::Ok);
-        let ready: BTreeSet<_> = sound.map(|dir| dir.node).collect();
+        let healthy_dirs = view.all_dirs()?.into_iter().filter(|dir| dir.state == DirState::Ok);
+        let ready: BTreeSet<_> = healthy_dirs.map(|dir| dir.node).collect();
+
         let mut desired = Vec::new();
         for record in records.iter().filter(|record| record.has_role(Role::Storage)) {
-            let NodeObservation { liveness, down_ms, has_reported: is_heard, .. } =
-                observe(record.id);
+            let NodeObservation { liveness, down_ms, has_reported, .. } = observe(record.id);
             let is_ready = ready.contains(&record.id);
             let gone_for = match (is_ready, liveness) {
                 (false, _) => {
@@ -165,14 +173,17 @@ impl LayoutPlanner {
             if is_ready {
                 self.unusable_since.remove(&record.id);
             }
+
             let stays = current.contains(record.id) && gone_for < grace;
-            if stays || (is_ready && liveness == NodeState::Up && is_heard) {
+            let may_join = is_ready && liveness == NodeState::Up && has_reported;
+            if stays || may_join {
                 desired.push(layout_node(record));
             }
         }
         Ok(desired)
     }
 
+    /// [`bytes_by_scheme_width`], cached because it reads all assets.
     fn widths(
         &mut self,
         view: &View<'_>,
@@ -206,8 +217,8 @@ fn full_nodes(
     Ok(FullNodes { nodes: found.nodes.keys().copied().collect(), layouts_in_use: used })
 }
 
-/// An earlier layout with exactly these nodes, under the next epoch: a node that returns still has the chunks of that
-/// layout, so nothing moves.
+/// An earlier layout with exactly these nodes, under the next epoch: a node that returns still has
+/// the chunks of that layout, so nothing moves.
 ///
 /// # Errors
 /// When the tables cannot be read.
@@ -229,6 +240,7 @@ pub fn reusable_layout(
     Ok(same)
 }
 
+/// A registered node as a layout lists it.
 #[must_use]
 pub fn layout_node(record: &NodeRecord) -> LayoutNode {
     LayoutNode {
@@ -239,7 +251,8 @@ pub fn layout_node(record: &NodeRecord) -> LayoutNode {
     }
 }
 
-/// Physical bytes of all assets by the width of their scheme. `room` is how many nodes the layout has for a chunk.
+/// Physical bytes of all assets by the width of their scheme. `room` is how many nodes the layout
+/// has for a chunk.
 ///
 /// # Errors
 /// When the tables cannot be read.
@@ -247,7 +260,8 @@ pub fn bytes_by_scheme_width(
     view: &View<'_>,
     room: usize,
 ) -> Result<BTreeMap<usize, u64>, TableError> {
-    let (mut widths, mut after) = (BTreeMap::new(), None);
+    let mut widths = BTreeMap::new();
+    let mut after = None;
     loop {
         let page = view.assets(after, PAGE_ITEMS_MAX)?;
         let Some(last) = page.last() else { return Ok(widths) };

@@ -11,9 +11,10 @@ const PLAN_INTERVAL: Duration = Duration::from_secs(60);
 /// After an operator stopped compaction, it does not start by itself for this long.
 pub const COMPACTION_COOLDOWN_MS: u64 = 3_600_000;
 
+/// When compaction starts automatically.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CompactionConfig {
-    /// A superblock with at least this share of garbage is compacted without being asked.
+    /// A superblock with at least this share of garbage is compacted automatically.
     pub garbage_percent: u8,
 }
 
@@ -33,6 +34,7 @@ pub struct CompactionReport {
     pub is_complete: bool,
 }
 
+/// The state of compaction that is kept across restarts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct CompactionCheckpoint {
@@ -48,6 +50,7 @@ pub(crate) struct CompactionCheckpoint {
 pub(crate) struct CompactionScheduler {
     config: CompactionConfig,
     checkpoint: CompactionCheckpoint,
+    /// The time up to which the cooldown has been counted down.
     ticked: Duration,
     /// The next check is not before this.
     plan_at: Duration,
@@ -56,6 +59,7 @@ pub(crate) struct CompactionScheduler {
 }
 
 impl CompactionScheduler {
+    /// Continues from a checkpoint that was saved `away_ms` ago.
     pub(crate) fn new(
         config: CompactionConfig,
         mut checkpoint: CompactionCheckpoint,
@@ -79,16 +83,19 @@ impl CompactionScheduler {
         }
     }
 
+    /// The run that is in progress.
     #[must_use]
     pub(crate) fn run(&self) -> Option<&CompactionReport> {
         self.checkpoint.run.as_ref()
     }
 
+    /// The last run that has ended.
     #[must_use]
     pub(crate) fn last(&self) -> Option<&CompactionReport> {
         self.checkpoint.last.as_ref()
     }
 
+    /// Counts the cooldown down to `now`.
     pub(crate) fn tick(&mut self, now: Duration) {
         self.checkpoint.rest_ms =
             self.checkpoint.rest_ms.saturating_sub(passed_ms(&mut self.ticked, now));
@@ -113,6 +120,7 @@ impl CompactionScheduler {
         self.checkpoint.run.as_ref().map_or(self.config.garbage_percent, |run| run.garbage_percent)
     }
 
+    /// Begins a run, unless one is in progress.
     pub(crate) fn begin_run(&mut self, wall_ms: u64) {
         let garbage_percent = self.config.garbage_percent;
         self.checkpoint.run.get_or_insert_with(|| CompactionReport::new(wall_ms, garbage_percent));
@@ -124,17 +132,19 @@ impl CompactionScheduler {
         self.end(wall_ms, true);
     }
 
-    /// The disk or its writer does not allow it now. The run continues later.
+    /// Delays the run, because the disk or its writer cannot continue now.
     pub(crate) fn postpone(&mut self, now: Duration) {
         self.plan_at = now + PLAN_INTERVAL;
     }
 
+    /// Counts bytes that were moved.
     pub(crate) fn moved(&mut self, bytes: u64) {
         if let Some(run) = &mut self.checkpoint.run {
             run.moved_bytes += bytes;
         }
     }
 
+    /// Counts a superblock that was removed.
     pub(crate) fn retired(&mut self, freed_bytes: u64) {
         if let Some(run) = &mut self.checkpoint.run {
             run.superblocks += 1;
@@ -142,7 +152,8 @@ impl CompactionScheduler {
         }
     }
 
-    /// Returns whether that changed anything. `garbage_percent` is for a start.
+    /// Applies an operator's action, and returns whether it changed anything. Only a start uses
+    /// `garbage_percent`.
     pub(crate) fn apply(
         &mut self,
         action: MaintenanceAction,
@@ -151,24 +162,30 @@ impl CompactionScheduler {
     ) -> bool {
         let was = self.checkpoint.clone();
         self.actions += 1;
+
         match action {
             MaintenanceAction::Start => {
-                (self.checkpoint.paused, self.checkpoint.rest_ms, self.plan_at) =
-                    (false, 0, Duration::ZERO);
+                self.checkpoint.paused = false;
+                self.checkpoint.rest_ms = 0;
+                self.plan_at = Duration::ZERO;
+
                 let percent = garbage_percent.unwrap_or(self.config.garbage_percent);
-                self.checkpoint
+                let run = self
+                    .checkpoint
                     .run
-                    .get_or_insert_with(|| CompactionReport::new(wall_ms, percent))
-                    .garbage_percent = percent;
+                    .get_or_insert_with(|| CompactionReport::new(wall_ms, percent));
+                run.garbage_percent = percent;
             }
             MaintenanceAction::Pause => self.checkpoint.paused = true,
             MaintenanceAction::Resume => self.checkpoint.paused = false,
             MaintenanceAction::Stop if self.checkpoint.run.is_some() || self.checkpoint.paused => {
-                (self.checkpoint.paused, self.checkpoint.rest_ms) = (false, COMPACTION_COOLDOWN_MS);
+                self.checkpoint.paused = false;
+                self.checkpoint.rest_ms = COMPACTION_COOLDOWN_MS;
                 self.end(wall_ms, false);
             }
             MaintenanceAction::Stop => {}
         }
+
         was != self.checkpoint
     }
 
@@ -178,10 +195,10 @@ impl CompactionScheduler {
         self.checkpoint.rest_ms
     }
 
-    fn end(&mut self, wall_ms: u64, whole: bool) {
+    fn end(&mut self, wall_ms: u64, is_complete: bool) {
         if let Some(run) = self.checkpoint.run.take() {
             self.checkpoint.last =
-                Some(CompactionReport { ended_at_ms: wall_ms, is_complete: whole, ..run });
+                Some(CompactionReport { ended_at_ms: wall_ms, is_complete, ..run });
         }
     }
 }

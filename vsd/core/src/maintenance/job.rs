@@ -1,4 +1,4 @@
-//! Shared by scrubbing and compaction: actions, run states and throughput.
+//! What scrubbing and compaction share: an operator's actions, run states and elapsed time.
 
 use std::time::Duration;
 
@@ -16,6 +16,7 @@ pub enum MaintenanceAction {
     Stop,
 }
 
+/// The state of scrubbing or compaction, as an operator sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RunState {

@@ -1,10 +1,11 @@
-//! Maintenance of one chunk directory: schedules scrubbing and compaction, limits their rate and reports progress.
+//! Maintenance of one chunk directory: schedules scrubbing and compaction, limits their rate and
+//! reports progress.
 //!
 //! Invariants:
-//! - Time is monotonic. The wall clock is only displayed, and tells how long the process was away: if it jumps, one
-//!   scrub starts early or is delayed by that time.
-//! - A paused job stays paused until it is resumed or started, also across restarts. A stopped job starts again when it
-//!   is next due.
+//! - Time is monotonic. The wall clock is only displayed, and tells how long the process was away:
+//!   if it jumps, one scrub starts early or is delayed by that time.
+//! - A paused job stays paused until it is resumed or started, also across restarts. A stopped job
+//!   starts again when it is next due.
 //! - Progress counts only what was done.
 
 pub(crate) mod compact;

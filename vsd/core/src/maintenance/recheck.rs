@@ -1,38 +1,45 @@
 //! Schedules re-reads of chunks that are listed as damaged, with exponential backoff.
 //!
-//! A read error may come from the disk or its cable, and the chunk may be readable again later. So listed chunks do not
-//! wait for the next scrub.
+//! A read error may come from the disk or its cable, and the chunk may be readable again later. So
+//! listed chunks do not wait for the next scrub.
 
 use std::time::Duration;
 
 const RECHECK_DELAY_MIN: Duration = Duration::from_secs(5);
 const RECHECK_DELAY_MAX: Duration = Duration::from_secs(3_600);
 
+/// When the chunks that are listed as damaged are read again.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RecheckSchedule {
+    /// How many chunks were listed at the last call of `wait`.
     listed: u64,
+    /// The delay after the next round. It doubles with each round.
     every: Duration,
     /// `None` while nothing is listed.
     next: Option<Duration>,
 }
 
 impl RecheckSchedule {
-    /// How long until everything listed is read again; `None` while nothing is. `listed` is the number of damaged
-    /// chunks that can be repaired.
+    /// How long until everything listed is read again; `None` while nothing is. `listed` is the
+    /// number of damaged chunks that can be repaired.
     pub(crate) fn wait(&mut self, now: Duration, listed: u64) -> Option<Duration> {
         if listed == 0 {
             *self = Self::default();
             return None;
         }
+
+        // New damage starts the backoff over, but never delays a round that is due earlier.
         if listed > self.listed {
             let soon = now + RECHECK_DELAY_MIN;
-            (self.every, self.next) =
-                (RECHECK_DELAY_MIN, Some(self.next.map_or(soon, |next| next.min(soon))));
+            self.every = RECHECK_DELAY_MIN;
+            self.next = Some(self.next.map_or(soon, |next| next.min(soon)));
         }
+
         self.listed = listed;
         Some(self.next?.saturating_sub(now))
     }
 
+    /// Records that a round of reads begins, and schedules the next one.
     pub(crate) fn begin(&mut self, now: Duration) {
         self.next = Some(now + self.every);
         self.every = (self.every * 2).min(RECHECK_DELAY_MAX);

@@ -1,8 +1,8 @@
 //! Scrub scheduling: when a pass starts, its progress and its rate.
 //!
-//! A chunk is checked at least every [`SCRUB_DEADLINE_MS`] while the node is up. A pass starts one interval after the
-//! start of the previous one, or earlier if it would end too late at the configured rate. If even continuous passes are
-//! too slow, the rate is raised.
+//! A chunk is checked at least every [`SCRUB_DEADLINE_MS`] while the node is up. A pass starts one
+//! interval after the start of the previous one, or earlier if it would end too late at the
+//! configured rate. If even continuous passes are too slow, the rate is raised.
 
 use std::{fmt, str::FromStr, time::Duration};
 
@@ -20,11 +20,13 @@ const DAY_MS: u64 = 86_400_000;
 pub const SCRUB_DEADLINE_MS: u64 = 30 * DAY_MS;
 /// The schedule aims for less than the deadline, which leaves time for restarts and busy disks.
 const SCRUB_TARGET_MS: u64 = 28 * DAY_MS;
-/// A late pass gets at least this long, so that a disk that was off for weeks can still serve reads.
+/// A late pass gets at least this long, so that a disk that was off for weeks can still serve
+/// reads.
 const CATCH_UP_MS: u64 = 3 * DAY_MS;
 /// The shortest remaining time from which a rate is computed.
 const TIME_LEFT_MIN_MS: u64 = 3_600_000;
-/// The cost of a seek in bytes, added for each chunk. Without it, small chunks would be read as fast as the disk can.
+/// The cost of a seek in bytes, added for each chunk. Without it, small chunks would be read as
+/// fast as the disk can.
 const SEEK_BYTES: u64 = 16 << 10;
 
 /// What checking these chunks costs, in bytes at the scrub rate.
@@ -33,6 +35,7 @@ pub(crate) fn check_cost(chunks: u64, bytes: u64) -> u64 {
     chunks.saturating_mul(SEEK_BYTES).saturating_add(bytes)
 }
 
+/// How often and how fast chunks are scrubbed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ScrubConfig {
     /// From the start of a pass to the start of the next one.
@@ -74,6 +77,7 @@ impl<'de> Deserialize<'de> for ChunkCursor {
     }
 }
 
+/// What one pass has checked and found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScrubReport {
     pub began_at_ms: u64,
@@ -99,6 +103,7 @@ struct ScrubPass {
     done: ScrubReport,
 }
 
+/// The state of scrubbing that is kept across restarts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct ScrubCheckpoint {
@@ -107,7 +112,8 @@ pub(crate) struct ScrubCheckpoint {
     stopped: bool,
     /// Since the start of the last pass.
     since_began_ms: Option<u64>,
-    /// Since the start of the last complete pass. All chunks that existed then were checked after it.
+    /// Since the start of the last complete pass. All chunks that existed then were checked after
+    /// it.
     since_whole_ms: Option<u64>,
     pass: Option<ScrubPass>,
     last: Option<ScrubReport>,
@@ -122,8 +128,8 @@ pub(crate) struct ScrubScheduler {
 }
 
 impl ScrubScheduler {
-    /// `away_ms` is the wall-clock time since `kept` was saved. At most one interval of it counts, because a pass is
-    /// due after that anyway.
+    /// `away_ms` is the wall-clock time since `checkpoint` was saved. At most one interval of it
+    /// counts, because a pass is due after that anyway.
     pub(crate) fn new(config: ScrubConfig, checkpoint: ScrubCheckpoint, away_ms: u64) -> Self {
         let mut scrub = Self { config, checkpoint, ticked: Duration::ZERO };
         scrub.age(away_ms.min(config.interval_ms));
@@ -145,11 +151,13 @@ impl ScrubScheduler {
         }
     }
 
+    /// The pass that is in progress.
     #[must_use]
     pub(crate) fn pass(&self) -> Option<&ScrubReport> {
         self.checkpoint.pass.as_ref().map(|pass| &pass.done)
     }
 
+    /// The last pass that has ended.
     #[must_use]
     pub(crate) fn last(&self) -> Option<&ScrubReport> {
         self.checkpoint.last.as_ref()
@@ -170,34 +178,37 @@ impl ScrubScheduler {
         }
     }
 
-    /// How long until the next pass starts by itself if all chunks together cost `cost`. `None` during a pass and while
-    /// paused.
+    /// How long until the next pass starts by itself if all chunks together cost `cost`. `None`
+    /// during a pass and while paused.
     #[must_use]
     pub(crate) fn due_in_ms(&self, cost: u64) -> Option<u64> {
         if self.checkpoint.paused || self.checkpoint.pass.is_some() {
             return None;
         }
+
         let Some(since_began) = self.checkpoint.since_began_ms else { return Some(0) };
         let regular = self.config.interval_ms.saturating_sub(since_began);
         if self.checkpoint.stopped {
             return Some(regular);
         }
+
+        // Start earlier if a pass at the configured rate, with a margin of a quarter, would miss
+        // the target.
         let needed = ms_for(cost, self.config.bytes_per_s);
         let since_whole = self.checkpoint.since_whole_ms.unwrap_or(since_began);
-        Some(
-            regular.min(
-                SCRUB_TARGET_MS
-                    .saturating_sub(since_whole)
-                    .saturating_sub(needed.saturating_add(needed / 4)),
-            ),
-        )
+        let latest_start = SCRUB_TARGET_MS
+            .saturating_sub(since_whole)
+            .saturating_sub(needed.saturating_add(needed / 4));
+        Some(regular.min(latest_start))
     }
 
+    /// Begins a pass.
     pub(crate) fn begin(&mut self, wall_ms: u64) {
         let left_ms = SCRUB_TARGET_MS.saturating_sub(self.checkpoint.since_whole_ms.unwrap_or(0));
         self.checkpoint.pass = Some(ScrubPass {
             position: None,
-            // half, because what is checked first in this pass waits until the end of the next one
+            // A pass gets at most half of the target, because a chunk that it checks first may wait
+            // until the end of the next pass.
             budget_ms: left_ms.clamp(CATCH_UP_MS, SCRUB_TARGET_MS / 2),
             done: ScrubReport { began_at_ms: wall_ms, ..ScrubReport::default() },
         });
@@ -211,7 +222,7 @@ impl ScrubScheduler {
         Some(self.checkpoint.pass.as_ref()?.position?.0)
     }
 
-    /// `bytes` is `None` if the chunk was deleted meanwhile.
+    /// Moves the pass past a chunk. `bytes` is `None` if the chunk was deleted meanwhile.
     pub(crate) fn looked_at(&mut self, key: ChunkKey, bytes: Option<u32>, is_damaged: bool) {
         let Some(pass) = &mut self.checkpoint.pass else { return };
         pass.position = Some(ChunkCursor(key));
@@ -222,20 +233,21 @@ impl ScrubScheduler {
         }
     }
 
+    /// Ends a pass that has checked every chunk.
     pub(crate) fn complete_pass(&mut self, wall_ms: u64) {
         self.close_pass(wall_ms, true);
         self.checkpoint.since_whole_ms = self.checkpoint.since_began_ms;
     }
 
-    fn close_pass(&mut self, wall_ms: u64, whole: bool) {
+    fn close_pass(&mut self, wall_ms: u64, is_complete: bool) {
         if let Some(pass) = self.checkpoint.pass.take() {
             self.checkpoint.last =
-                Some(ScrubReport { ended_at_ms: wall_ms, is_complete: whole, ..pass.done });
+                Some(ScrubReport { ended_at_ms: wall_ms, is_complete, ..pass.done });
         }
     }
 
-    /// The rate of the running pass in bytes per second, if all chunks together cost `cost`: the configured rate, or
-    /// more if the pass would end too late.
+    /// The rate of the running pass in bytes per second, if all chunks together cost `cost`: the
+    /// configured rate, or more if the pass would end too late.
     #[must_use]
     pub(crate) fn bytes_per_s(&self, cost: u64) -> u64 {
         let Some(pass) = &self.checkpoint.pass else { return self.config.bytes_per_s };
@@ -247,7 +259,7 @@ impl ScrubScheduler {
         self.config.bytes_per_s.max(u64::try_from(needed).unwrap_or(u64::MAX))
     }
 
-    /// Returns whether that changed anything.
+    /// Applies an operator's action, and returns whether it changed anything.
     pub(crate) fn apply(&mut self, action: MaintenanceAction, wall_ms: u64) -> bool {
         let was = self.checkpoint.clone();
         match action {
@@ -284,7 +296,8 @@ impl ScrubScheduler {
     }
 }
 
-/// The remaining cost. Keys are hashes, so they are evenly distributed.
+/// The cost of the rest of the pass. Keys are hashes and so evenly distributed, which makes the
+/// position a measure of progress.
 fn left(pass: &ScrubPass, cost: u64) -> u64 {
     let done = pass.position.map_or(0, |position| position.0.hash.leading_u64());
     let left = (u128::from(cost) * u128::from(u64::MAX - done)) >> 64;

@@ -31,10 +31,12 @@ const SAVE_INTERVAL: Duration = Duration::from_secs(60);
 /// The longest time between two checks for due work.
 const IDLE_MAX: Duration = Duration::from_secs(5);
 
-/// The rate limiter's burst, and the most that is moved in one write.
+/// The burst of the rate limiters.
 pub const BURST_BYTES: u64 = 4 << 20;
+/// About how much compaction moves in one write.
 pub const COMPACTION_BATCH_BYTES: u64 = 1 << 20;
 
+/// The options of scrubbing and compaction for one chunk directory.
 #[derive(Clone, Copy, Debug)]
 pub struct MaintenanceConfig {
     pub scrub: ScrubConfig,
@@ -42,8 +44,7 @@ pub struct MaintenanceConfig {
     pub compact_bytes_per_s: u64,
     /// [`BURST_BYTES`], less in simulations.
     pub burst_bytes: u64,
-    /// [`COMPACTION_BATCH_BYTES`](crate::storage::compact::COMPACTION_BATCH_BYTES), less in simulations. A longer chunk
-    /// is moved alone.
+    /// [`COMPACTION_BATCH_BYTES`], less in simulations. A longer chunk is moved alone.
     pub batch_bytes: u64,
 }
 
@@ -74,8 +75,8 @@ impl MaintenanceCheckpoint {
     fn restore(
         checkpoint: Option<Self>,
         wall_ms: u64,
-        scrub_terms: ScrubConfig,
-        compact_terms: CompactionConfig,
+        scrub_config: ScrubConfig,
+        compact_config: CompactionConfig,
     ) -> (ScrubScheduler, CompactionScheduler) {
         let checkpoint = checkpoint.filter(|checkpoint| checkpoint.format == FORMAT);
         let away_ms = checkpoint
@@ -84,8 +85,8 @@ impl MaintenanceCheckpoint {
         let (scrub, compact) =
             checkpoint.map(|checkpoint| (checkpoint.scrub, checkpoint.compact)).unwrap_or_default();
         (
-            ScrubScheduler::new(scrub_terms, scrub, away_ms),
-            CompactionScheduler::new(compact_terms, compact, away_ms),
+            ScrubScheduler::new(scrub_config, scrub, away_ms),
+            CompactionScheduler::new(compact_config, compact, away_ms),
         )
     }
 }
@@ -110,14 +111,15 @@ pub struct MaintenanceState {
     pub(crate) compact: CompactionScheduler,
     pub(crate) compact_pace: TokenBucket,
     pub(crate) compact_meter: ThroughputMeter,
-    /// Of the superblock that is being compacted.
+    /// The progress of the superblock that is being compacted.
     pub(crate) superblock: Option<SuperblockProgress>,
     /// Why compaction cannot continue.
     pub(crate) blocked_by: Option<String>,
     /// Superblocks that stay until these chunks are repaired.
     pub(crate) blocked_superblocks: BTreeMap<u32, Vec<ChunkKey>>,
     rechecks: RecheckSchedule,
-    /// Chunks to read again, because they were damaged before a restart or have been listed for a while.
+    /// Chunks to read again, because they were damaged before a restart or have been listed for a
+    /// while.
     pub(crate) suspects: VecDeque<ChunkKey>,
     pub(crate) counts: ScrubCounters,
     /// Whether compaction is next when both jobs are due.
@@ -125,6 +127,7 @@ pub struct MaintenanceState {
     save_at: Duration,
 }
 
+/// How far the compaction of one superblock has come.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SuperblockProgress {
     pub(crate) superblock: u32,
@@ -132,7 +135,7 @@ pub(crate) struct SuperblockProgress {
     pub(crate) bytes_left: u64,
 }
 
-/// Since the start of the process.
+/// What scrubbing has done since the start of the process.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ScrubCounters {
     pub scrubbed_chunks: u64,
@@ -142,6 +145,7 @@ pub struct ScrubCounters {
     pub scrub_passes: u64,
 }
 
+/// The progress of scrubbing, for an operator.
 #[derive(Clone, Debug)]
 pub struct ScrubStatus {
     pub state: RunState,
@@ -160,6 +164,7 @@ pub struct ScrubStatus {
     pub unreadable: u64,
 }
 
+/// The progress of compaction, for an operator.
 #[derive(Clone, Debug)]
 pub struct CompactionStatus {
     pub state: RunState,
@@ -207,7 +212,7 @@ impl MaintenanceState {
         }
     }
 
-    /// Returns whether that changed anything.
+    /// Applies an operator's action to scrubbing, and returns whether it changed anything.
     pub fn apply_scrub_action(
         &mut self,
         action: MaintenanceAction,
@@ -222,7 +227,8 @@ impl MaintenanceState {
         changed
     }
 
-    /// Returns whether that changed anything. `garbage_percent` is for a start.
+    /// Applies an operator's action to compaction, and returns whether it changed anything. Only a
+    /// start uses `garbage_percent`.
     pub fn apply_compaction_action(
         &mut self,
         action: MaintenanceAction,
@@ -236,7 +242,7 @@ impl MaintenanceState {
             self.blocked_by = None;
             self.save_at = now;
             match action {
-                // the disk may be able to read them now
+                // The disk may be able to read their chunks now.
                 MaintenanceAction::Start => self.blocked_superblocks.clear(),
                 MaintenanceAction::Stop => self.superblock = None,
                 MaintenanceAction::Pause | MaintenanceAction::Resume => {}
@@ -256,6 +262,7 @@ impl MaintenanceState {
         self.compact.garbage_percent()
     }
 
+    /// About how much compaction moves in one write.
     pub(crate) fn move_bytes(&self) -> u64 {
         self.config.batch_bytes
     }
@@ -269,6 +276,7 @@ impl MaintenanceState {
         still.map(|(number, _)| *number).collect()
     }
 
+    /// The status of scrubbing at `now`, for a directory with these statistics.
     pub fn scrub_status(&mut self, now: Duration, stats: &Stats) -> ScrubStatus {
         self.scrub.tick(now);
         let cost = check_cost(stats.chunks, stats.chunk_bytes);
@@ -276,6 +284,7 @@ impl MaintenanceState {
         let bytes_total = stats.chunk_bytes.max(bytes);
         let running = self.scrub.state() == RunState::Running;
         let bytes_per_s_max = self.scrub.bytes_per_s(cost);
+
         ScrubStatus {
             state: self.scrub.state(),
             pass: self.scrub.pass().cloned(),
@@ -292,10 +301,12 @@ impl MaintenanceState {
         }
     }
 
+    /// The status of compaction at `now`.
     pub fn compact_status(&mut self, now: Duration) -> CompactionStatus {
         self.compact.tick(now);
         let running = self.compact.state() == RunState::Running;
         let rest_ms = self.compact.cooldown_ms();
+
         CompactionStatus {
             state: self.compact.state(),
             run: self.compact.run().cloned(),
@@ -320,7 +331,8 @@ impl MaintenanceState {
         }
     }
 
-    /// The next step, or how long there is none. `listed` is the number of damaged chunks that can be repaired.
+    /// The next step, or how long there is none. `listed` is the number of damaged chunks that can
+    /// be repaired.
     pub(crate) fn next_step(
         &mut self,
         now: Duration,
@@ -333,13 +345,16 @@ impl MaintenanceState {
         if now >= self.save_at {
             return Ok(MaintenanceStep::Save);
         }
+
         let cost = check_cost(stats.chunks, stats.chunk_bytes);
         if self.scrub.due_in_ms(cost) == Some(0) {
             self.scrub.begin(wall_ms);
             self.scrub_meter.restart(now);
         }
-        let scrub = self.scrub_wait(now, cost);
-        let again = match (self.suspects.front(), self.rechecks.wait(now, listed)) {
+        let scrub_wait = self.scrub_wait(now, cost);
+
+        // Chunks that are listed as damaged come before both jobs.
+        let recheck_wait = match (self.suspects.front(), self.rechecks.wait(now, listed)) {
             (Some(suspect), _) if self.scrub_pace.time_to_ready(now).is_zero() => {
                 return Ok(MaintenanceStep::RecheckChunk(*suspect));
             }
@@ -347,8 +362,10 @@ impl MaintenanceState {
             (None, Some(Duration::ZERO)) => return Ok(MaintenanceStep::ListSuspects),
             (None, wait) => wait.unwrap_or(IDLE_MAX),
         };
-        let compact = self.compact_wait(now);
-        match (scrub.is_zero(), compact.is_zero()) {
+
+        let compact_wait = self.compact_wait(now);
+        match (scrub_wait.is_zero(), compact_wait.is_zero()) {
+            // Both are due, so they take turns.
             (true, true) => {
                 self.compact_next = !self.compact_next;
                 Ok(if self.compact_next {
@@ -359,11 +376,10 @@ impl MaintenanceState {
             }
             (true, false) => Ok(MaintenanceStep::ScrubChunk),
             (false, true) => Ok(MaintenanceStep::Compact),
-            (false, false) => Err(scrub
-                .min(compact)
-                .min(again)
-                .min(self.save_at.saturating_sub(now))
-                .min(IDLE_MAX)),
+            (false, false) => {
+                let save_wait = self.save_at.saturating_sub(now);
+                Err(scrub_wait.min(compact_wait).min(recheck_wait).min(save_wait).min(IDLE_MAX))
+            }
         }
     }
 
@@ -390,6 +406,7 @@ impl MaintenanceState {
         self.suspects = listed.into();
     }
 
+    /// Records that a suspect chunk was read again.
     pub(crate) fn record_recheck(&mut self, now: Duration, key: ChunkKey, bytes: u32) {
         self.suspects.pop_front_if(|suspect| *suspect == key);
         self.scrub_pace.consume(now, check_cost(1, bytes.into()));
@@ -410,6 +427,7 @@ impl MaintenanceState {
     ) {
         let is_damaged = matches!(checked, Err(ChunkReadError::Corrupt { .. }));
         self.scrub.looked_at(key, bytes, is_damaged);
+
         let Some(bytes) = bytes.map(u64::from) else { return };
         self.scrub_pace.consume(now, check_cost(1, bytes));
         self.scrub_meter.add(now, bytes);
@@ -426,6 +444,7 @@ impl MaintenanceState {
         self.save_at = now;
     }
 
+    /// Begins the compaction of a superblock from which `bytes` have to be moved.
     pub(crate) fn begin_superblock(
         &mut self,
         now: Duration,
@@ -461,12 +480,15 @@ impl MaintenanceState {
         self.compact.postpone(now);
     }
 
+    /// Records chunks that compaction could not read. Their superblock stays until they are
+    /// repaired.
     pub(crate) fn add_unreadable(&mut self, superblock: u32, chunks: Vec<ChunkKey>) {
         if !chunks.is_empty() {
             self.blocked_superblocks.entry(superblock).or_default().extend(chunks);
         }
     }
 
+    /// The checkpoint to save now. This also schedules the next save.
     pub(crate) fn checkpoint(&mut self, now: Duration, wall_ms: u64) -> MaintenanceCheckpoint {
         self.scrub.tick(now);
         self.compact.tick(now);

@@ -1,7 +1,9 @@
-//! Scrubs and compacts the chunks of one chunk directory. Runs in a thread of the daemon or in the simulator.
+//! Scrubs and compacts the chunks of one chunk directory. Runs in a thread of the daemon or in the
+//! simulator.
 //!
 //! Invariants:
-//! - Moves go through the directory's writer in small batches, so that a PUT waits for little more than its own fsync.
+//! - Moves go through the directory's writer in small batches, so that a PUT waits for little more
+//!   than its own fsync.
 //! - The state is not locked during disk access, so operators get answers while a disk hangs.
 
 #[cfg(test)]
@@ -97,11 +99,13 @@ pub enum MaintenanceEvent<'a> {
     SuperblockBlocked(u32, usize),
 }
 
+/// The work in progress of the maintenance loop. It is not kept across restarts.
 struct Runner<D: Disk> {
-    /// The chunks behind `after`, in order.
+    /// The next chunks to scrub, in order. They follow `after`.
     keys: VecDeque<ChunkKey>,
     after: Option<ChunkKey>,
     compaction: Option<Compaction<D>>,
+    /// The unreadable chunks for which an event was sent.
     reported: BTreeSet<ChunkKey>,
 }
 
@@ -109,6 +113,7 @@ struct Runner<D: Disk> {
 pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
     let mut runner =
         Runner { keys: VecDeque::new(), after: None, compaction: None, reported: BTreeSet::new() };
+
     while !host.is_stopping() {
         let (stats, is_lost) = host.stats();
         let listed = if is_lost { 0 } else { stats.damaged };
@@ -129,17 +134,19 @@ pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
 
 /// Checks a chunk that was damaged, which updates the reader's list of damaged chunks.
 async fn recheck_chunk<W: MaintenanceHost>(host: &W, key: ChunkKey) {
-    // the reader records the result
+    // `check` itself records the result in the list of damaged chunks.
     let _ = host.read_chunks(|reader| reader.check(&key)).await;
     let bytes = host.reader().chunk_bytes(&key).unwrap_or(0);
     host.with_state(|state| state.record_recheck(host.now(), key, bytes));
 }
 
+/// Saves the checkpoint and the damaged chunks, unless the directory is read-only.
 fn save(host: &impl MaintenanceHost) {
     let reader = host.reader();
     if reader.stats_with_space(None).read_only_reason.is_some() {
         return host.with_state(|state| state.postpone_save(host.now()));
     }
+
     let mut damaged: BTreeSet<_> = reader.damaged(None, DAMAGED_MAX).into_iter().collect();
     let checkpoint = host.with_state(|state| {
         damaged.extend(&state.suspects);
@@ -149,6 +156,7 @@ fn save(host: &impl MaintenanceHost) {
 }
 
 impl<D: Disk + 'static> Runner<D> {
+    /// Checks the next chunk of the pass, or ends the pass if there is none.
     async fn scrub_next<W: MaintenanceHost<Disk = D>>(&mut self, host: &W) {
         let position = host.with_state(|state| state.scrub.position());
         if self.after != position || self.keys.is_empty() {
@@ -156,6 +164,7 @@ impl<D: Disk + 'static> Runner<D> {
             self.after = position;
         }
         let Some(key) = self.keys.pop_front() else { return end_pass(host, position) };
+
         let bytes = host.reader().chunk_bytes(&key);
         let checked = host.read_chunks(|reader| reader.check(&key)).await;
         let bytes = bytes.filter(|_| !matches!(checked, Err(ChunkReadError::NotFound)));
@@ -165,6 +174,8 @@ impl<D: Disk + 'static> Runner<D> {
         {
             host.on_event(MaintenanceEvent::ChunkUnreadable(&key, error));
         }
+
+        // An operator may have stopped or restarted the pass during the read.
         let is_current = host.with_state(|state| {
             let is_current = state.is_pass_at(position);
             if is_current {
@@ -187,6 +198,7 @@ impl<D: Disk + 'static> Runner<D> {
             self.compaction = find_candidate(host).await;
             return;
         };
+
         let batch = host.read_chunks(|reader| compaction.next(reader, move_bytes)).await;
         if batch.moves.is_empty() && compaction.bytes_left() == 0 {
             retire_superblock(host, compaction, batch).await;
@@ -196,6 +208,7 @@ impl<D: Disk + 'static> Runner<D> {
     }
 }
 
+/// Ends the pass, if it is still at `position`.
 fn end_pass(host: &impl MaintenanceHost, position: Option<ChunkKey>) {
     let last = host.with_state(|state| {
         let is_current = state.is_pass_at(position);
@@ -204,25 +217,33 @@ fn end_pass(host: &impl MaintenanceHost, position: Option<ChunkKey>) {
         }
         state.scrub.last().filter(|_| is_current).cloned()
     });
-    last.iter().for_each(|last| host.on_event(MaintenanceEvent::ScrubFinished(last)));
+    if let Some(last) = &last {
+        host.on_event(MaintenanceEvent::ScrubFinished(last));
+    }
 }
 
-/// A superblock that is worth compacting.
+/// Searches for a superblock that is worth compacting, and records the result in the state.
 async fn find_candidate<W: MaintenanceHost>(host: &W) -> Option<Compaction<W::Disk>> {
     let skip = blocked_superblocks(host);
     let trigger = host.with_state(|state| {
-        // it may have been stopped during the search
+        // An operator may have paused or stopped compaction since this step was chosen.
         let is_due = state.compact.plan_in(host.now()) == Some(Duration::ZERO);
         is_due.then(|| (state.garbage_percent(), state.compact.action_count()))
     });
     let (percent, actions) = trigger?;
+
     let found = host.scan_superblocks(|reader| Compaction::plan(reader, percent, &skip)).await;
-    let (now, wall_ms) = (host.now(), host.wall_ms());
+    let now = host.now();
+    let wall_ms = host.wall_ms();
+
+    // The outer `None` means that an operator acted during the search, so the result is out of
+    // date. The inner option is the run that has ended, if one has.
     let ended = host.with_state(|state| {
         state.blocked_superblocks.retain(|number, _| skip.contains(number));
         if state.compact.action_count() != actions {
             return None;
         }
+
         match &found {
             Ok(Some(found)) => {
                 state.begin_superblock(now, wall_ms, found.superblock(), found.bytes_total())
@@ -232,11 +253,14 @@ async fn find_candidate<W: MaintenanceHost>(host: &W) -> Option<Compaction<W::Di
         }
         Some(None)
     })?;
+
     match &found {
         Ok(Some(found)) => host
             .on_event(MaintenanceEvent::CompactionStarted(found.superblock(), found.bytes_total())),
         Ok(None) => {
-            ended.iter().for_each(|run| host.on_event(MaintenanceEvent::CompactionFinished(run)))
+            if let Some(run) = &ended {
+                host.on_event(MaintenanceEvent::CompactionFinished(run));
+            }
         }
         Err(error) => host.on_event(MaintenanceEvent::CompactionBlocked(&error.to_string())),
     }
@@ -264,15 +288,18 @@ async fn move_batch<W: MaintenanceHost>(
         state.compact_pace.consume(now, batch.read_bytes);
         state.compact_meter.add(now, batch.read_bytes);
     });
+
     if let Some(error) = moved.into_iter().find_map(Result::err) {
         postpone(host, &error);
         return false;
     }
+
     host.with_state(|state| {
         state.compact.moved(batch.read_bytes);
-        // `None` if it was stopped meanwhile
-        let progress = state.superblock.as_mut();
-        progress.map(|progress| progress.bytes_left = compaction.bytes_left()).is_some()
+        // There is no superblock if an operator stopped compaction meanwhile.
+        let Some(progress) = &mut state.superblock else { return false };
+        progress.bytes_left = compaction.bytes_left();
+        true
     })
 }
 
@@ -294,6 +321,7 @@ async fn retire_superblock<W: MaintenanceHost>(
     if let Some(chunks) = unread {
         return host.on_event(MaintenanceEvent::SuperblockBlocked(superblock, chunks));
     }
+
     match host.retire(compaction).await {
         Ok(freed_bytes) => host.with_state(|state| {
             state.superblock = None;

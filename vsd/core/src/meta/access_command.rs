@@ -13,9 +13,11 @@ use super::table::{
     accounts::AccountRole, audit::AuditEntry, security::TlsStage, tokens::TokenRecord,
 };
 
+/// A change of who may access the cluster, or an addition to the audit log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccessCommand {
-    /// Sets the authority, and the stage to go to. Another authority is replaced only if `replaces` names it.
+    /// Sets the certificate authority, and the stage of TLS to reach. Another authority is replaced
+    /// only if `replaces` names it.
     Secure {
         authority: Hash,
         replaces: Option<Hash>,
@@ -43,12 +45,17 @@ pub enum AccessCommand {
         changes: AccountChanges,
         by_token: Option<Hash>,
     },
-    /// Its tokens and links end. Its videos stay.
+    /// Removes an account and revokes its tokens and links. Its videos stay.
     AccountRemove {
         account: AccountId,
     },
     TokenAdd(TokenRecord),
+    /// Revokes a token. The links that it has made stay valid, as after a log-out.
     TokenRevoke {
+        hash: Hash,
+    },
+    /// Revokes a token and the links that it has made, even if the token has ended before.
+    TokenRevokeWithLinks {
         hash: Hash,
     },
     /// The join request with this key uses a token.
@@ -56,21 +63,49 @@ pub enum AccessCommand {
         hash: Hash,
         key: Uuid,
     },
+    /// Sets who can see a video besides its owner and operators. `None` means every account.
     ViewersSet {
         video: VideoId,
         viewers: Option<BTreeSet<AccountId>>,
     },
-    /// Also drops some of the entries that are too old.
+    /// Gives a video to another account. It counts against that account's quota, even if it exceeds
+    /// it.
+    OwnerSet {
+        video: VideoId,
+        owner: AccountId,
+    },
+    /// Adds entries to the audit log, and drops some of those that are too old.
     Audit {
         entries: Vec<AuditEntry>,
     },
 }
 
-/// What is absent stays as it is.
+impl AccessCommand {
+    /// See [`Command::version`](super::command::Command::version).
+    pub(super) fn version(&self) -> u32 {
+        match self {
+            Self::TokenRevokeWithLinks { .. } | Self::OwnerSet { .. } => 9,
+            Self::TokenAdd(token) if token.made_by.is_some() => 9,
+            Self::Secure { .. }
+            | Self::StageReached { .. }
+            | Self::AdminToken { .. }
+            | Self::AccountAdd { .. }
+            | Self::AccountSet { .. }
+            | Self::AccountRemove { .. }
+            | Self::TokenAdd(_)
+            | Self::TokenRevoke { .. }
+            | Self::TokenUse { .. }
+            | Self::ViewersSet { .. }
+            | Self::Audit { .. } => 8,
+        }
+    }
+}
+
+/// Changes to an account. A field that is `None` stays as it is.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountChanges {
     pub role: Option<AccountRole>,
     pub password_hash: Option<String>,
-    /// 0: no quota.
+    /// 0 removes the quota.
     pub quota_bytes: Option<u64>,
 }

@@ -1,8 +1,9 @@
 //! The commands of the state machine, as they are stored in the log.
 //!
-//! Applying is deterministic, so all that varies is in the command: the proposer draws random ids, and the leader adds
-//! the wall time (for display only) and how much time has passed. Commands of earlier releases are still applied, so
-//! fields are only added, with a default that keeps the old meaning (`golden/`).
+//! Applying is deterministic, so all that varies is in the command: the proposer draws random ids,
+//! and the leader adds the wall time and how much time has passed. Commands of
+//! earlier releases are still applied, so fields are only added, with a default that keeps the old
+//! meaning (`golden/`).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,26 +14,30 @@ use vs_core::{
     id::{AssetId, Ballot, ClusterId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::{DesiredState, Layout, Scheme},
     manifest::{Track, TrackKind},
-    media::index::IndexPage,
+    media::{details::TrackDetails, index::IndexPage},
 };
 
-use super::access_command::AccessCommand;
-use super::table::{
-    accounts::VideoAccess,
-    assets::SourceInfo,
-    clients::ClientId,
-    clock::LeaderTerm,
-    dirs::DirSpec,
-    jobs::JobRecord,
-    nodes::NodeSpec,
-    settings::SettingName,
-    uploads::{OnDuplicate, Redundancy, TrackOptions},
+use super::{
+    access_command::AccessCommand,
+    restore_command::RestoreCommand,
+    table::{
+        accounts::VideoAccess,
+        assets::SourceInfo,
+        clients::ClientId,
+        clock::LeaderTerm,
+        dirs::DirSpec,
+        jobs::{JobKind, JobRecord},
+        nodes::NodeSpec,
+        settings::SettingName,
+        uploads::{OnDuplicate, Redundancy, TrackOptions},
+    },
 };
 
 /// One entry of the log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CommandEntry {
-    /// The proposing leader's wall clock, in milliseconds since 1970. Displayed, never compared.
+    /// The proposing leader's wall clock, in milliseconds since 1970. It dates records, and decides
+    /// when ended tokens and audit entries are dropped. Leases and other expiry use cluster time.
     pub wall_ms: u64,
     /// The session it was sent in and its number there, from 1 (CON-3).
     #[serde(default)]
@@ -40,6 +45,7 @@ pub struct CommandEntry {
     pub command: Command,
 }
 
+/// A change of the metadata. Its serialized form is stored in the log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Command {
     /// The first command of a cluster: its first node, `n1`, and the layout of one node.
@@ -48,7 +54,8 @@ pub enum Command {
         node: NodeSpec,
         dirs: Vec<DirSpec>,
     },
-    /// A node reports its address, roles and chunk directories. New directories get an id, absent ones become missing.
+    /// A node reports its address, roles and chunk directories. New directories get an id, absent
+    /// ones become missing.
     NodeUpdate {
         node: NodeId,
         spec: NodeSpec,
@@ -74,8 +81,9 @@ pub enum Command {
         #[serde(default)]
         weight_milli: Option<u32>,
     },
-    /// An operator sets the desired state of a node. `Draining` opens a job that drains it, `Out` also one that removes
-    /// it afterwards, and `In` cancels both. The answer names the open job, if there is one.
+    /// An operator sets the desired state of a node. `Draining` opens a job that drains it, `Out`
+    /// also one that removes it afterwards, and `In` cancels both. The answer names the open job,
+    /// if there is one.
     #[serde(rename = "NodeWish")]
     NodeSetDesiredState {
         node: NodeId,
@@ -91,7 +99,8 @@ pub enum Command {
         /// The chunks on it are given up, because it is down and does not come back.
         #[serde(default)]
         lost: bool,
-        /// The job that this completes. Rejected unless it is running, so that a cancelled removal does not happen.
+        /// The job that this completes. Rejected unless it is running, so that a cancelled removal
+        /// does not happen.
         #[serde(default)]
         job: Option<JobId>,
     },
@@ -99,8 +108,9 @@ pub enum Command {
     LayoutSet {
         layout: Layout,
     },
-    /// A node rejoins with its data, at this address or at its last one if empty. With a key, it comes from an earlier
-    /// incarnation and has lost its log. That is allowed once in an incarnation; a retry has the same key.
+    /// A node rejoins with its data, at this address or at its last one if empty. With a key, it
+    /// comes from an earlier incarnation and has lost its log. That is allowed once in an
+    /// incarnation; a retry has the same key.
     NodeReadmit {
         node: NodeId,
         addr: String,
@@ -118,7 +128,8 @@ pub enum Command {
     Upgrade {
         version: u32,
     },
-    /// Commands that waited for the log at the same time. Each is applied or rejected alone, in this order.
+    /// Commands that waited for the log at the same time. Each is applied or rejected alone, in
+    /// this order.
     Batch {
         entries: Vec<CommandEntry>,
     },
@@ -135,6 +146,14 @@ pub enum Command {
 
     /// Opens an upload. The answer is the same when it is already open.
     UploadBegin(Box<UploadBegin>),
+    /// Replaces what an upload says of its video while its bytes still arrive, because a form may
+    /// have fields after its file.
+    UploadAmend(Box<UploadAmendment>),
+    /// Places an upload by the current epoch, so that it does not delay moves. That is allowed only
+    /// before it has written a chunk, or if its node was removed and it will write no more.
+    UploadRepin {
+        upload: UploadId,
+    },
     /// All bytes are in the spool. The server computed `sha256`.
     UploadReceived {
         upload: UploadId,
@@ -153,7 +172,7 @@ pub enum Command {
         upload: UploadId,
         ballot: Ballot,
     },
-    /// A manifest part whose chunks are on quorum.
+    /// Stores a manifest part whose chunks have reached their write quorum.
     PartPut {
         asset: AssetId,
         version: Version,
@@ -162,7 +181,8 @@ pub enum Command {
         #[serde(with = "serde_bytes")]
         part: Vec<u8>,
     },
-    /// All parts of the original are stored: the video is listed, unless the library already has this content.
+    /// All parts of the original are stored: the video is listed, unless the library already has
+    /// this content.
     OriginalStored {
         upload: UploadId,
         ballot: Ballot,
@@ -172,13 +192,14 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         sidecars: Vec<Track>,
     },
-    /// Pages of fragment indexes: before the commit of their tracks, or later for tracks of earlier releases.
+    /// Pages of fragment indexes: before the commit of their tracks, or later for tracks of earlier
+    /// releases.
     IndexPut {
         asset: AssetId,
         pages: Vec<IndexPage>,
     },
-    /// All tracks are stored, or `failure` says why there are none. `tracks` is without the original. `source` is
-    /// needed when no original is kept.
+    /// All tracks are stored, or `failure` says why there are none. `tracks` is without the
+    /// original. `source` is needed when no original is kept.
     Commit {
         upload: UploadId,
         ballot: Ballot,
@@ -187,6 +208,19 @@ pub enum Command {
         source: Option<SourceInfo>,
         #[serde(default)]
         failure: Option<String>,
+    },
+    /// All tracks are stored, and the original was rebuilt from them: the video is listed and
+    /// ready, unless the library already has this content. `tracks` ends with the track `rest`.
+    CommitDerived {
+        upload: UploadId,
+        ballot: Ballot,
+        source: SourceInfo,
+        original: Box<Track>,
+        tracks: Vec<Track>,
+    },
+    /// Deriving the asset's original is of no use, so it stays stored.
+    OriginalNotDerivable {
+        asset: AssetId,
     },
     /// The upload fails. Only before its original is stored.
     UploadFail {
@@ -226,11 +260,11 @@ pub enum Command {
         video: VideoId,
     },
 
-    /// All replicas of the asset are durable and verified where this epoch places them: none is missing or on a handoff
-    /// node, and the epoch places the asset from now on.
+    /// All replicas of the asset are durable and verified where this epoch places them: none is
+    /// missing or on a handoff node, and the epoch places the asset from now on.
     ///
-    /// This and the following commands are rejected unless they come from the leader of `term`: the first tick of its
-    /// successor fences it.
+    /// This and the following commands are rejected unless they come from the leader of `term`: the
+    /// first tick of its successor fences it.
     #[serde(rename = "Placed")]
     AssetPlaced {
         asset: AssetId,
@@ -252,8 +286,9 @@ pub enum Command {
         epoch: Epoch,
         term: LeaderTerm,
     },
-    /// All members of the pending version are durable and verified where they belong: it replaces the current version.
-    /// `tracks` are the current ones with other parts.
+    /// All members of the pending version are durable and verified where they belong: it replaces
+    /// the current version. `tracks` are the current ones with other parts. A stored original may
+    /// become derived; then the track `rest` follows the others.
     VersionCommit {
         asset: AssetId,
         version: Version,
@@ -266,7 +301,8 @@ pub enum Command {
         version: Version,
         term: LeaderTerm,
     },
-    /// Opens a job that makes these renditions. An asset gets one automatic job, so a removed rendition stays away.
+    /// Opens a job that makes these renditions. An asset gets one automatic job, so a removed
+    /// rendition stays away.
     EncodeRequest {
         asset: AssetId,
         renditions: Vec<String>,
@@ -301,19 +337,33 @@ pub enum Command {
         asset: AssetId,
         track: String,
     },
+    /// Sets the title, the language tag and the flags of a track.
+    TrackDescribe {
+        asset: AssetId,
+        track: String,
+        details: TrackDetails,
+    },
+    /// Opens a job that makes the asset's tracks anew. An automatic one is a probe job.
+    ReprocessRequest {
+        asset: AssetId,
+        is_automatic: bool,
+    },
+    /// Ends such a job: these tracks take the place of all that the asset has.
+    TracksReplace(Box<TrackReplacement>),
+
     /// Sets the redundancy of a video's content, also for other videos that share it.
     RedundancySet {
         video: VideoId,
         redundancy: Redundancy,
     },
-    /// Views counted since the last time, of at most [`PAGE_ITEMS_MAX`](vs_core::limit::PAGE_ITEMS_MAX) videos. Deleted
-    /// ones are ignored.
+    /// Views counted since the last time, of at most
+    /// [`PAGE_ITEMS_MAX`](vs_core::limit::PAGE_ITEMS_MAX) videos. Deleted ones are ignored.
     #[serde(rename = "Views")]
     ViewsAdd {
         counts: BTreeMap<VideoId, u64>,
     },
-    /// Opens a job if its id is 0, or updates its progress. Its times are set when this is applied. Only operators
-    /// pause jobs, so that state is ignored here.
+    /// Opens a job if its id is 0, or updates its progress. Its times are set when this is applied.
+    /// Only operators pause jobs, so that state is ignored here.
     JobPut {
         job: JobRecord,
         term: LeaderTerm,
@@ -339,12 +389,17 @@ pub enum Command {
     },
 
     Access(Box<AccessCommand>),
+    Restore(Box<RestoreCommand>),
     /// Takes a removed node out of lists.
     NodeHide {
         node: NodeId,
     },
     /// A backup of all videos was completed.
     BackupDone,
+    /// A snapshot was saved that knows of the originals that had shrunk until this time.
+    SnapshotSaved {
+        shrunk_ms: u64,
+    },
     /// One step of expiry and cleanup, of at most `limit` records.
     Housekeep {
         limit: u32,
@@ -355,14 +410,36 @@ impl Command {
     /// The command version that a node needs to apply it (`formats.md#command-versions`).
     #[must_use]
     pub fn version(&self) -> u32 {
-        // no wildcard, so that a new command has to name its version
+        // There is no wildcard, so that a new command has to name its version.
         match self {
             Self::Upgrade { version } => (*version).max(4),
             Self::NodeRejoin { .. } => 4,
-            Self::Access(_) | Self::NodeHide { .. } | Self::BackupDone => 8,
+
+            Self::UploadAmend(_) | Self::UploadRepin { .. } | Self::Restore(_) => 9,
+            Self::UploadBegin(begin) if !begin.tus_metadata.is_empty() => 9,
+
+            Self::CommitDerived { .. }
+            | Self::OriginalNotDerivable { .. }
+            | Self::SnapshotSaved { .. } => 9,
+            Self::TrackDescribe { .. } | Self::ReprocessRequest { .. } | Self::TracksReplace(_) => {
+                9
+            }
+            Self::OriginalStored { source, .. } | Self::Commit { source: Some(source), .. }
+                if source.probe_revision.is_some() =>
+            {
+                9
+            }
+            Self::TrackCommit { track, .. } if !track.details.is_empty() => 9,
+            Self::VersionCommit { tracks, .. } if tracks.iter().any(Track::is_derived) => 9,
+            Self::JobPut { job, .. } if job.kind == JobKind::Shrink => 9,
+            Self::SettingSet { name: SettingName::OriginalsDerive, .. }
+            | Self::SettingReset { name: SettingName::OriginalsDerive } => 9,
+            Self::Access(command) => command.version(),
+            Self::NodeHide { .. } | Self::BackupDone => 8,
             Self::SettingSet { name: SettingName::AuditKeep, .. }
             | Self::SettingReset { name: SettingName::AuditKeep } => 8,
             Self::UploadBegin(begin) if !begin.access.is_default() => 8,
+
             Self::EncodeRequest { .. }
             | Self::TrackBegin { .. }
             | Self::TrackRenew { .. }
@@ -370,6 +447,7 @@ impl Command {
             | Self::TrackAbort { .. }
             | Self::TrackRemove { .. } => 7,
             Self::Batch { .. } => 6,
+
             Self::IndexPut { .. } => 5,
             Self::OriginalStored { sidecars, .. } if !sidecars.is_empty() => 5,
             Self::Commit { tracks, .. }
@@ -378,6 +456,7 @@ impl Command {
                 5
             }
             Self::Commit { source: Some(SourceInfo { missing_us: Some(_), .. }), .. } => 5,
+
             Self::Bootstrap { .. }
             | Self::NodeUpdate { .. }
             | Self::Tick { .. }
@@ -427,17 +506,36 @@ impl From<AccessCommand> for Command {
     }
 }
 
+impl From<RestoreCommand> for Command {
+    fn from(command: RestoreCommand) -> Self {
+        Self::Restore(Box::new(command))
+    }
+}
+
 /// What an operator can do with a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JobAction {
     Pause,
     Resume,
-    /// Ends the job. A node that was being drained or removed is `In` again, moves to the current epoch stop, and an
-    /// asset that was being migrated is not migrated for a while.
+    /// Ends the job. A node that was being drained or removed is `In` again, moves to the current
+    /// epoch stop, and an asset that was being migrated is not migrated for a while.
     Cancel,
     /// Starts a failed or cancelled job again, under a new id.
     Retry,
+}
+
+/// What a worker has made of the original of an asset.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct TrackReplacement {
+    pub asset: AssetId,
+    /// The pending version, under which the parts of the new tracks are stored.
+    pub version: Version,
+    pub source: SourceInfo,
+    /// The original first. A track that stays has the parts that it has now.
+    pub tracks: Vec<Track>,
+    /// The renditions that are missing afterwards. A job is opened for them.
+    pub renditions: Vec<String>,
 }
 
 /// Parameters of a new upload.
@@ -465,4 +563,18 @@ pub struct UploadBegin {
     pub file_modified_ms: Option<u64>,
     #[serde(default, skip_serializing_if = "VideoAccess::is_default")]
     pub access: VideoAccess,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub tus_metadata: String,
+}
+
+/// The parameters of an upload that may still change while its bytes arrive.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UploadAmendment {
+    pub upload: UploadId,
+    pub title: String,
+    pub description: String,
+    pub tags: BTreeMap<String, String>,
+    pub renditions: Vec<String>,
+    pub redundancy: Redundancy,
+    pub is_private: bool,
 }

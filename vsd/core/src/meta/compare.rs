@@ -1,7 +1,7 @@
 //! What replicas of the state have to agree on.
 //!
-//! Builds of command version 3 stored sentences where later ones store codes. Records from a time when both ran differ
-//! in that, and in nothing else.
+//! Builds of command version 3 stored sentences where later ones store codes. Records from a time
+//! when both ran differ in that, and in nothing else.
 
 use vs_core::codec;
 
@@ -17,7 +17,8 @@ use super::{
     table_def::TableDef,
 };
 
-/// A stored value without its wording; none if it has none, or cannot be decoded.
+/// A stored value with its sentences blanked. `None` if its table stores no sentences, or the value
+/// cannot be decoded.
 #[must_use]
 pub fn without_wording(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
     let blank = || Reason::Text(String::new());
@@ -43,7 +44,7 @@ pub fn without_wording(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
         }),
         Jobs::TAG => edited::<Jobs>(value, |job| {
             job.description.clear();
-            // lines are merged by their wording, so even their number depends on it
+            // Lines are merged by their wording, so even their number depends on it.
             job.log.clear();
         }),
         _ => None,

@@ -1,4 +1,5 @@
-//! Checks the whole state for `vsd fsck`: every record of every table, and every part of a live asset.
+//! Checks the whole state for `vsd fsck`: every record of every table, and every part of a live
+//! asset.
 
 use vs_core::{
     codec::{self, DecodeError},
@@ -91,8 +92,9 @@ const TABLES: [(u8, CheckRecord); 32] = [
     table_check::<Audit>(),
 ];
 
-/// Reads every record, passes problems to `on_issue` and the chunks of live assets to `on_chunk`. Returns the number of
-/// records. Keys below `01` belong to the store of the tables.
+/// Reads every record, passes problems to `on_issue` and the stored chunks of live assets to
+/// `on_chunk`.
+/// Returns the number of records. Keys below `01` belong to the store of the tables.
 ///
 /// # Errors
 /// When the tables cannot be read any further.
@@ -107,6 +109,7 @@ pub fn check_metadata(
         let page = tables.scan(&from, &[u8::MAX], PAGE_RECORDS)?;
         let Some((last, _)) = page.last() else { return Ok(records) };
         from = [last.as_slice(), &[0]].concat();
+
         for pair in &page {
             records += 1;
             match check_pair(pair) {
@@ -144,21 +147,23 @@ fn check_asset(
     on_issue: &mut dyn FnMut(MetadataIssue),
     on_chunk: &mut dyn FnMut(AssetId, &ChunkRef),
 ) -> Result<(), TableError> {
+    // `check_pair` has already decoded this record, so this cannot fail.
     let Ok(asset) = codec::decode::<AssetRecord>(bytes) else { return Ok(()) };
     if asset.state != AssetState::Live {
         return Ok(());
     }
+
     for track in &asset.tracks {
         for no in (0u32..).take(track.parts.len()) {
             match load_part(tables, &asset, track, no) {
+                Ok(Ok(part)) if part.is_derived() => {}
                 Ok(Ok(part)) => {
                     let parity = part.parity.iter().flat_map(|stripe| &stripe.chunks);
-                    let chunks =
-                        part.segments.iter().flat_map(|segment| &segment.chunks).chain(parity);
+                    let chunks = part.chunks().chain(parity);
                     chunks.for_each(|chunk| on_chunk(asset.id, chunk));
                 }
                 Ok(Err(why)) => on_issue(why),
-                // reported as a record already
+                // The walk over all records reports this one.
                 Err(TableError::Damaged { .. }) => {}
                 Err(error) => return Err(error),
             }
@@ -167,21 +172,23 @@ fn check_asset(
     Ok(())
 }
 
-/// The part of this number, if it is the one that the track names.
+/// The part with this number, if it is the one that the track names. The outer error is a failure
+/// to read, and the inner one an issue to report.
 fn load_part(
     tables: &dyn KvStore,
     asset: &AssetRecord,
     track: &Track,
     no: u32,
 ) -> Result<Result<Part, MetadataIssue>, TableError> {
-    let (id, name) = (asset.id, || track.name.clone());
+    let id = asset.id;
     let stored = View::new(tables).part(id, asset.version, track.ballot, &track.name, no)?;
     let Some(bytes) = stored else {
-        return Ok(Err(MetadataIssue::PartMissing { asset: id, track: name(), no }));
+        return Ok(Err(MetadataIssue::PartMissing { asset: id, track: track.name.clone(), no }));
     };
+
     let is_named = track.parts.get(no as usize).is_some_and(|named| named.hash == Hash::of(&bytes));
     let part = Part::decode(&bytes).ok().filter(|_| is_named);
-    Ok(part.ok_or_else(|| MetadataIssue::PartMismatch { asset: id, track: name(), no }))
+    Ok(part.ok_or_else(|| MetadataIssue::PartMismatch { asset: id, track: track.name.clone(), no }))
 }
 
 #[cfg(test)]

@@ -1,9 +1,11 @@
-//! Starts a new incarnation of the cluster after log entries may have been lost: `vsd recover` or a restored snapshot.
+//! Starts a new incarnation of the cluster after log entries may have been lost: `vsd recover` or a
+//! restored snapshot.
 //!
-//! The lost entries allocated ids that other nodes, disks and clients may still know. So later ids have the number of
-//! the incarnation in their high bits, and an asset id that lost entries may have allocated is
-//! [`AssetIdState::Unknown`](super::table::AssetIdState), never dead. This is not a command: it runs while the node is
-//! stopped. Indexes of the log continue; sent to other nodes, they also carry the incarnation ([`global_log_index`]).
+//! The lost entries allocated ids that other nodes, disks and clients may still know. So later ids
+//! have the number of the incarnation in their high bits, and an asset id that lost entries may
+//! have allocated is [`AssetIdState::Unknown`](super::table::AssetIdState), never dead. This is not
+//! a command: it runs while the node is stopped. Indexes of the log continue; sent to other nodes,
+//! they also carry the incarnation ([`global_log_index`]).
 
 use vs_core::id::INCARNATION_BIT;
 
@@ -18,7 +20,8 @@ use super::{
     view::View,
 };
 
-/// Counters of ids. Events are not among them: their numbers must have no gap, or old ones would stay.
+/// The counters of ids. That of events is not among them: each new event removes an old one by its
+/// number, so a gap would leave old events behind.
 const ID_COUNTERS: [Counter; 5] =
     [Counter::Asset, Counter::Node, Counter::Dir, Counter::Epoch, Counter::Job];
 
@@ -27,18 +30,24 @@ const ID_COUNTERS: [Counter; 5] =
 /// # Errors
 /// When the tables cannot be read, or hold no cluster; the transaction is then not to be used.
 pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableError> {
-    let (cluster, layout) = (View::new(txn).cluster()?, View::new(txn).current_layout()?);
+    let cluster = View::new(txn).cluster()?;
+    let layout = View::new(txn).current_layout()?;
     let (Some(mut cluster), Some(mut layout)) = (cluster, layout) else {
         return Err(TableError::Read("the state has no cluster".to_owned()));
     };
+
+    // The next asset id is recorded before the counters jump: lost entries may have allocated it
+    // and any later one.
     txn.put::<EndedIncarnations>(&cluster.incarnation, &counters::peek_next(txn, Counter::Asset)?);
     cluster.incarnation = cluster.incarnation.saturating_add(1);
     txn.put::<Cluster>(&(), &cluster);
     for counter in ID_COUNTERS {
         counters::start_incarnation(txn, counter, cluster.incarnation)?;
     }
+
     layout.epoch = layouts::next_epoch(txn)?;
     layouts::set_current(txn, &layout)?;
+
     let now = View::new(txn).cluster_time()?;
     events::push(
         txn,
@@ -50,8 +59,9 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
     Ok(cluster.incarnation.into())
 }
 
-/// An index of the log among those of all incarnations: one of a later incarnation is higher.
+/// A log index that can be compared across incarnations: every index of a later incarnation is
+/// higher.
 #[must_use]
 pub fn global_log_index(incarnation: u64, index: u64) -> u64 {
-    index | incarnation << INCARNATION_BIT
+    index | (incarnation << INCARNATION_BIT)
 }

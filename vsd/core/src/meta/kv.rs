@@ -1,13 +1,17 @@
-//! The ordered key-value store that the state machine runs on, as it sees it.
+//! The ordered key-value store that the state machine runs on, and transactions over it.
 
 use std::collections::BTreeMap;
 
-use vs_core::codec::DecodeError;
+use vs_core::{
+    codec::DecodeError,
+    error::{ErrorCode, Failure},
+};
 
 /// A key and its value.
 pub type KvPair = (Vec<u8>, Vec<u8>);
 
-/// Tables that cannot be read. No command causes this: whoever applies the log stops.
+/// The tables cannot be read. No command can cause this, and a node that meets it stops applying
+/// the log.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TableError {
     #[error("the metadata state could not be read: {0}")]
@@ -16,8 +20,16 @@ pub enum TableError {
     Damaged { key: String, why: DecodeError },
 }
 
-/// Ordered pairs of bytes.
+impl From<TableError> for Failure {
+    fn from(error: TableError) -> Self {
+        Self::new(ErrorCode::Internal, error.to_string())
+    }
+}
+
+/// Read access to pairs of bytes that are ordered by key.
 pub trait KvStore: Send + Sync {
+    /// The value of a key, if it has one.
+    ///
     /// # Errors
     /// When the store fails.
     fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, TableError>;
@@ -34,7 +46,7 @@ pub trait KvStore: Send + Sync {
 pub struct MemKvStore(BTreeMap<Vec<u8>, Vec<u8>>);
 
 impl MemKvStore {
-    /// Does what a transaction collected.
+    /// Applies the changes that a transaction has collected.
     pub fn write(&mut self, writes: impl IntoIterator<Item = (Vec<u8>, Option<Vec<u8>>)>) {
         for (key, value) in writes {
             match value {
@@ -64,7 +76,8 @@ impl KvStore for MemKvStore {
     }
 }
 
-/// Tables with changes on top that are not made yet. They become one batch, or nothing.
+/// Uncommitted changes on top of a store. Reads see the changes. They are written as one batch, or
+/// not at all.
 pub struct Txn<'a> {
     base: &'a dyn KvStore,
     writes: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
@@ -89,7 +102,7 @@ impl<'a> Txn<'a> {
         if self.writes.is_empty() { self.writes = writes } else { self.writes.extend(writes) }
     }
 
-    /// The changes, in the order of their keys; no value deletes.
+    /// The changes, in the order of their keys. A value of `None` deletes its key.
     #[must_use]
     pub fn into_writes(self) -> BTreeMap<Vec<u8>, Option<Vec<u8>>> {
         self.writes
@@ -114,9 +127,11 @@ impl KvStore for Txn<'_> {
         if from >= to {
             return Ok(Vec::new());
         }
+
         let over: Vec<_> = self.writes.range(from.to_vec()..to.to_vec()).collect();
-        // each change hides at most one pair of the base
+        // Each change hides at most one pair of the base, so this many pairs are enough.
         let base = self.base.scan(from, to, limit.saturating_add(over.len()))?;
+
         let mut merged: BTreeMap<_, _> =
             base.into_iter().map(|(key, value)| (key, Some(value))).collect();
         merged.extend(over.into_iter().map(|(key, value)| (key.clone(), value.clone())));

@@ -1,22 +1,24 @@
-//! Cache of decoded layouts, which are long and often needed. The layout of an epoch never changes, so entries stay
-//! valid.
+//! Cache of decoded layouts, which are long and often needed. The layout of an epoch never changes,
+//! so entries stay valid.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard},
 };
 
-use vs_core::{id::Epoch, layout::Layout};
+use vs_core::{id::Epoch, layout::Layout, sync::lock};
 
 use super::{kv::TableError, view::View};
 
-/// Most layouts that are cached one by one. Usually a handful is in use; one of 4,096 slots takes 200 KiB.
+/// The most layouts that are cached individually. Usually only a few are in use, and one of 4,096
+/// slots takes 200 KiB.
 const LAYOUTS_MAX: usize = 32;
-/// How many of the newest epochs readers get, whether or not they place an asset. Epochs between an asset's own one and
-/// these are not needed: a chunk that was moved by one is found by asking every node.
+/// How many of the newest epochs readers get, whether or not they place an asset. Epochs between an
+/// asset's own one and these are not needed: a chunk that was moved by one is found by asking every
+/// node.
 const RECENT_EPOCHS_MAX: u64 = 16;
 
-/// Cheap to clone.
+/// Decoded layouts by epoch. Clones share the cache.
 #[derive(Clone, Debug, Default)]
 pub struct LayoutCache(Arc<Mutex<Cached>>);
 
@@ -43,6 +45,7 @@ impl LayoutCache {
         if let Some(known) = self.cached().by_epoch.get(&epoch) {
             return Ok(Some(known.clone()));
         }
+
         let Some(layout) = view.layout(epoch)?.map(Arc::new) else { return Ok(None) };
         let known = &mut self.cached().by_epoch;
         known.insert(epoch, layout.clone());
@@ -52,7 +55,7 @@ impl LayoutCache {
         Ok(Some(layout))
     }
 
-    /// None before the bootstrap.
+    /// The current layout. `None` before the bootstrap.
     pub fn current(&self, view: &View<'_>) -> Result<Option<Arc<Layout>>, TableError> {
         view.current_epoch()?.map_or(Ok(None), |epoch| self.get(view, epoch))
     }
@@ -66,40 +69,47 @@ impl LayoutCache {
     pub fn in_use(&self, view: &View<'_>) -> Result<Arc<[Layout]>, TableError> {
         let mut epochs: BTreeSet<_> =
             view.epochs_in_use()?.into_iter().map(|(epoch, _)| epoch).collect();
-        // older ones are pruned at some time, and the cached list would still have them
+        // Layouts older than this are left out. They will be pruned, and the cached list would
+        // still have them.
         let oldest = epochs.first().copied().or(view.current_epoch()?);
         epochs.extend(newest(view)?.filter(|epoch| Some(*epoch) >= oldest));
+
         let (asked, known) = self.cached().in_use.clone();
         if asked == epochs {
             return Ok(known);
         }
-        let decode = |epoch: Epoch| match known.binary_search_by_key(&epoch, |layout| layout.epoch)
-        {
-            Ok(at) => Ok(Some(known[at].clone())),
-            Err(_) => view.layout(epoch),
-        };
-        let layouts: Arc<[Layout]> = epochs
-            .iter()
-            .filter_map(|epoch| decode(*epoch).transpose())
-            .collect::<Result<_, _>>()?;
+
+        // Layouts that the last result has need not be decoded again.
+        let mut layouts = Vec::new();
+        for epoch in &epochs {
+            match known.binary_search_by_key(epoch, |layout| layout.epoch) {
+                Ok(at) => layouts.push(known[at].clone()),
+                Err(_) => layouts.extend(view.layout(*epoch)?),
+            }
+        }
+
+        let layouts: Arc<[Layout]> = layouts.into();
         self.cached().in_use = (epochs, layouts.clone());
         Ok(layouts)
     }
 
-    /// The layouts that a reader of an asset needs: the one that places it and the newest ones after that, oldest
-    /// first.
+    /// The layouts that a reader of an asset needs: the one that places it and the newest ones
+    /// after that, oldest first.
     pub fn for_reader(
         &self,
         view: &View<'_>,
         since: Epoch,
     ) -> Result<Vec<Arc<Layout>>, TableError> {
         let newer = newest(view)?.filter(|epoch| *epoch > since);
-        let layouts = std::iter::once(since).chain(newer).map(|epoch| self.get(view, epoch));
-        Ok(layouts.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
+        let mut layouts = Vec::new();
+        for epoch in std::iter::once(since).chain(newer) {
+            layouts.extend(self.get(view, epoch)?);
+        }
+        Ok(layouts)
     }
 
     fn cached(&self) -> MutexGuard<'_, Cached> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -1,33 +1,38 @@
-//! The metadata state machine: the state of the whole cluster, and the rules by which commands change it.
+//! The metadata state machine: the state of the whole cluster, and the rules by which commands
+//! change it.
 //!
-//! The log is a list of [`CommandEntry`]s, which are applied one by one to an ordered [`KvStore`]. Raft, which
-//! replicates and stores the log, is in `vsd::raft`.
+//! The log is a list of [`CommandEntry`]s, which are applied one by one to an ordered [`KvStore`].
+//! Raft, which replicates and stores the log, is in `vsd::raft`.
 //!
 //! Invariants:
-//! - CON-2: [`apply`](apply::apply) is deterministic and total. It reads nothing but the tables and the entry. A command
-//!   that breaks a rule changes nothing and is answered with [`Response::Rejected`](table::Response::Rejected). Only
-//!   tables that cannot be read stop it.
+//! - CON-2: [`apply`](apply::apply) is deterministic and total. It reads nothing but the tables and
+//!   the entry. A command that breaks a rule changes nothing and is answered with
+//!   [`Response::Rejected`](table::Response::Rejected). Only tables that cannot be read stop it.
 //! - CON-3: a command that carries a client session is applied once, however often it is proposed.
-//! - State holds codes with parameters and no sentences of its own, so replicas agree although a text was reworded.
+//! - The state holds codes with parameters, not sentences, so replicas agree even if a
+//!   text was reworded.
 //! - A dead asset stays dead, and no id is allocated twice.
-//! - A listed video's asset is live, and every part of every track of a live asset is in the tables.
-//! - The content of a track does not change: a replacement version has the same segments of the same chunks.
-//! - The layouts that place an asset, and by which its pending version is written, are in the tables.
+//! - A listed video's asset is live, and every part of every track of a live asset is in the
+//!   tables.
+//! - The content of a track does not change: a replacement version has the same segments of the
+//!   same chunks.
+//! - The layouts that place an asset, and by which its pending version is written, are in the
+//!   tables.
 //! - A writer with an older ballot changes nothing, and neither does a leader of an older term.
 //! - Cluster time never runs backwards, and a tick applied twice counts once.
 //! - One command does a bounded amount of work: [`Command::Housekeep`] does the rest in steps.
 //!
 //! # Keys
 //!
-//! One byte for the table, then the id in an encoding that sorts as the id does. Values are encoded by
-//! [`vs_core::codec`].
+//! One byte for the table, then the id in an encoding that sorts as the id does. Values are encoded
+//! by [`vs_core::codec`].
 //!
 //! | byte | table | id | value |
 //! |---|---|---|---|
 //! | `01` | [`table::counters`] | counter u8 | next id, or index |
 //! | `02` | [`table::cluster`] | - | cluster id and incarnation |
 //! | `03` | [`table::clock`] | - | cluster time |
-//! | `04` | [`table::cluster`], ended incarnations | incarnation u16 | first asset id that may be lost |
+//! | `04` | [`table::cluster`], ended incarnations | number u16 | first possibly lost asset id |
 //! | `05` | [`table::upgrade`] | - | [`UpgradeRecord`](table::UpgradeRecord) |
 //! | `10` | [`table::videos`] | video | [`VideoRecord`](table::VideoRecord) |
 //! | `11` | [`table::videos`], by title | SHA-256 of the title, video | - |
@@ -51,7 +56,7 @@
 //! | `51` | [`table::clients`] | client | [`ClientRecord`](table::ClientRecord) |
 //! | `52` | [`table::aging`] | kind u8, since when, id | - |
 //! | `53` | [`table::events`] | sequence | [`Event`](table::Event) |
-//! | `54` | [`table::notes`] | - | hidden nodes, last backup |
+//! | `54` | [`table::notes`] | - | hidden nodes, last backup, restored backups |
 //! | `60` | [`table::security`] | - | [`SecurityRecord`](table::SecurityRecord) |
 //! | `61` | [`table::accounts`] | account | [`AccountRecord`](table::AccountRecord) |
 //! | `62` | [`table::tokens`] | SHA-256 of the secret | [`TokenRecord`](table::TokenRecord) |
@@ -65,6 +70,7 @@ pub(crate) mod fsck;
 pub(crate) mod incarnation;
 pub(crate) mod kv;
 pub(crate) mod layout_cache;
+pub(crate) mod restore_command;
 pub mod table;
 pub(crate) mod table_def;
 #[cfg(test)]
@@ -72,10 +78,11 @@ pub(crate) mod test;
 pub(crate) mod view;
 
 pub use access_command::{AccessCommand, AccountChanges};
-pub use command::{Command, CommandEntry, JobAction, UploadBegin};
+pub use command::{Command, CommandEntry, JobAction, UploadAmendment, UploadBegin};
 pub use compare::without_wording;
 pub use fsck::{MetadataIssue, check_metadata};
 pub use incarnation::{begin_incarnation, global_log_index};
 pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use layout_cache::LayoutCache;
+pub use restore_command::{RestoreCommand, RestoredVideo};
 pub use view::{SettingValue, VideoMatch, View};

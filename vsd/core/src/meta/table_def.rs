@@ -20,6 +20,7 @@ pub(crate) trait KeyPart: Sized {
 
 /// One kind of record.
 pub(crate) trait TableDef {
+    /// The first byte of all keys of the table.
     const TAG: u8;
     type Id: KeyPart;
     type Value: Serialize + DeserializeOwned;
@@ -28,7 +29,8 @@ pub(crate) trait TableDef {
 /// A record under its id.
 pub(crate) type TableRow<F> = (<F as TableDef>::Id, <F as TableDef>::Value);
 
-/// The key of a record, or, of fewer parts than a whole id, what all keys below it begin with.
+/// The key of a record. Given only the first parts of an id, it is the prefix of all keys that have
+/// them.
 pub(crate) fn key<F: TableDef>(id: &impl KeyPart) -> Vec<u8> {
     let mut out = vec![F::TAG];
     id.ser_key(&mut out);
@@ -45,6 +47,7 @@ fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     end
 }
 
+/// The record with this id, if there is one.
 pub(crate) fn load<F: TableDef>(
     tables: &dyn KvStore,
     id: &F::Id,
@@ -81,6 +84,7 @@ pub(crate) fn check<F: TableDef>((key, bytes): &KvPair) -> Result<(), TableError
     value_of::<F>(key, bytes).map(drop)
 }
 
+/// Decodes the id in a key of this table.
 pub(crate) fn id_of<F: TableDef>(key: &[u8]) -> Result<F::Id, TableError> {
     let damaged =
         || damaged_error(key, codec::DecodeError::Damaged("not a key of its table".to_owned()));
@@ -166,7 +170,8 @@ impl KeyPart for uuid::Uuid {
     }
 }
 
-/// Ends in a zero byte. Text after an inner zero byte would be lost, so names are checked before they become keys.
+/// Ends in a zero byte. Text after an inner zero byte would be lost, so names are checked before
+/// they become keys.
 impl KeyPart for String {
     fn ser_key(&self, out: &mut Vec<u8>) {
         out.extend(self.bytes().take_while(|byte| *byte != 0));

@@ -1,7 +1,7 @@
 //! Typed reads of the state, which other modules use.
 //!
-//! A view is as current and as consistent as the tables it reads. Lists are paged: at most [`PAGE_ITEMS_MAX`] items,
-//! starting after a given one.
+//! A view is as current and as consistent as the tables it reads. Lists are paged: at most
+//! [`PAGE_ITEMS_MAX`] items, starting after a given one.
 
 use uuid::Uuid;
 use vs_core::{
@@ -35,7 +35,7 @@ use super::{
         settings::{self, SettingName},
         tokens::{TOKENS_MAX, TokenRecord, Tokens},
         upgrade::{Upgrade, UpgradeRecord},
-        uploads::{TrackOptions, UploadRecord, Uploads},
+        uploads::{TrackOptions, UploadPhase, UploadRecord, Uploads},
         videos::{self, ByFileName, ByTitle, ListPosition, UploadedAgain, VideoRecord, Videos},
     },
     table_def::{self, TableDef, key, load, page},
@@ -90,6 +90,7 @@ impl<'a> View<'a> {
         load::<Cluster>(self.tables, &())
     }
 
+    /// The command version of the cluster.
     pub fn upgrade(&self) -> Read<UpgradeRecord> {
         Ok(load::<Upgrade>(self.tables, &())?.unwrap_or_default())
     }
@@ -111,7 +112,8 @@ impl<'a> View<'a> {
         self.list::<Videos>(after, limit)
     }
 
-    /// The same, newest first. Complete only with [`UpgradeRecord::has_age_index`].
+    /// Videos, newest first, including those in the trash. The list is complete only if
+    /// [`UpgradeRecord::has_age_index`] holds.
     pub fn newest_videos(&self, after: Option<ListPosition>, limit: u32) -> Read<Vec<VideoRecord>> {
         videos::newest_first(self.tables, after, clamped(limit))
     }
@@ -122,34 +124,43 @@ impl<'a> View<'a> {
         Ok(self.video(id)?.filter(|video| video.trashed.is_none()).map(|video| video.id))
     }
 
-    /// Those that share an asset.
+    /// The videos that share an asset.
     pub fn videos_of(&self, asset: AssetId, limit: u32) -> Read<Vec<VideoRecord>> {
         videos::of_asset(self.tables, asset, clamped(limit))
     }
 
-    /// The video that `text` names: an id, a prefix of one or an exact title. Or else the name of its file or a prefix of the
-    /// shortest length, which words such as "300" and "Ace" look like. Last, a title or file name in another case or Unicode form.
+    /// The video that `text` names. These are tried in order, until one matches:
+    ///
+    /// 1. A whole id.
+    /// 2. An exact title, or a prefix of an id that is longer than [`ID_PREFIX_MIN`].
+    /// 3. A file name, or a prefix of just that length. Such a short prefix comes after titles,
+    ///    because words such as "300" and "Ace" look like one.
+    /// 4. A title or file name in another case or Unicode form.
     pub fn resolve(&self, text: &str) -> Read<VideoMatch> {
         self.resolve_among(text, |_| true)
     }
 
-    /// As if there were no other videos than the visible ones.
+    /// Like [`Self::resolve`], but considers only the videos for which `is_visible` holds.
     pub fn resolve_among(
         &self,
         text: &str,
         is_visible: impl Fn(&VideoRecord) -> bool,
     ) -> Read<VideoMatch> {
+        // A search stops once it has too many candidates, so it may have missed visible videos. A
+        // single match is then still ambiguous.
         let mut may_be_more = false;
         let mut visible = |mut videos: Vec<VideoRecord>| {
             may_be_more = videos.len() > CANDIDATES_MAX;
             videos.retain(&is_visible);
             videos
         };
+
         if let Ok(id) = text.parse()
             && let Some(video) = self.video(id)?.filter(&is_visible)
         {
             return Ok(VideoMatch::One(Box::new(video)));
         }
+
         let mut found = visible(self.videos_with_id_or_title(text)?);
         if found.is_empty() {
             found = visible(
@@ -160,16 +171,18 @@ impl<'a> View<'a> {
         if found.is_empty() && text.parse::<VideoId>().is_err() {
             found = visible(self.videos_with_folded_name(text)?);
         }
+
         found.sort_by_key(|video| video.id);
         found.dedup_by_key(|video| video.id);
-        if found.len() > 1 || may_be_more && !found.is_empty() {
+        if found.len() > 1 || (may_be_more && !found.is_empty()) {
             found.truncate(CANDIDATES_MAX);
             return Ok(VideoMatch::Ambiguous(found));
         }
         Ok(found.pop().map_or(VideoMatch::None, |video| VideoMatch::One(Box::new(video))))
     }
 
-    /// The first choice of [`Self::resolve`].
+    /// The videos with exactly this title, or whose id has this prefix of more than the shortest
+    /// length. [`Self::resolve`] prefers them to all other matches by name.
     pub fn videos_with_id_or_title(&self, text: &str) -> Read<Vec<VideoRecord>> {
         Ok([
             self.videos_with_prefix(text, ID_PREFIX_MIN + 1)?,
@@ -184,7 +197,7 @@ impl<'a> View<'a> {
         Ok(found.into_iter().map(|(_, video)| video).collect())
     }
 
-    /// Reads all videos while the index is incomplete.
+    /// The videos with this file name. Reads all videos while the index is incomplete.
     fn videos_with_file_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
         if self.upgrade()?.has_age_index() {
             return videos::named::<ByFileName>(self.tables, name, CANDIDATES_MAX + 1);
@@ -192,7 +205,9 @@ impl<'a> View<'a> {
         self.scan_videos(|video| video.file_names().any(|known| known == name))
     }
 
-    /// Reads all videos: an index of folded names would differ between builds with different Unicode tables.
+    /// The videos with this title or file name in any case or Unicode form; titles are preferred.
+    /// Reads all videos, because an index of folded names would differ between builds with
+    /// different Unicode tables.
     fn videos_with_folded_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
         let name = fold(name);
         let has_title = |video: &VideoRecord| fold(&video.title) == name;
@@ -206,7 +221,8 @@ impl<'a> View<'a> {
     }
 
     fn scan_videos(&self, matches: impl Fn(&VideoRecord) -> bool) -> Read<Vec<VideoRecord>> {
-        let (mut found, mut after) = (Vec::new(), None);
+        let mut found = Vec::new();
+        let mut after = None;
         while found.len() <= CANDIDATES_MAX {
             let page = self.videos(after, PAGE_ITEMS_MAX)?;
             let Some(last) = page.last() else { break };
@@ -284,12 +300,14 @@ impl<'a> View<'a> {
         load::<IndexPages>(self.tables, &(asset, track.sha256, no))
     }
 
-    /// The numbers of the pages that a track's fragment index lacks.
+    /// The numbers of the pages that are missing from a track's fragment index.
     pub fn missing_index_pages(&self, asset: AssetId, track: &Track) -> Read<Vec<u32>> {
+        if !track.kind.is_audio_or_video() {
+            return Ok(Vec::new());
+        }
+
         let mut missing = Vec::new();
-        for no in
-            (0..track.segments.div_ceil(PAGE_SEGMENTS)).filter(|_| track.kind.is_audio_or_video())
-        {
+        for no in 0..track.segments.div_ceil(PAGE_SEGMENTS) {
             if self.tables.get(&key::<IndexPages>(&(asset, track.sha256, no)))?.is_none() {
                 missing.push(no);
             }
@@ -297,8 +315,8 @@ impl<'a> View<'a> {
         Ok(missing)
     }
 
-    /// The parts of an asset's tracks, in order. A missing one is an error: the asset changed meanwhile, or the tables
-    /// are damaged.
+    /// The parts of an asset's tracks, in order. A missing one is an error: the asset changed
+    /// meanwhile, or the tables are damaged.
     pub fn parts_of<'b>(
         &self,
         asset: &'b AssetRecord,
@@ -325,6 +343,7 @@ impl<'a> View<'a> {
         if !self.asset(asset)?.is_some_and(|asset| asset.has_misplaced_replicas()) {
             return Ok(Vec::new());
         }
+
         let after = after.map(|after| parts::to_row(asset, after));
         let found = page::<MisplacedRows>(
             self.tables,
@@ -356,7 +375,18 @@ impl<'a> View<'a> {
         self.list::<Uploads>(after, limit)
     }
 
-    /// A client's session; none when it is not open.
+    /// Whether the bytes of an upload are only in the spool of a removed node, so that nobody can
+    /// finish it.
+    pub fn is_lost(&self, upload: &UploadRecord) -> Read<bool> {
+        Ok(upload.is_only_spooled() && self.node(upload.node)?.is_none_or(|node| node.removed))
+    }
+
+    /// Whether an upload has no chunk that anybody will read, so that any epoch can place it.
+    pub fn may_repin(&self, upload: &UploadRecord) -> Read<bool> {
+        Ok(upload.phase == UploadPhase::Receiving || self.is_lost(upload)?)
+    }
+
+    /// A client's session, which may be closed. `None` if it is unknown or has expired.
     pub fn client(&self, id: ClientId) -> Read<Option<ClientRecord>> {
         load::<Clients>(self.tables, &id)
     }
@@ -375,7 +405,7 @@ impl<'a> View<'a> {
         self.list::<Nodes>(after, limit)
     }
 
-    /// Not a page: with the removed ones they are more than one holds.
+    /// All nodes, including removed ones. This is not paged, and may be longer than a page.
     pub fn all_nodes(&self) -> Read<Vec<NodeRecord>> {
         super::table::nodes::all(self.tables)
     }
@@ -398,19 +428,21 @@ impl<'a> View<'a> {
         load::<Layouts>(self.tables, &epoch)
     }
 
-    /// The epochs that assets are placed by or pending versions are written by, oldest first, and how many each.
+    /// The epochs that assets are placed by or pending versions are written by, oldest first, and
+    /// how many each.
     pub fn epochs_in_use(&self) -> Read<Vec<(Epoch, u64)>> {
         layouts::epochs_in_use(self.tables)
     }
 
-    /// The oldest epoch by which the node may hold or receive chunks, among those in use and the current one.
+    /// The oldest epoch by which the node may hold or receive chunks, among those in use and the
+    /// current one.
     pub fn first_epoch_placing_on(&self, node: NodeId) -> Read<Option<Epoch>> {
         let mut layouts = layouts::layouts_in_use(self.tables)?;
         layouts.extend(self.current_layout()?);
         Ok(layouts::first_placing_on(&layouts, &self.ids_of(node)?))
     }
 
-    /// None before the bootstrap.
+    /// The layout of the current epoch. `None` before the bootstrap.
     pub fn current_layout(&self) -> Read<Option<Layout>> {
         self.current_epoch()?.map_or(Ok(None), |epoch| self.layout(epoch))
     }
@@ -429,6 +461,7 @@ impl<'a> View<'a> {
         self.list::<Jobs>(after, limit)
     }
 
+    /// The value of a setting, or its default if it is not set.
     pub fn setting(&self, name: SettingName) -> Read<u64> {
         settings::value(self.tables, name)
     }
@@ -460,12 +493,12 @@ impl<'a> View<'a> {
         Ok(load::<Notes>(self.tables, &())?.unwrap_or_default())
     }
 
-    /// None while the cluster has no certificate authority.
+    /// The state of TLS. `None` while the cluster has no certificate authority.
     pub fn security(&self) -> Read<Option<SecurityRecord>> {
         load::<Security>(self.tables, &())
     }
 
-    /// The members that have not reached the stage of TLS.
+    /// The members that have not reached the cluster's current stage of TLS.
     pub fn nodes_behind(&self, security: &SecurityRecord) -> Read<Vec<NodeId>> {
         let members =
             self.all_nodes()?.into_iter().filter(|node| !node.removed).map(|node| node.id);
@@ -476,10 +509,12 @@ impl<'a> View<'a> {
         load::<Accounts>(self.tables, &id)
     }
 
+    /// The account with this name, ignoring ASCII case.
     pub fn account_named(&self, name: &str) -> Read<Option<AccountRecord>> {
         Ok(self.accounts()?.into_iter().find(|account| account.name.eq_ignore_ascii_case(name)))
     }
 
+    /// The account that owns a video or an upload, if it still exists.
     pub fn owner(&self, of: &VideoAccess) -> Read<Option<AccountRecord>> {
         of.owner.map_or(Ok(None), |id| self.account(id))
     }
@@ -488,6 +523,7 @@ impl<'a> View<'a> {
         self.all::<Accounts>(ACCOUNTS_MAX)
     }
 
+    /// The token whose secret has this SHA-256, even if it has ended.
     pub fn token(&self, hash: Hash) -> Read<Option<TokenRecord>> {
         load::<Tokens>(self.tables, &hash)
     }
@@ -496,7 +532,7 @@ impl<'a> View<'a> {
         self.all::<Tokens>(TOKENS_MAX)
     }
 
-    /// A page of the audit log, newest first, behind the entry with this time and id.
+    /// A page of the audit log, newest first, after the entry with this time and id.
     pub fn audit(&self, after: Option<(u64, Uuid)>) -> Read<Vec<AuditEntry>> {
         self.list::<Audit>(after.map(|(wall_ms, id)| (!wall_ms, id)), PAGE_ITEMS_MAX)
     }
@@ -541,17 +577,19 @@ fn clamped(limit: u32) -> usize {
     usize::try_from(limit.min(PAGE_ITEMS_MAX)).unwrap_or(usize::MAX)
 }
 
-/// The keys of all videos whose id begins with `text`, if it can be the prefix of one. Hyphens are ignored.
+/// The keys of all videos whose id begins with `text`, if it can be the prefix of one. Hyphens are
+/// ignored.
 fn prefix_range(text: &str, digits_min: usize) -> Option<(Vec<u8>, Vec<u8>)> {
     let nibbles: Option<Vec<u8>> = text.chars().filter(|c| *c != '-').map(nibble).collect();
     let nibbles = nibbles.filter(|nibbles| (digits_min..=32).contains(&nibbles.len()))?;
+
     let bytes = |filler: u8| {
         let padded: Vec<u8> =
             nibbles.iter().copied().chain(std::iter::repeat(filler)).take(32).collect();
-        padded.chunks_exact(2).map(|pair| pair[0] << 4 | pair[1]).collect::<Vec<u8>>()
+        padded.chunks_exact(2).map(|pair| (pair[0] << 4) | pair[1]).collect::<Vec<u8>>()
     };
     let from = [vec![Videos::TAG], bytes(0)].concat();
-    // one byte longer than any id, so that the last id is inside
+    // The end is one byte longer than any id, so that the range includes the last id.
     let to = [vec![Videos::TAG], bytes(0xf), vec![0]].concat();
     Some((from, to))
 }

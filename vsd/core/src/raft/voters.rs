@@ -2,14 +2,15 @@
 //!
 //! Invariants:
 //! - One change at a time, and only with a quorum of running voters before and after it.
-//! - A voter that is down is replaced when another node is ready; the set never shrinks for it. It shrinks for a
-//!   removed voter when no node is ready.
+//! - A voter that is down is replaced when another node is ready; the set never shrinks for it. It
+//!   shrinks for a removed voter when no node is ready.
 //! - A new voter is added before the old one goes.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
 use vs_core::id::NodeId;
 
+/// The numbers of voters that a cluster settles at, the largest first.
 const VOTER_COUNTS: [usize; 3] = [5, 3, 1];
 
 /// A node as the leader sees it.
@@ -27,6 +28,7 @@ pub struct ClusterMember {
 }
 
 impl ClusterMember {
+    /// Whether it is a learner that could become a voter now.
     fn is_ready(&self) -> bool {
         self.is_eligible && self.is_learner && !self.is_voter && self.is_up && self.is_caught_up
     }
@@ -40,6 +42,7 @@ impl ClusterMember {
     }
 }
 
+/// One step towards the wanted voters and learners.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MembershipChange {
     AddLearner(NodeId),
@@ -53,19 +56,19 @@ pub fn next_membership_change(
     members: &[ClusterMember],
     grace_ms: u64,
 ) -> Option<MembershipChange> {
-    let voters = next_voters(members, grace_ms).filter(|next| has_quorum(members, next));
-    let lowest = |due: fn(&ClusterMember) -> bool| {
-        members.iter().filter(|member| due(member)).map(|member| member.node).min()
-    };
-    let learner = || {
-        lowest(|member| {
-            member.is_eligible && member.is_up && !member.is_voter && !member.is_learner
-        })
-    };
-    let leftover = || lowest(|member| !member.is_eligible && member.is_learner && !member.is_voter);
-    let add = || learner().map(MembershipChange::AddLearner);
-    let remove = || leftover().map(MembershipChange::RemoveLearner);
-    voters.map(MembershipChange::SetVoters).or_else(add).or_else(remove)
+    if let Some(voters) = next_voters(members, grace_ms).filter(|next| has_quorum(members, next)) {
+        return Some(MembershipChange::SetVoters(voters));
+    }
+
+    let non_voters = || members.iter().filter(|member| !member.is_voter);
+    let newcomers =
+        non_voters().filter(|member| member.is_eligible && member.is_up && !member.is_learner);
+    if let Some(node) = newcomers.map(|member| member.node).min() {
+        return Some(MembershipChange::AddLearner(node));
+    }
+
+    let leftovers = non_voters().filter(|member| !member.is_eligible && member.is_learner);
+    leftovers.map(|member| member.node).min().map(MembershipChange::RemoveLearner)
 }
 
 /// The next voters; none when they do not change.
@@ -80,14 +83,20 @@ fn next_voters(members: &[ClusterMember], grace_ms: u64) -> Option<BTreeSet<Node
     let is_between = !VOTER_COUNTS.contains(&voters.len());
     let any_removed = members.iter().any(ClusterMember::is_removed);
     let any_lost = members.iter().any(|member| member.is_lost(grace_ms));
+
+    // A replacement passes through an even number of voters. Its second step drops one.
     if is_between && (any_removed || any_lost || target < voters.len()) {
         return Some(without_least_useful(members, voters, grace_ms));
     }
+
+    // Without a replacement for a removed voter the set shrinks, and keeps nodes that are up first.
     if any_removed && ready.is_empty() {
         let mut best: Vec<_> = kept.collect();
         best.sort_by_key(|member| (!member.is_up, member.node));
         return Some(ids(best.into_iter().take(target)));
     }
+
+    // Otherwise the set grows: to begin a replacement, or towards the target.
     if any_removed {
         return Some(grown(1));
     }

@@ -21,11 +21,7 @@ use crate::{
     meta::{
         incarnation::global_log_index,
         kv::TableError,
-        table::{
-            clock::LeaderTerm,
-            jobs::{JobRecord, JobState},
-            settings::SettingName,
-        },
+        table::{clock::LeaderTerm, jobs::JobState, settings::SettingName},
         view::View,
     },
 };
@@ -35,16 +31,20 @@ use crate::{
 pub struct MisplacedReplicas(BTreeMap<ChunkHash, Vec<MisplacedReplica>>);
 
 impl MisplacedReplicas {
+    /// Reads all of them from the tables.
+    ///
     /// # Errors
     /// When the tables cannot be read.
     pub fn load(view: &View<'_>, asset: AssetId) -> Result<Self, TableError> {
-        let (mut rows, mut after): (BTreeMap<_, Vec<_>>, Option<MisplacedReplica>) =
-            Default::default();
+        let mut rows: BTreeMap<ChunkHash, Vec<MisplacedReplica>> = BTreeMap::new();
+        let mut after: Option<MisplacedReplica> = None;
         loop {
             let page = view.misplaced_replicas(asset, after.as_ref(), PAGE_ITEMS_MAX)?;
             let Some(last) = page.last() else { return Ok(Self(rows)) };
             after = Some(*last);
-            page.into_iter().for_each(|row| rows.entry(row.chunk).or_default().push(row));
+            for row in page {
+                rows.entry(row.chunk).or_default().push(row);
+            }
         }
     }
 
@@ -64,6 +64,7 @@ impl MisplacedReplicas {
 pub struct ChunkReport(BTreeMap<(NodeId, ChunkHash), ReplicaState>);
 
 impl ChunkReport {
+    /// The state of a replica; unknown if its node was not asked or did not answer.
     #[must_use]
     pub fn status(&self, node: NodeId, chunk: &ChunkHash) -> ReplicaState {
         self.0.get(&(node, *chunk)).copied().unwrap_or(ReplicaState::Unknown)
@@ -75,6 +76,14 @@ impl ChunkReport {
             .iter()
             .filter(|(_, held)| **held == ReplicaState::Stored)
             .map(|((_, chunk), _)| *chunk)
+    }
+
+    /// The replicas of which their node has not said whether it has them.
+    pub fn unknown(&self) -> impl Iterator<Item = (NodeId, ChunkHash)> + '_ {
+        self.0
+            .iter()
+            .filter(|(_, held)| **held == ReplicaState::Unknown)
+            .map(|(replica, _)| *replica)
     }
 
     /// Nodes that have not answered for any chunk.
@@ -93,7 +102,10 @@ impl ChunkReport {
         held: impl Fn(NodeId, Vec<ChunkHash>) -> F,
     ) -> Self {
         let mut lists: BTreeMap<NodeId, Vec<ChunkHash>> = BTreeMap::new();
-        desired.into_iter().for_each(|(node, chunk)| lists.entry(node).or_default().push(chunk));
+        for (node, chunk) in desired {
+            lists.entry(node).or_default().push(chunk);
+        }
+
         let ask = |(node, mut list): (NodeId, Vec<ChunkHash>)| {
             list.sort_unstable();
             list.dedup();
@@ -124,6 +136,7 @@ pub(crate) struct PassContext {
     pub(crate) concurrency: usize,
 }
 
+/// One node, as it was when the pass began.
 #[derive(Clone, Debug)]
 pub(crate) struct PassNode {
     pub(crate) state: NodeState,
@@ -155,6 +168,8 @@ pub(crate) type ClusterFingerprint = (Epoch, Vec<DiskReport>, OperatorHolds);
 /// Up to which layout moves are stopped, and jobs that an operator paused or cancelled.
 type OperatorHolds = (Epoch, Vec<(JobId, JobState)>);
 
+/// The current fingerprint. If the tables cannot be read, it has no operator holds; a pass reads
+/// the same tables and reports the error.
 pub(crate) fn cluster_fingerprint(host: &impl NodeHost) -> ClusterFingerprint {
     let cluster = host.cluster_view();
     (
@@ -193,31 +208,36 @@ pub(crate) fn first_down_node(
 fn operator_holds(host: &impl NodeHost) -> Result<OperatorHolds, TableError> {
     let state = host.local_state();
     let jobs = state.view().jobs(None, PAGE_ITEMS_MAX)?;
-    let halted = |job: &JobRecord| matches!(job.state, JobState::Paused | JobState::Cancelled);
-    let halted = jobs.iter().filter(|job| halted(job)).map(|job| (job.id, job.state)).collect();
-    Ok((
-        state.view().cluster()?.map_or(Epoch::default(), |cluster| cluster.moves_stopped_until),
-        halted,
-    ))
+    let halted = jobs
+        .iter()
+        .filter(|job| matches!(job.state, JobState::Paused | JobState::Cancelled))
+        .map(|job| (job.id, job.state))
+        .collect();
+    let moves_stopped =
+        state.view().cluster()?.map_or(Epoch::default(), |cluster| cluster.moves_stopped_until);
+    Ok((moves_stopped, halted))
 }
 
 impl PassContext {
-    /// None while this node does not lead, or the log has no entry of its term yet: its commits would be refused.
+    /// None while this node does not lead, or the log has no entry of its term yet: its commits
+    /// would be refused.
     pub(crate) fn capture<S: NodeHost>(
         host: &S,
         state: &S::State,
     ) -> Result<Option<Self>, TableError> {
-        let (cluster, view) = (host.cluster_view(), state.view());
+        let cluster = host.cluster_view();
+        let view = state.view();
         let Some(term) = host.leader_term() else { return Ok(None) };
         if view.clock()?.term != term {
             return Ok(None);
         }
+
         let mut nodes = BTreeMap::new();
         for record in view.all_nodes()? {
             let reported = cluster.node(record.id);
             let state = match reported.map(|node| node.state) {
                 _ if record.removed => NodeState::Out,
-                // the cluster view may be newer than the records
+                // The cluster view may be newer than the records.
                 None | Some(NodeState::Out) => NodeState::Unknown,
                 Some(state) => state,
             };
@@ -231,9 +251,10 @@ impl PassContext {
             };
             nodes.insert(record.id, node);
         }
+
         let setting = |name| view.setting(name);
         Ok(Some(Self {
-            // the index of this same state, so that nodes never get an older one
+            // This is the index of this same state, so that nodes never get an older one.
             log_index: global_log_index(host.incarnation(), state.applied_index()?),
             term,
             layouts: host.layouts().in_use(&view)?,
@@ -259,6 +280,7 @@ impl PassContext {
         self.layouts.last()
     }
 
+    /// The state of a node. A node without a record counts as removed.
     pub(crate) fn node_state(&self, node: NodeId) -> NodeState {
         self.nodes.get(&node).map_or(NodeState::Out, |node| node.state)
     }
@@ -286,7 +308,7 @@ impl PassContext {
         away.contains(&true) && layout.slots().iter().flatten().any(|at| away[usize::from(*at)])
     }
 
-    /// These nodes have refused chunks for lack of space.
+    /// Marks nodes as full because they have refused chunks for lack of space.
     pub(crate) fn mark_full(&mut self, full: impl IntoIterator<Item = NodeId>) {
         for id in full {
             if let Some(node) = self.nodes.get_mut(&id) {
@@ -303,19 +325,19 @@ impl PassContext {
         self.nodes.get(&node).map_or(0, |node| node.used_percent)
     }
 
-    /// What the nodes that are up report of these replicas.
+    /// What the nodes that are up report of these replicas. With `verify_data` they also read them.
     pub(crate) async fn query_chunks(
         &self,
         host: &impl NodeHost,
         asset: AssetId,
         desired: impl IntoIterator<Item = (NodeId, ChunkHash)>,
-        deep: bool,
+        verify_data: bool,
     ) -> ChunkReport {
         let held = |node, chunks: Vec<ChunkHash>| async move {
             if !self.node_state(node).is_up() {
                 return vec![ReplicaState::Unknown; chunks.len()];
             }
-            let query = ChunkQuery { node, asset, log_index: self.log_index, verify_data: deep };
+            let query = ChunkQuery { node, asset, log_index: self.log_index, verify_data };
             host.query_chunks(query, &chunks).await
         };
         ChunkReport::collect(desired, held).await

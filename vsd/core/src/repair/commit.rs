@@ -1,11 +1,11 @@
-//! Last step of repair and rebalancing: verifies an asset's replicas and commits their new locations to the log.
+//! Last step of repair and rebalancing: verifies an asset's replicas and commits their new
+//! locations to the log.
 
 use std::collections::BTreeSet;
 
 use vs_core::{
     hash::ChunkHash,
     id::{AssetId, Epoch, NodeId},
-    injected,
     manifest::Part,
     state::ReplicaState,
 };
@@ -34,22 +34,20 @@ struct PartLocations {
 impl PartLocations {
     fn of(subject: &AssetPlacement<'_>, asset: &AssetRecord, part: &Part, to: usize) -> Self {
         let layouts = subject.epochs.layouts();
-        let (mut all, mut to_verify) = (ReplicaLocations::new(), ReplicaLocations::new());
+        let target = &layouts[to];
+        let mut all = ReplicaLocations::new();
+        let mut to_verify = ReplicaLocations::new();
         for group in part.groups(asset.id, asset.scheme) {
-            let (misplaced, fallback) = (subject.misplaced.of_group(&group), None);
-            let (since, target) = (&layouts[0], &layouts[to]);
+            let misplaced = subject.misplaced.of_group(&group);
             let placement = GroupPlacement {
                 group: &group,
-                placed_layout: since,
+                placed_layout: &layouts[0],
                 target,
-                fallback_layout: fallback,
+                fallback_layout: None,
                 misplaced: &misplaced,
             };
             to_verify.extend(placement.replicas_to_verify());
             all.extend(group.replica_locations(target).map(|(node, chunk)| (node, chunk.hash)));
-        }
-        if injected!(OldDroppedBeforeNewVerified) {
-            (all, to_verify) = Default::default();
         }
         Self { all, to_verify }
     }
@@ -60,9 +58,10 @@ fn is_stored(report: &ChunkReport, (node, chunk): &(NodeId, ChunkHash)) -> bool 
 }
 
 impl<S: NodeHost> Repairer<S> {
-    /// Verifies replicas of an asset, and commits that the asset is placed by the layout of this epoch. The survey
-    /// found all replicas stored. False when one is not, when the cluster has changed, or when something more urgent
-    /// may have come up; the verified replicas are remembered.
+    /// Verifies replicas of an asset, and commits that the asset is placed by the layout of this
+    /// epoch. The survey found all replicas stored. False when one is not, when the cluster has
+    /// changed, or when something more urgent may have come up; the verified replicas are
+    /// remembered.
     pub(crate) async fn commit_placement(
         &self,
         verified: VerificationCache,
@@ -70,35 +69,38 @@ impl<S: NodeHost> Repairer<S> {
         id: AssetId,
         epoch: Epoch,
     ) -> Result<bool, Unavailable> {
-        // there may be a newer layout since the survey
+        // There may be a newer layout since the survey.
         let Some((now, state)) = self.load_context().await? else { return Ok(false) };
         let Some(asset) = state.view().asset(id)? else { return Ok(false) };
         let Some(subject) = AssetPlacement::new(&now, &state.view(), &asset)? else {
             return Ok(false);
         };
-        // parts never change, and the queries take long
+        // The queries take long, and need no snapshot because parts never change.
         drop(state);
+
         let to = subject.target_index(&now);
         let target = &subject.epochs.layouts()[to];
         if target.epoch != epoch {
             return Ok(false);
         }
+
         let seen = cluster_fingerprint(&self.host);
         let names: Vec<_> = part_ids(&asset).collect();
         let mut verifying = AssetVerification::new(names.len(), names.len());
         loop {
             let step = verifying.next_step(disk_reports_in(&self.host, target));
-            let (VerifyStep::Read(at) | VerifyStep::Recheck(at)) = step else {
-                if step == VerifyStep::Done {
-                    break;
-                }
-                return Ok(false);
+            let at = match step {
+                VerifyStep::Read(at) | VerifyStep::Recheck(at) => at,
+                VerifyStep::Done => break,
+                VerifyStep::GiveUp => return Ok(false),
             };
-            let Some(part) = load_part(&self.host.local_state(), &asset, names[at])? else {
+            let Some(part) = load_part(&self.host, &self.host.local_state(), &asset, names[at])?
+            else {
                 return Ok(false);
             };
             let PartLocations { all, mut to_verify } =
                 PartLocations::of(&subject, &asset, &part, to);
+
             if step == VerifyStep::Recheck(at) {
                 let report = now.query_chunks(&self.host, id, all.iter().copied(), false).await;
                 if !all.iter().all(|pair| is_stored(&report, pair)) {
@@ -106,6 +108,7 @@ impl<S: NodeHost> Repairer<S> {
                 }
                 continue;
             }
+
             {
                 let verified = verified.lock();
                 to_verify.retain(|pair| !verified.contains(id, pair));
@@ -113,14 +116,18 @@ impl<S: NodeHost> Repairer<S> {
             if to_verify.is_empty() {
                 continue;
             }
+
             let report = now.query_chunks(&self.host, id, to_verify.iter().copied(), true).await;
             let (read, left): (Vec<_>, Vec<_>) =
                 to_verify.into_iter().partition(|pair| is_stored(&report, pair));
-            read.into_iter().for_each(|(node, chunk)| verified.lock().insert(id, node, chunk));
+            for (node, chunk) in read {
+                verified.lock().insert(id, node, chunk);
+            }
             if !left.is_empty() || cluster_fingerprint(&self.host) != seen {
                 return Ok(false);
             }
         }
+
         let placed = Command::AssetPlaced {
             asset: id,
             version: asset.version,
@@ -141,6 +148,7 @@ impl<S: NodeHost> Repairer<S> {
         }
     }
 
+    /// Marks an asset as damaged, or clears the mark.
     pub(crate) async fn set_damaged(
         &self,
         context: &PassContext,
@@ -149,6 +157,7 @@ impl<S: NodeHost> Repairer<S> {
     ) -> Result<(), Unavailable> {
         let asset = self.host.local_state().view().asset(id)?;
         let Some(asset) = asset.filter(|asset| asset.damaged != damaged) else { return Ok(()) };
+
         let command = Command::AssetDamaged {
             asset: id,
             version: asset.version,

@@ -1,10 +1,10 @@
-//! Runs drain and remove jobs of nodes. An operator's command opens them; the leader starts the next step and ends
-//! them.
+//! Runs drain and remove jobs of nodes. An operator's command opens them; the leader starts the
+//! next step and ends them.
 //!
 //! Invariants:
 //! - All state is in the log, so that any leader goes on with a job.
-//! - A node is drained before its removal starts. It is removed when no layout in use places chunks on it and it
-//!   processes no upload; the log checks that again.
+//! - A node is drained before its removal starts. It is removed when no layout in use places chunks
+//!   on it and it processes no upload; the log checks that again.
 //! - A paused job stays as it is.
 
 #[cfg(test)]
@@ -21,9 +21,12 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
 };
 
-use super::executor::Repairer;
+use super::{
+    executor::Repairer,
+    open_uploads::{keeps_node, open_uploads, uploads_to_repin},
+};
 use crate::{
-    cluster::io::{MetaState, NodeHost, RepairEvent, Unavailable},
+    cluster::io::{BackgroundWork, MetaState, NodeHost, RepairEvent, Unavailable},
     layout::next_layout,
     meta::{
         command::Command,
@@ -40,6 +43,7 @@ impl<S: NodeHost> Repairer<S> {
     /// Runs the jobs while this node leads.
     pub(crate) async fn run_node_jobs(&self) {
         let mut refused = BTreeMap::new();
+        let mut repinned_at = self.host.now();
         loop {
             self.host.sleep(POLL_INTERVAL).await;
             if !self.is_leader() {
@@ -47,39 +51,60 @@ impl<S: NodeHost> Repairer<S> {
                 continue;
             }
             refused.retain(|_, at| self.since(*at) < self.host.timing().node_job_retry);
-            let open = |job: &JobRecord| job.is_node_job() && !job.state.is_over();
-            let jobs =
-                self.host.local_state().view().jobs(None, PAGE_ITEMS_MAX).unwrap_or_default();
-            for asset in jobs
-                .iter()
-                .filter(|job| (job.kind, job.state) == (JobKind::Encode, JobState::Running))
-                .filter_map(|job| job.asset)
-            {
-                if let Err(error) = self.drop_expired_track(asset).await {
+
+            let jobs = self.host.local_state().view().jobs(None, PAGE_ITEMS_MAX);
+            let jobs = jobs.unwrap_or_else(|error| {
+                BackgroundWork::NodeJobs.report(&self.host, error);
+                Vec::new()
+            });
+
+            for job in &jobs {
+                if job.kind.is_for_workers()
+                    && job.state == JobState::Running
+                    && let Some(asset) = job.asset
+                    && let Err(error) = self.drop_expired_track(asset).await
+                {
                     self.host.on_event(RepairEvent::NodeJobsFailed(&error));
                 }
             }
-            if jobs.iter().any(open)
-                && let Err(error) = self.advance_node_jobs(&mut refused).await
-            {
+
+            if self.since(repinned_at) >= self.host.timing().repair_idle {
+                repinned_at = self.host.now();
+                if let Err(error) = self.repin_uploads().await {
+                    self.host.on_event(RepairEvent::NodeJobsFailed(&error));
+                }
+            }
+
+            let has_open_job = jobs.iter().any(|job| job.is_node_job() && !job.state.is_over());
+            if has_open_job && let Err(error) = self.advance_node_jobs(&mut refused).await {
                 self.host.on_event(RepairEvent::NodeJobsFailed(&error));
             }
         }
     }
 
-    /// The version of a dead worker would keep its asset from moving.
+    /// Moves open uploads to the current epoch. An upload that nobody finishes would otherwise keep
+    /// its epoch in use, and with it every node of that epoch, until it expires.
+    async fn repin_uploads(&self) -> Result<(), Unavailable> {
+        let uploads = uploads_to_repin(self.host.local_state().view())?;
+        for upload in uploads {
+            // It is rejected if the last byte has arrived meanwhile, and then the upload ends soon.
+            self.host.propose(Command::UploadRepin { upload }).await?;
+        }
+        Ok(())
+    }
+
+    /// Aborts the pending version of an asset if its lease has expired. The version of a dead
+    /// worker would keep the asset from moving.
     async fn drop_expired_track(&self, asset: AssetId) -> Result<(), Unavailable> {
         let state = self.host.local_state();
-        let (now, pending) = (
-            state.view().cluster_time()?,
-            state.view().asset(asset)?.and_then(|asset| asset.pending),
-        );
-        if let Some(pending) =
-            pending.filter(|pending| pending.lease.is_some_and(|lease| lease.until < now))
+        let now = state.view().cluster_time()?;
+        let pending = state.view().asset(asset)?.and_then(|asset| asset.pending);
+
+        if let Some(pending) = pending
+            && pending.lease.is_some_and(|lease| lease.until < now)
         {
-            self.host
-                .propose(Command::TrackAbort { asset, version: pending.version, failure: None })
-                .await?;
+            let abort = Command::TrackAbort { asset, version: pending.version, failure: None };
+            self.host.propose(abort).await?;
         }
         Ok(())
     }
@@ -91,6 +116,7 @@ impl<S: NodeHost> Repairer<S> {
     ) -> Result<(), Unavailable> {
         let Some((context, state)) = self.load_context().await? else { return Ok(()) };
         let steps = next_node_job_steps(state.view())?;
+
         for step in steps {
             let (NodeJobStep::Begin(id)
             | NodeJobStep::End(id)
@@ -98,6 +124,7 @@ impl<S: NodeHost> Repairer<S> {
             if refused_at.contains_key(&id) {
                 continue;
             }
+
             let Some(job) = state.view().job(id)? else { continue };
             let put = |job| Command::JobPut { job, term: context.term };
             let command = match step {
@@ -108,10 +135,12 @@ impl<S: NodeHost> Repairer<S> {
                     Command::NodeRemove { node, layout, lost: false, job: Some(job) }
                 }
             };
+
             if let Err(refused) = self.host.propose(command).await?.into_result() {
                 refused_at.insert(id, self.host.now());
                 self.host.on_event(RepairEvent::NodeJobRefused { job: id, refused: &refused });
-                // logged once, however often it is refused
+
+                // The job's log gets the reason once, however often the step is refused.
                 let note = JobNote::Text(refused.to_string());
                 if job.log.last().is_none_or(|(_, line)| *line != note) {
                     let log = vec![(self.host.wall_ms(), note)];
@@ -166,6 +195,7 @@ fn next_step_of(
     let Some(node) = job.node.filter(|_| job.is_node_job()) else { return Ok(None) };
     let waits = open.iter().any(|other| Some(other.id) == job.depends_on);
     let is_empty = || view.first_epoch_placing_on(node).map(|epoch| epoch.is_none());
+
     Ok(match (job.kind, job.state) {
         (_, JobState::Waiting) if !waits => Some(NodeJobStep::Begin(job.id)),
         (JobKind::Drain, JobState::Running) if is_empty()? => Some(NodeJobStep::End(job.id)),
@@ -176,20 +206,18 @@ fn next_step_of(
     })
 }
 
-/// Whether the node still processes an upload: only its spool has the file.
+/// Whether the node still receives or processes an upload. One whose client has stopped sending
+/// does not count.
 ///
 /// # Errors
 /// When the tables cannot be read.
 pub fn has_active_upload(view: View<'_>, node: NodeId) -> Result<bool, TableError> {
-    let mut after = None;
-    loop {
-        let page = view.uploads(after, PAGE_ITEMS_MAX)?;
-        let Some(last) = page.last() else { return Ok(false) };
-        after = Some(last.id);
-        if page.iter().any(|upload| upload.node == node && !upload.is_over()) {
+    for upload in open_uploads(view)? {
+        if keeps_node(view, &upload, node)? {
             return Ok(true);
         }
     }
+    Ok(false)
 }
 
 fn open_jobs(view: View<'_>) -> Result<Vec<JobRecord>, TableError> {

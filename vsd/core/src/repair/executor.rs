@@ -1,18 +1,18 @@
-//! The repair and rebalance loop. On the leader it surveys all assets, runs the most urgent copy tasks at the
-//! configured rate, and commits verified replicas.
+//! The repair and rebalance loop. On the leader it surveys all assets, runs the most urgent copy
+//! tasks at the configured rate, and commits verified replicas.
 //!
 //! Invariants:
 //! - Nothing in memory matters beyond one pass: a new leader surveys again.
-//! - An asset counts as placed by a layout only after every replica that is new there, was missing or was on a handoff
-//!   node is verified: by the answer to a PUT of this leader, or by reading it (DUR-2).
+//! - An asset counts as placed by a layout only after every replica that is new there, was missing
+//!   or was on a handoff node is verified: by the answer to a PUT of this leader, or by reading it
+//!   (DUR-2).
 //! - Every commit names the leader term, so that a deposed leader changes nothing.
 //! - Actions of operators are stored in the log, so that the next leader follows them.
 
-use crate::repair::term_state::new_job;
 use std::{
     collections::BTreeMap,
     sync::{
-        Mutex, MutexGuard, PoisonError,
+        Mutex, MutexGuard,
         atomic::{AtomicBool, Ordering::Relaxed},
     },
     time::Duration,
@@ -23,6 +23,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, Epoch},
     limit::PAGE_ITEMS_MAX,
+    sync::lock,
 };
 
 use super::{
@@ -31,7 +32,7 @@ use super::{
     status::{ActionTarget, OperatorAction, RepairStatus, WorkState, WriteThrottle},
     survey::Survey,
     task::{CopyTask, TaskKind, TaskResult},
-    term_state::TermState,
+    term_state::{TermState, new_job},
 };
 use crate::{
     cluster::{
@@ -47,74 +48,6 @@ use crate::{
         },
     },
 };
-
-impl<S: NodeHost> Repairer<S> {
-    /// Carries out an operator's action. When this returns, the log has it and the status shows it.
-    ///
-    /// # Errors
-    /// When the log cannot be written, or refuses the action.
-    pub async fn apply_action(&self, order: OperatorAction) -> Result<(), Failure> {
-        let state = self.host.linearizable_state().await?;
-        let jobs = state.view().jobs(None, PAGE_ITEMS_MAX).map_err(Unavailable::from)?;
-        let current = state.view().current_epoch().map_err(Unavailable::from)?.unwrap_or_default();
-        drop(state);
-        let open =
-            |about| jobs.iter().find(|job| job.kind == job_kind(about) && !job.state.is_over());
-        let control = |job: &JobRecord, action| Command::JobControl { job: job.id, action };
-        let commands: Vec<_> = match order {
-            OperatorAction::Pause(about) => match open(about) {
-                Some(job) => vec![control(job, JobAction::Pause)],
-                None => {
-                    let term = self.host.leader_term().ok_or_else(not_leader)?;
-                    // the state learns of a new term by its first tick
-                    vec![
-                        Command::Tick { term, elapsed_ms: 0 },
-                        Command::JobPut {
-                            job: JobRecord { state: JobState::Paused, ..new_job(job_kind(about)) },
-                            term,
-                        },
-                    ]
-                }
-            },
-            OperatorAction::Start(about) | OperatorAction::Resume(about) => {
-                let resume = open(about).map(|job| control(job, JobAction::Resume));
-                let starts = order == OperatorAction::Start(ActionTarget::Moves);
-                resume.into_iter().chain(starts.then_some(Command::MovesStart)).collect()
-            }
-            OperatorAction::StopMoves => vec![Command::MovesStop { epoch: current }],
-        };
-        for command in commands {
-            self.host.propose(command).await?.into_result()?;
-        }
-        let mut status = self.lock_status();
-        match order {
-            OperatorAction::Pause(ActionTarget::Repair) => status.repair.state = WorkState::Paused,
-            OperatorAction::Pause(ActionTarget::Moves) => status.moves.state = WorkState::Paused,
-            OperatorAction::Start(ActionTarget::Repair)
-            | OperatorAction::Resume(ActionTarget::Repair) => {
-                status.repair.state = WorkState::Running
-            }
-            OperatorAction::Start(ActionTarget::Moves)
-            | OperatorAction::Resume(ActionTarget::Moves) => {
-                status.moves.state = WorkState::Running
-            }
-            OperatorAction::StopMoves => status.moves.state = WorkState::Idle,
-        }
-        self.survey_requested.store(true, Relaxed);
-        Ok(())
-    }
-}
-
-fn not_leader() -> Failure {
-    Failure::new(ErrorCode::NotLeader, "this node does not lead the cluster")
-}
-
-fn job_kind(about: ActionTarget) -> JobKind {
-    match about {
-        ActionTarget::Repair => JobKind::Repair,
-        ActionTarget::Moves => JobKind::Move,
-    }
-}
 
 /// How often the cluster view is read.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -148,6 +81,7 @@ impl<S> std::fmt::Debug for Repairer<S> {
     }
 }
 
+/// How a pass ended, which decides the pause before the next one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum PassOutcome {
     Idle,
@@ -183,11 +117,80 @@ impl<S: NodeHost> Repairer<S> {
         .await;
     }
 
-    /// Every change is one assignment, so a panic elsewhere leaves it valid.
-    pub(crate) fn lock_status(&self) -> MutexGuard<'_, RepairStatus> {
-        self.status.lock().unwrap_or_else(PoisonError::into_inner)
+    /// Carries out an operator's action. When this returns, the log has it and the status shows it.
+    ///
+    /// # Errors
+    /// When the log cannot be written, or refuses the action.
+    pub async fn apply_action(&self, action: OperatorAction) -> Result<(), Failure> {
+        let state = self.host.linearizable_state().await?;
+        let jobs = state.view().jobs(None, PAGE_ITEMS_MAX).map_err(Unavailable::from)?;
+        let current = state.view().current_epoch().map_err(Unavailable::from)?.unwrap_or_default();
+        drop(state);
+
+        let commands = self.commands_for(action, &jobs, current)?;
+        for command in commands {
+            self.host.propose(command).await?.into_result()?;
+        }
+
+        let (target, work_state) = match action {
+            OperatorAction::Pause(target) => (target, WorkState::Paused),
+            OperatorAction::Start(target) | OperatorAction::Resume(target) => {
+                (target, WorkState::Running)
+            }
+            OperatorAction::StopMoves => (ActionTarget::Moves, WorkState::Idle),
+        };
+        let mut status = self.lock_status();
+        match target {
+            ActionTarget::Repair => status.repair.state = work_state,
+            ActionTarget::Moves => status.moves.state = work_state,
+        }
+        self.survey_requested.store(true, Relaxed);
+        Ok(())
     }
 
+    /// The commands that record an action in the log.
+    fn commands_for(
+        &self,
+        action: OperatorAction,
+        jobs: &[JobRecord],
+        current: Epoch,
+    ) -> Result<Vec<Command>, Failure> {
+        let open_job = |target: ActionTarget| {
+            jobs.iter().find(|job| job.kind == job_kind(target) && !job.state.is_over())
+        };
+
+        let mut commands = Vec::new();
+        match action {
+            OperatorAction::Pause(target) => {
+                if let Some(job) = open_job(target) {
+                    commands.push(Command::JobControl { job: job.id, action: JobAction::Pause });
+                } else {
+                    let term = self.host.leader_term().ok_or_else(not_leader)?;
+                    let job = JobRecord { state: JobState::Paused, ..new_job(job_kind(target)) };
+                    // The state machine learns of a new term by its first tick.
+                    commands.push(Command::Tick { term, elapsed_ms: 0 });
+                    commands.push(Command::JobPut { job, term });
+                }
+            }
+            OperatorAction::Start(target) | OperatorAction::Resume(target) => {
+                if let Some(job) = open_job(target) {
+                    commands.push(Command::JobControl { job: job.id, action: JobAction::Resume });
+                }
+                if action == OperatorAction::Start(ActionTarget::Moves) {
+                    commands.push(Command::MovesStart);
+                }
+            }
+            OperatorAction::StopMoves => commands.push(Command::MovesStop { epoch: current }),
+        }
+        Ok(commands)
+    }
+
+    /// Locks the status. Every change is one assignment, so a panic elsewhere leaves it valid.
+    pub(crate) fn lock_status(&self) -> MutexGuard<'_, RepairStatus> {
+        lock(&self.status)
+    }
+
+    /// Runs one pass after another while this node leads.
     async fn run_repairs(&self) {
         let timing = self.host.timing();
         let mut term: Option<TermState> = None;
@@ -200,13 +203,17 @@ impl<S: NodeHost> Repairer<S> {
                 idle_until = Duration::ZERO;
                 continue;
             }
+
+            // A request or a change in the cluster cuts the pause short.
             let now_seen = cluster_fingerprint(&self.host);
-            let needs_survey = self.survey_requested.swap(false, Relaxed) | (now_seen != seen);
+            let was_requested = self.survey_requested.swap(false, Relaxed);
+            let needs_survey = was_requested || now_seen != seen;
             seen = now_seen;
             let started_at = self.host.now();
             if idle_until > started_at && !needs_survey {
                 continue;
             }
+
             let ended = self.run_pass(&mut term).boxed().await;
             let took = self.since(started_at);
             let rest = match ended {
@@ -237,11 +244,13 @@ impl<S: NodeHost> Repairer<S> {
         self.has_urgent_repairs.store(false, Relaxed);
     }
 
+    /// The time that has passed since `then`, by the host's clock.
     pub(crate) fn since(&self, then: Duration) -> Duration {
         self.host.now().saturating_sub(then)
     }
 
-    /// None while this node does not lead.
+    /// Surveys all assets, copies what is most urgent, and commits the assets that are complete.
+    /// Returns none if this node does not lead.
     async fn run_pass(
         &self,
         term: &mut Option<TermState>,
@@ -251,6 +260,7 @@ impl<S: NodeHost> Repairer<S> {
             *term = Some(TermState::new(&context));
         }
         let Some(term) = term else { return Ok(None) };
+
         let started_at = self.host.now();
         context.mark_full(term.recently_full(started_at, self.host.timing().full_node_backoff));
         let failed = term.take_recent_failures(started_at);
@@ -258,13 +268,15 @@ impl<S: NodeHost> Repairer<S> {
             Survey::run(&self.host, &context, &state, failed, term.task_limit).boxed().await?;
         let survey_time = self.since(started_at);
         term.begin_pass(state.view().jobs(None, PAGE_ITEMS_MAX)?, &context, &survey);
-        // the next steps may take hours
+        // The next steps may take hours, so the snapshot is released first.
         drop(state);
+
         self.publish_progress(term, &context, &survey).await?;
-        let is_stuck = !survey.waiting_for_node.is_empty() || !survey.waiting_for_space.is_empty();
-        let mut pass = if is_stuck { PassOutcome::Blocked } else { PassOutcome::Idle };
+        let mut pass =
+            if survey.has_waiting_work() { PassOutcome::Blocked } else { PassOutcome::Idle };
         self.has_urgent_repairs
             .store(survey.is_urgent() && term.is_allowed(TaskKind::Repair), Relaxed);
+
         self.confirm_losses(&survey.lost).boxed().await?;
         if !survey.tasks.is_empty() {
             pass = self.execute(term, &context, &survey, survey_time).boxed().await?;
@@ -272,6 +284,7 @@ impl<S: NodeHost> Repairer<S> {
         for asset in &survey.readable_again {
             self.set_damaged(&context, *asset, false).await?;
         }
+
         let seen = cluster_fingerprint(&self.host);
         for (asset, epoch) in &survey.ready_to_place {
             let placed = self
@@ -279,11 +292,12 @@ impl<S: NodeHost> Repairer<S> {
                 .boxed()
                 .await?;
             pass = if placed { PassOutcome::MoreWork } else { pass.max(PassOutcome::Blocked) };
-            // there may be something more urgent now
+            // There may be something more urgent now.
             if cluster_fingerprint(&self.host) != seen {
                 return Ok(Some(PassOutcome::MoreWork));
             }
         }
+
         if pass == PassOutcome::Idle {
             term.on_idle();
         }
@@ -291,8 +305,8 @@ impl<S: NodeHost> Repairer<S> {
         Ok(Some(pass))
     }
 
-    /// Checks once more, soon after the survey, which chunks are lost, and marks their assets as damaged: a new upload
-    /// of the same file must not count as a duplicate.
+    /// Checks once more, soon after the survey, which chunks are lost, and marks their assets as
+    /// damaged: a new upload of the same file must not count as a duplicate.
     async fn confirm_losses(&self, assets: &[AssetId]) -> Result<(), Unavailable> {
         if assets.is_empty() {
             return Ok(());
@@ -322,8 +336,8 @@ impl<S: NodeHost> Repairer<S> {
         Ok(context.map(|context| (context, state)))
     }
 
-    /// Runs all tasks that are not paused. An asset is committed as soon as its last task is done, so that its old
-    /// replicas can be deleted and free their space.
+    /// Runs all tasks that are not paused. An asset is committed as soon as its last task is done,
+    /// so that its old replicas can be deleted and free their space.
     async fn execute(
         &self,
         term: &mut TermState,
@@ -333,18 +347,24 @@ impl<S: NodeHost> Repairer<S> {
     ) -> Result<PassOutcome, Unavailable> {
         let started_at = self.host.now();
         let mut ahead = RemainingTasks::of(survey);
-        let (mut moved, mut finished) = (false, 0);
+        let mut moved = false;
+        let mut finished = 0;
+
         term.forget_failures();
         let allowed: Vec<_> =
             survey.tasks.iter().filter(|task| term.is_allowed(task.kind)).collect();
         let mut allowed = allowed.into_iter();
-        let (mut open, mut running) = (FuturesUnordered::new(), 0);
+
+        // `open` holds tasks and commits. Only the tasks count towards the concurrency limit.
+        let mut open = FuturesUnordered::new();
+        let mut running = 0;
         loop {
             let started = allowed.by_ref().take(context.concurrency - running);
             let started: Vec<_> =
                 started.map(|task| self.run_throttled(task, context).boxed()).collect();
             running += started.len();
             open.extend(started);
+
             let (task, done) = match open.next().await {
                 None => break,
                 Some(Completion::Placement(placed)) => {
@@ -353,17 +373,20 @@ impl<S: NodeHost> Repairer<S> {
                 }
                 Some(Completion::Task(task, done)) => (task, done),
             };
+
             term.reads_failed(task.kind, done.reads_failed);
             running -= 1;
             moved |= !done.written.is_empty();
             let is_done = done.error.is_none();
             finished += usize::from(is_done);
             self.record_result(term, task, done);
+
             if let Some(epoch) = ahead.task_finished(task.asset, is_done) {
                 let placement =
                     self.commit_placement(term.verified.clone(), context, task.asset, epoch);
                 open.push(placement.map(Completion::Placement).boxed());
             }
+
             let now = self.host.now();
             if term.since_last_report(now) >= PROGRESS_INTERVAL {
                 self.publish_progress(term, context, survey).await?;
@@ -371,20 +394,22 @@ impl<S: NodeHost> Repairer<S> {
             if !term.is_allowed(task.kind) || term.yields_to_repair(task, survey_time, now) {
                 break;
             }
-            // a change in the cluster matters more than the rest of the list
+            // A change in the cluster matters more than the rest of the list.
             if self.since(started_at) > RESURVEY_AFTER_MIN.max(survey_time)
                 && !context.is_up_to_date(&self.host.cluster_view())
             {
                 break;
             }
         }
+
         drop(open);
         term.task_limit = TaskLimit::after(survey_time, finished, self.since(started_at));
         Ok(if moved { PassOutcome::MoreWork } else { PassOutcome::Blocked })
     }
 
     fn record_result(&self, term: &mut TermState, task: &CopyTask, done: TaskResult) {
-        let (now, asset) = (self.host.now(), task.asset);
+        let now = self.host.now();
+        let asset = task.asset;
         for (node, chunk, bytes) in done.written {
             self.host.on_event(RepairEvent::Copied {
                 purpose: task.kind.purpose(),
@@ -395,6 +420,7 @@ impl<S: NodeHost> Repairer<S> {
             });
             term.written((task.kind, asset), node, chunk, bytes.into(), now);
         }
+
         match &done.error {
             Some(failure) => {
                 self.host.on_event(RepairEvent::TaskFailed { asset, failure });
@@ -409,7 +435,8 @@ impl<S: NodeHost> Repairer<S> {
         Completion::Task(task, task.run(&self.host, context).await)
     }
 
-    /// Waits until the rate limit allows this many bytes. Rereads the limit, because a pass may take hours.
+    /// Waits until the rate limit allows this many bytes. Rereads the limit, because a pass may
+    /// take hours.
     pub(crate) async fn acquire_quota(&self, bytes: u64, context: &PassContext) {
         let rate = || {
             self.host
@@ -438,7 +465,7 @@ impl<S: NodeHost> Repairer<S> {
                 }
                 Ok(_) => {}
                 Err(refused) => {
-                    // the job was ended elsewhere: the next survey opens another if needed
+                    // The job was ended elsewhere. The next survey opens another if needed.
                     self.host.on_event(RepairEvent::JobRefused(&refused));
                     term.drop_job(&job);
                 }
@@ -455,6 +482,18 @@ impl<S: NodeHost> Repairer<S> {
     }
 }
 
+fn not_leader() -> Failure {
+    Failure::new(ErrorCode::NotLeader, "this node does not lead the cluster")
+}
+
+fn job_kind(target: ActionTarget) -> JobKind {
+    match target {
+        ActionTarget::Repair => JobKind::Repair,
+        ActionTarget::Moves => JobKind::Move,
+    }
+}
+
+/// A copy task or a commit that has ended.
 enum Completion<'a> {
     Task(&'a CopyTask, TaskResult),
     /// Whether an asset was committed.
@@ -470,15 +509,20 @@ struct RemainingTasks<'a> {
 impl<'a> RemainingTasks<'a> {
     fn of(survey: &'a Survey) -> Self {
         let mut left = BTreeMap::new();
-        survey.tasks.iter().for_each(|task| *left.entry(task.asset).or_insert(0) += 1);
+        for task in &survey.tasks {
+            *left.entry(task.asset).or_insert(0) += 1;
+        }
         Self { placeable: &survey.placeable_after_tasks, left }
     }
 
-    /// A task has ended. Returns the layout by which its asset can be committed, if it was the last task and all
-    /// succeeded.
+    /// A task has ended. Returns the layout by which its asset can be committed, if it was the last
+    /// task and all succeeded.
     fn task_finished(&mut self, asset: AssetId, is_done: bool) -> Option<Epoch> {
-        let left = self.left.get_mut(&asset).filter(|_| is_done)?;
+        if !is_done {
+            return None;
+        }
+        let left = self.left.get_mut(&asset)?;
         *left = left.checked_sub(1)?;
-        (*left == 0).then(|| self.placeable.get(&asset).copied()).flatten()
+        if *left == 0 { self.placeable.get(&asset).copied() } else { None }
     }
 }

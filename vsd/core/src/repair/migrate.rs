@@ -1,12 +1,14 @@
-//! Changes the redundancy scheme of an asset: writes a new version in the desired scheme, which then replaces the
-//! current one in one commit.
+//! Changes the redundancy scheme of an asset: writes a new version in the desired scheme, which
+//! then replaces the current one in one commit.
 //!
 //! Invariants:
-//! - The pending version is recorded first. Then its members are written to their computed locations and verified, and
-//!   then it replaces the current version. Garbage collection deletes the old replicas after `drop.delay`.
-//! - A pending version of another leader is aborted and started again once all its nodes are up; chunks that are
-//!   already written are found again by their hash. Until then it stays, but at most for `drop.delay` and not while
-//!   something waits for it: an asset with a pending version cannot move.
+//! - The pending version is recorded first. Then its members are written to their computed
+//!   locations and verified, and then it replaces the current version. Garbage collection deletes
+//!   the old replicas after `drop.delay`.
+//! - A pending version of another leader is aborted and started again once all its nodes are up;
+//!   chunks that are already written are found again by their hash. Until then it stays, but at
+//!   most for `drop.delay` and not while something waits for it: an asset with a pending version
+//!   cannot move.
 //! - A migration has one job, which the next leader continues under the same id.
 //! - A migration starts only when all nodes that it writes to are up.
 //! - Migrations wait for repairs.
@@ -23,8 +25,7 @@ use vs_core::{
     group::ChunkGroup,
     hash::ChunkHash,
     id::{Ballot, JobId, NodeId},
-    injected,
-    layout::Layout,
+    layout::{Layout, Scheme},
     manifest::{ChunkRef, Part, Track},
     read::{ReadContext, gather::read_group},
     state::ReplicaState,
@@ -33,58 +34,73 @@ use vs_core::{
 use super::{
     cluster_state::{LayoutHistory, PassContext, disk_reports_in, first_down_node},
     executor::{POLL_INTERVAL, Repairer},
-    migration_queue::{MigrationHistory, NextMigration},
     survey::{load_part, part_ids},
     verify::{AssetVerification, VerifyStep, required_replica},
 };
 use crate::{
     cluster::{
-        io::{ChunkQuery, MetaState, NodeHost, Purpose, PutError, RepairEvent, Unavailable},
+        io::{
+            ChunkQuery, MetaState, NodeHost, Purpose, PutError, PutTerms, RepairEvent, Unavailable,
+        },
+        read::require_part,
         write::{PUT_TIMEOUT, encoding_failed},
+    },
+    derive::{
+        error::NotDerived,
+        policy::{is_copied, is_deriving_on},
     },
     meta::{
         command::Command,
         kv::TableError,
         table::{
             assets::{AssetRecord, PendingVersion},
-            jobs::{JobKind, JobRecord, JobState},
+            jobs::{JobRecord, JobState},
             response::Response,
         },
     },
-    repair::term_state::new_job,
-    upload::manifest::{EncodedPart, GroupData, StoredGroup, TrackBuilder},
+    upload::manifest::{GroupData, StoredGroup, TrackBuilder},
 };
 
-/// The pause between two scans of all assets, as a multiple of the duration of a scan.
-const SCAN_DELAY_FACTOR: u32 = 20;
 /// How long a node may refuse a chunk: the restart of a node must not undo hours of work.
 const PUT_RETRY_BUDGET: Duration = Duration::from_secs(60);
 /// How often the progress is written to the log.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
-/// An already stored chunk is charged this fraction of its length, so a restarted migration catches up even when
-/// leaders change often.
+/// An already stored chunk is charged this fraction of its length, so a restarted migration catches
+/// up even when leaders change often.
 const FOUND_COST_DIVISOR: u64 = 4;
 
 /// The migration of one asset.
-struct Migration<'a, S> {
-    repairer: &'a Repairer<S>,
+pub(super) struct Migration<'a, S> {
+    pub(super) repairer: &'a Repairer<S>,
+    goal: Goal,
     context: PassContext,
-    asset: AssetRecord,
+    pub(super) asset: AssetRecord,
     /// Layouts of the current version.
     epochs: LayoutHistory,
-    pending: PendingVersion,
-    ballot: Ballot,
+    pub(super) pending: PendingVersion,
+    pub(super) ballot: Ballot,
     layout: Layout,
     /// Replicas that were written and verified.
     placed: WrittenReplicas,
-    job: JobRecord,
+    pub(super) job: JobRecord,
     reported_at: Duration,
+    /// What is written now frees far more than it takes, so a full node may store it.
+    pub(super) frees_space: bool,
+}
+
+/// What the new version is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Goal {
+    /// It has this scheme, and the current layout places it.
+    Scheme(Scheme),
+    /// Its original is [derived](super::shrink). All other chunks stay where they are.
+    Shrink,
 }
 
 type WrittenReplicas = Vec<(NodeId, ChunkHash)>;
 
 #[derive(Debug, thiserror::Error)]
-enum MigrationError {
+pub(super) enum MigrationError {
     #[error("{0}")]
     Failed(Failure),
     #[error(transparent)]
@@ -92,11 +108,27 @@ enum MigrationError {
     /// An operator ended the job, or another leader continues it.
     #[error("the job was cancelled, or another leader took it over")]
     JobEnded,
+    /// An operator has paused shrinking, or turned it off.
+    #[error("shrinking was stopped")]
+    Stopped,
+    #[error("{0}")]
+    NotDerivable(NotDerived),
 }
 
 impl From<Failure> for MigrationError {
     fn from(failure: Failure) -> Self {
         Self::Failed(failure)
+    }
+}
+
+impl From<NotDerived> for MigrationError {
+    fn from(why: NotDerived) -> Self {
+        match why {
+            NotDerived::Failed(failure) => Self::Failed(failure),
+            // The stored original is intact, so this is a fault of the machine or of this release.
+            NotDerived::Mismatch => Self::Failed(integrity_failure(&why.to_string())),
+            NotDerived::LittleGain => Self::NotDerivable(why),
+        }
     }
 }
 
@@ -107,155 +139,109 @@ impl From<TableError> for MigrationError {
 }
 
 impl<S: NodeHost> Repairer<S> {
-    /// Migrates one asset after another, while this node leads.
-    pub(crate) async fn run_migrations(&self) {
-        let mut memory = MigrationHistory::default();
-        loop {
-            let rest = match self.migrate_one(&mut memory).boxed().await {
-                Ok(rest) => rest,
-                Err(MigrationError::Failed(failure)) => {
-                    self.host.on_event(RepairEvent::MigrationFailed(&failure));
-                    self.host.timing().migration_scan
-                }
-                Err(MigrationError::JobEnded) => Duration::ZERO,
-                Err(MigrationError::Meta(error)) => {
-                    self.host.on_event(RepairEvent::MigrationScanFailed(&error));
-                    self.host.timing().migration_scan
-                }
-            };
-            self.host.sleep(rest).await;
-        }
-    }
+    /// Opens a pending version of an asset. `None` if its layouts are gone, or if this node does
+    /// not lead any more. The error is `Failed` if the log refuses the version.
+    pub(super) async fn begin_migration(
+        &self,
+        context: &PassContext,
+        asset: AssetRecord,
+        goal: Goal,
+        job: JobRecord,
+    ) -> Result<Option<Migration<'_, S>>, MigrationError> {
+        let Some(epochs) = context.layouts_since(asset.placement_epoch) else { return Ok(None) };
+        let (scheme, layout) = match goal {
+            Goal::Scheme(scheme) => (scheme, context.current_layout()),
+            Goal::Shrink => (asset.scheme, epochs.layouts().first()),
+        };
+        let Some(layout) = layout.cloned() else { return Ok(None) };
 
-    /// Migrates the next asset; returns the pause before the next scan.
-    async fn migrate_one(&self, memory: &mut MigrationHistory) -> Result<Duration, MigrationError> {
-        let timing = self.host.timing();
-        let Some((context, state)) = self.load_context().await? else {
-            *memory = MigrationHistory::default();
-            return Ok(timing.migration_scan);
-        };
-        let started_at = self.host.now();
-        let (asset, desired, job) = match self.next_to_migrate(&context, &state, memory).await? {
-            NextMigration::Idle => {
-                memory.failed.retain(|_, at| self.since(*at) < timing.migration_retry);
-                let pending = |asset| state.view().asset(asset).ok().flatten()?.pending;
-                memory.pending_since.retain(|(asset, version), _| {
-                    pending(*asset).is_some_and(|is| is.version == *version)
-                });
-                return Ok(timing.migration_scan.max(self.since(started_at) * SCAN_DELAY_FACTOR));
-            }
-            NextMigration::Rescan => return Ok(Duration::ZERO),
-            NextMigration::Migrate(asset, desired, job) => (*asset, desired, job),
-        };
-        let (Some(epochs), Some(layout)) =
-            (context.layouts_since(asset.placement_epoch), context.current_layout().cloned())
-        else {
-            return Ok(timing.migration_scan);
-        };
         let begin = Command::VersionBegin {
             asset: asset.id,
-            scheme: desired.scheme,
+            scheme,
             epoch: layout.epoch,
             term: context.term,
         };
-        let started = match self.host.propose(begin).await?.into_result() {
-            Ok(started) => started,
-            Err(refused) => {
-                memory.failed.insert(asset.id, self.host.now());
-                if let Some(job) = job {
-                    let job = JobRecord {
-                        state: JobState::Failed,
-                        description: because(&job.description, &refused),
-                        ..*job
-                    };
-                    self.host.propose(Command::JobPut { job, term: context.term }).await?;
-                }
-                return Err(Failure::from(refused).into());
-            }
-        };
+        let started = self.host.propose(begin).await?.into_result().map_err(Failure::from)?;
         let Response::Pending { version, ballot, scheme, epoch, .. } = started else {
-            return Ok(timing.migration_scan);
+            return Ok(None);
         };
-        // Never send nodes a log index older than the pending version's: garbage collection could delete its chunks.
-        let Some((context, state)) = self.load_context().await? else {
-            return Ok(timing.migration_scan);
-        };
-        let pending = PendingVersion { version, scheme, epoch, lease: None };
-        let title =
-            state.view().videos_of(asset.id, 1)?.pop().map(|video| video.title).unwrap_or_default();
-        let what: String =
-            format!("{} -> {scheme}: {title}", asset.scheme).chars().take(200).collect();
-        let bytes_total =
-            asset.tracks.iter().map(|track| track.bytes - track.init.len() as u64).sum();
-        let chunks_total = asset.tracks.iter().map(|track| track.chunks).sum();
-        // progress starts at 0 again, because everything is checked again
-        let (id, asset_id) = (job.map(|job| job.id).unwrap_or_default(), Some(asset.id));
-        let job = JobRecord {
-            id,
-            description: what,
-            bytes_total,
-            chunks_total,
-            asset: asset_id,
-            ..new_job(JobKind::Migrate)
-        };
-        let mut migration = Migration {
+
+        // Load the context again. Never send nodes a log index older than the pending version's:
+        // garbage collection could delete its chunks.
+        let Some((context, _)) = self.load_context().await? else { return Ok(None) };
+        Ok(Some(Migration {
             repairer: self,
+            goal,
             context,
             asset,
             epochs,
-            pending,
+            pending: PendingVersion { version, scheme, epoch, lease: None },
             ballot,
             layout,
             placed: Vec::new(),
             job,
             reported_at: self.host.now(),
-        };
-        let ended = migration.run().boxed().await;
-        // a cancelled migration may start again at once
-        if ended.as_ref().is_err_and(|broken| !matches!(broken, MigrationError::JobEnded)) {
-            memory.failed.insert(migration.asset.id, self.host.now());
-        }
-        ended.map(|()| Duration::ZERO)
+            frees_space: false,
+        }))
     }
 }
 
 impl<S: NodeHost> Migration<'_, S> {
-    async fn run(&mut self) -> Result<(), MigrationError> {
-        let ended = match self.write().await {
-            // the version ended with the job
+    /// Writes the new version, commits or aborts it, and ends the job.
+    pub(super) async fn run(&mut self) -> Result<(), MigrationError> {
+        let written = match self.write().await {
+            // The pending version ended with the job, so there is nothing to abort.
             Err(MigrationError::JobEnded) => return Err(MigrationError::JobEnded),
-            ended => ended,
+            written => written,
         };
-        let (id, version, term) = (self.asset.id, self.pending.version, self.context.term);
-        let committed = match ended {
-            Ok(tracks) => {
-                let commit = Command::VersionCommit { asset: id, version, tracks, term };
-                self.repairer
-                    .host
-                    .propose(commit)
-                    .await?
-                    .into_result()
-                    .map(drop)
-                    .map_err(|why| Failure::from(why).into())
-            }
-            Err(broken) => Err(broken),
+
+        let committed = match written {
+            Ok(tracks) => match self.commit(tracks).await {
+                // It may have been committed, so the job must not be marked as failed.
+                unknown @ Err(MigrationError::Meta(_)) => return unknown,
+                committed => committed,
+            },
+            Err(error) => Err(error),
         };
+
         self.job.state = if committed.is_ok() { JobState::Done } else { JobState::Failed };
         match &committed {
-            Ok(()) => self
-                .repairer
-                .host
-                .on_event(RepairEvent::Migrated { asset: id, scheme: self.pending.scheme }),
+            Ok(()) => self.repairer.host.on_event(RepairEvent::Migrated {
+                asset: self.asset.id,
+                scheme: self.pending.scheme,
+            }),
             Err(why) => {
                 self.job.description = because(&self.job.description, why);
-                let abort = Command::VersionAbort { asset: id, version, term };
-                self.repairer.host.propose(abort).await?;
+                self.abort().await?;
             }
         }
+
         match self.report_progress().await {
             Ok(()) | Err(MigrationError::JobEnded) => committed,
             Err(error) => Err(error),
         }
+    }
+
+    /// Makes the pending version the current one.
+    pub(super) async fn commit(&self, tracks: Vec<Track>) -> Result<(), MigrationError> {
+        let commit = Command::VersionCommit {
+            asset: self.asset.id,
+            version: self.pending.version,
+            tracks,
+            term: self.context.term,
+        };
+        self.repairer.host.propose(commit).await?.into_result().map_err(Failure::from)?;
+        Ok(())
+    }
+
+    /// Drops the pending version.
+    pub(super) async fn abort(&self) -> Result<(), Unavailable> {
+        let abort = Command::VersionAbort {
+            asset: self.asset.id,
+            version: self.pending.version,
+            term: self.context.term,
+        };
+        self.repairer.host.propose(abort).await.map(drop)
     }
 
     /// Writes all tracks; returns their descriptions in the same order.
@@ -269,13 +255,11 @@ impl<S: NodeHost> Migration<'_, S> {
         Ok(tracks)
     }
 
-    /// Checks that everything verified is still stored. Waits for nodes that do not answer as long as the layout has
-    /// them.
-    async fn verify_written(&mut self) -> Result<(), MigrationError> {
+    /// Checks that everything verified is still stored. Waits for nodes that do not answer as long
+    /// as the layout has them.
+    pub(super) async fn verify_written(&mut self) -> Result<(), MigrationError> {
         let gone = || Failure::new(ErrorCode::Unreachable, "some of the new replicas are gone");
-        if injected!(VersionCommittedAtQuorum) {
-            return Ok(());
-        }
+
         let mut verifying = AssetVerification::new(0, 1);
         let mut started_at = self.repairer.host.now();
         loop {
@@ -283,6 +267,7 @@ impl<S: NodeHost> Migration<'_, S> {
             if step == VerifyStep::Done {
                 return Ok(());
             }
+
             let Some((context, _)) = self.repairer.load_context().await? else {
                 return Err(gone().into());
             };
@@ -302,6 +287,7 @@ impl<S: NodeHost> Migration<'_, S> {
                 )
             };
             let states: Vec<_> = self.placed.iter().map(state).collect();
+
             let has_to_wait = step == VerifyStep::GiveUp || states.contains(&ReplicaState::Unknown);
             let is_late = self.repairer.since(started_at)
                 > Duration::from_millis(context.grace_ms)
@@ -316,35 +302,38 @@ impl<S: NodeHost> Migration<'_, S> {
                 )
                 .into());
             }
+
             if has_to_wait {
                 verifying.restart_after_wait();
                 self.repairer.host.sleep(PROGRESS_INTERVAL).await;
                 self.report_progress().await?;
                 let before = self.repairer.host.now();
                 self.wait_while_paused().await?;
-                // a pause does not count as a delay
+                // The time in which the job was paused does not count towards the timeout.
                 started_at += self.repairer.since(before);
             }
         }
     }
 
-    async fn write_track(&mut self, at: usize) -> Result<Track, MigrationError> {
+    /// Writes the track at this index in the new scheme, and checks that its bytes are the same.
+    pub(super) async fn write_track(&mut self, at: usize) -> Result<Track, MigrationError> {
         let old = self.asset.tracks[at].clone();
+        if old.is_derived() {
+            return self.copy_derived(old).await;
+        }
+
         let mut builder = TrackBuilder::new(old.clone(), self.ballot, self.pending.scheme);
+
         for name in part_ids(&self.asset).filter(|(track, _)| *track == at) {
             let state = self.repairer.host.local_state();
-            let part = load_part(&state, &self.asset, name)?
+            let part = load_part(&self.repairer.host, &state, &self.asset, name)?
                 .ok_or_else(|| integrity_failure("a manifest part of the video is missing"))?;
             drop(state);
             self.write_part(&mut builder, &old, &part).await?;
         }
-        if let Some(last) = builder.flush() {
-            self.write_groups(&mut builder, &old, vec![last]).await?;
-        }
-        let (track, last) = builder.finish();
-        if let Some(part) = last {
-            self.put_part(part).await?;
-        }
+
+        let track = self.finish_track(builder, &old).await?;
+
         if track.sha256 != old.sha256 {
             return Err(Failure::new(
                 ErrorCode::Integrity,
@@ -353,6 +342,36 @@ impl<S: NodeHost> Migration<'_, S> {
             .into());
         }
         Ok(track)
+    }
+
+    /// Writes what the builder still holds, and returns the whole track.
+    pub(super) async fn finish_track(
+        &mut self,
+        mut builder: TrackBuilder,
+        track: &Track,
+    ) -> Result<Track, MigrationError> {
+        if let Some(last) = builder.flush() {
+            self.write_groups(&mut builder, track, vec![last]).await?;
+        }
+
+        let (track, last) = builder.finish();
+        if let Some(part) = last {
+            self.put_part(part.bytes).await?;
+        }
+        Ok(track)
+    }
+
+    /// A derived original has no chunks to write, and the same parts in every scheme.
+    async fn copy_derived(&self, track: Track) -> Result<Track, MigrationError> {
+        for no in 0..track.parts.len() {
+            let state = self.repairer.host.local_state();
+            let part = require_part(&state.view(), self.asset.id, self.asset.version, &track, no)?;
+            drop(state);
+
+            let (encoded, _) = part.encode();
+            self.put_part(encoded).await?;
+        }
+        Ok(Track { ballot: self.ballot, ..track })
     }
 
     /// Reads the groups of a part, a few ahead, and writes the groups that its segments become.
@@ -368,22 +387,19 @@ impl<S: NodeHost> Migration<'_, S> {
         for segment in &part.segments {
             let mut chunks = Vec::new();
             while chunks.len() < segment.chunks.len() {
-                let chunk = match read.next() {
-                    Some(chunk) => chunk,
-                    None => {
-                        let some: Vec<_> = groups.by_ref().take(self.context.concurrency).collect();
-                        if some.is_empty() {
-                            return Err(integrity_failure(
-                                "a segment lists more chunks than its groups contain",
-                            )
-                            .into());
-                        }
-                        read = self.read(&some).await?.into_iter();
-                        continue;
-                    }
-                };
-                chunks.push(chunk);
+                if let Some(chunk) = read.next() {
+                    chunks.push(chunk);
+                    continue;
+                }
+
+                let batch: Vec<_> = groups.by_ref().take(self.context.concurrency).collect();
+                if batch.is_empty() {
+                    let why = "a segment lists more chunks than its groups contain";
+                    return Err(integrity_failure(why).into());
+                }
+                read = self.read(&batch).await?.into_iter();
             }
+
             let filled = builder.push_segment(segment.start_us, segment.duration_us, chunks);
             self.write_groups(builder, track, filled).await?;
         }
@@ -399,47 +415,80 @@ impl<S: NodeHost> Migration<'_, S> {
             unavailable: &away,
             misplaced: &[],
         };
+
         let read = |group: &ChunkGroup| {
-            let (want, group) = ((0..group.data_count).collect::<Vec<_>>(), group.clone());
+            let want: Vec<_> = (0..group.data_count).collect();
+            let group = group.clone();
             async move {
                 read_group(&self.repairer.host, self.asset.id, &group, &want, &known).await.members
             }
             .boxed()
         };
-        let read =
-            join_all(groups.iter().map(read)).await.into_iter().collect::<Result<Vec<_>, _>>()?;
-        Ok(read.into_iter().flatten().collect())
+        let results = join_all(groups.iter().map(read)).await;
+
+        let mut chunks = Vec::new();
+        for members in results {
+            chunks.extend(members?);
+        }
+        Ok(chunks)
     }
 
-    async fn write_groups(
+    /// Writes groups, a few at a time, and commits the manifest parts that they complete.
+    pub(super) async fn write_groups(
         &mut self,
         builder: &mut TrackBuilder,
         track: &Track,
         groups: Vec<GroupData>,
     ) -> Result<(), MigrationError> {
-        for some in groups.chunks(self.context.concurrency) {
+        for batch in groups.chunks(self.context.concurrency) {
             self.wait_for_repairs().await?;
             let mut writing: FuturesUnordered<_> =
-                some.iter().map(|group| self.write_group(track, group).boxed()).collect();
+                batch.iter().map(|group| self.write_group(track, group).boxed()).collect();
             let mut written = Vec::new();
             while let Some(group) = writing.next().await {
                 written.push(group?);
             }
             drop(writing);
+
             for (no, group, placed) in written {
                 self.placed.extend(placed);
-                self.job.chunks_done += u64::try_from(group.data.len()).unwrap_or(0);
-                self.job.bytes_done +=
-                    group.data.iter().map(|chunk| u64::from(chunk.bytes)).sum::<u64>();
+                self.count_written(track, &group);
                 for part in builder.group_stored(no, group) {
-                    self.put_part(part).await?;
+                    self.put_part(part.bytes).await?;
                 }
             }
-            if self.repairer.since(self.reported_at) >= PROGRESS_INTERVAL {
-                self.report_progress().await?;
-                self.wait_while_paused().await?;
-            }
+
+            self.report_if_due().await?;
         }
+        Ok(())
+    }
+
+    fn count_written(&mut self, track: &Track, group: &StoredGroup) {
+        let bytes = group.data.iter().map(|chunk| u64::from(chunk.bytes)).sum::<u64>();
+        match self.goal {
+            Goal::Scheme(_) => {
+                self.job.chunks_done += u64::try_from(group.data.len()).unwrap_or(0);
+                self.job.bytes_done += bytes;
+            }
+            // That job counts the bytes of originals, which are about those of their sources.
+            Goal::Shrink if is_copied(track) => self.count_pass(bytes),
+            Goal::Shrink => {}
+        }
+    }
+
+    /// Reports the progress from time to time, and follows what an operator has done to the job.
+    pub(super) async fn report_if_due(&mut self) -> Result<(), MigrationError> {
+        if self.repairer.since(self.reported_at) >= PROGRESS_INTERVAL {
+            self.report_progress().await?;
+            self.wait_while_paused().await?;
+        }
+        Ok(())
+    }
+
+    /// Waits for repairs, and until `repair.rate` allows reading this many stored bytes.
+    pub(super) async fn pace_read(&self, bytes: u64) -> Result<(), Failure> {
+        self.wait_for_repairs().await?;
+        self.repairer.acquire_quota(bytes / FOUND_COST_DIVISOR, &self.context).await;
         Ok(())
     }
 
@@ -449,42 +498,47 @@ impl<S: NodeHost> Migration<'_, S> {
         track: &Track,
         group: &GroupData,
     ) -> Result<(u64, StoredGroup, WrittenReplicas), Failure> {
-        let (asset, scheme, name, no) =
-            (self.asset.id, self.pending.scheme, track.name.clone(), group.no);
+        let asset = self.asset.id;
+        let scheme = self.pending.scheme;
+        let name = track.name.clone();
         let gathered = group.clone();
         let encoded =
             self.repairer.host.run_blocking(move || gathered.encode(asset, &name, scheme)).await;
         let (placed, members) = encoded.ok_or_else(encoding_failed)?;
+
         let places = self.layout.nodes_for(&placed.key, placed.width);
+        let terms = PutTerms { log_index: self.context.log_index, frees_space: self.frees_space };
         let write = |(place, node): (usize, NodeId)| {
             let member = placed.member_at(place);
-            self.write_member(node, placed.members[member], members[member].clone()).boxed()
+            self.write_member(node, placed.members[member], members[member].clone(), terms).boxed()
         };
         let written = join_all(places.into_iter().enumerate().map(write)).await;
-        let is_quorum = written.iter().filter(|member| member.is_ok()).count() > written.len() / 2;
-        if !(injected!(VersionCommittedAtQuorum) && is_quorum) {
-            written.into_iter().collect::<Result<(), _>>()?;
-        }
+        written.into_iter().collect::<Result<(), _>>()?;
+
         let locations = placed
             .replica_locations(&self.layout)
             .map(|(node, chunk)| (node, chunk.hash))
             .collect();
         let mut data = placed.members;
         let parity = data.split_off(placed.data_count);
-        Ok((no, StoredGroup { data, parity, misplaced: Vec::new() }, locations))
+        Ok((group.no, StoredGroup { data, parity, misplaced: Vec::new() }, locations))
     }
 
-    /// Writes a chunk; it is durable and verified on the node when this returns `Ok`. Retries while a node restarts.
+    /// Writes a chunk; it is durable and verified on the node when this returns `Ok`. Retries while
+    /// a node restarts.
     async fn write_member(
         &self,
         node: NodeId,
         chunk: ChunkRef,
         bytes: Bytes,
+        terms: PutTerms,
     ) -> Result<(), Failure> {
-        let (host, asset) = (&self.repairer.host, self.asset.id);
+        let host = &self.repairer.host;
+        let asset = self.asset.id;
         if !self.context.node_state(node).is_up() {
             return Err(Failure::new(ErrorCode::Unreachable, format!("{node} is not up")));
         }
+
         let query =
             ChunkQuery { node, asset, log_index: self.context.log_index, verify_data: true };
         let retry_budget = PUT_RETRY_BUDGET.min(Duration::from_millis(self.context.grace_ms));
@@ -496,18 +550,9 @@ impl<S: NodeHost> Migration<'_, S> {
                     .await;
                 return Ok(());
             }
+
             self.repairer.acquire_quota(chunk.bytes.into(), &self.context).await;
-            match host
-                .put_chunk(
-                    node,
-                    asset,
-                    chunk.hash,
-                    bytes.clone(),
-                    self.context.log_index,
-                    PUT_TIMEOUT,
-                )
-                .await
-            {
+            match host.put_chunk(node, asset, chunk.hash, bytes.clone(), terms, PUT_TIMEOUT).await {
                 Ok(()) => break,
                 Err(PutError::Failed(_)) if self.repairer.since(started_at) < retry_budget => {
                     host.sleep(PROGRESS_INTERVAL).await
@@ -521,6 +566,7 @@ impl<S: NodeHost> Migration<'_, S> {
                 }
             }
         }
+
         host.on_event(RepairEvent::Copied {
             purpose: Purpose::Migrate,
             asset,
@@ -531,8 +577,8 @@ impl<S: NodeHost> Migration<'_, S> {
         Ok(())
     }
 
-    /// Waits while repairs are urgent. Gives up when a node of this migration is down: repair may have to move the
-    /// asset, which a pending version prevents.
+    /// Waits while repairs are urgent. Gives up when a node of this migration is down: repair may
+    /// have to move the asset, which a pending version prevents.
     async fn wait_for_repairs(&self) -> Result<(), Failure> {
         while self.repairer.has_urgent_repairs.load(Relaxed) {
             let placement = self.epochs.layouts().first().into_iter().chain([&self.layout]);
@@ -548,30 +594,42 @@ impl<S: NodeHost> Migration<'_, S> {
         Ok(())
     }
 
-    async fn put_part(&self, part: EncodedPart) -> Result<(), MigrationError> {
+    pub(super) async fn put_part(&self, part: Vec<u8>) -> Result<(), MigrationError> {
         let put = Command::PartPut {
             asset: self.asset.id,
             version: self.pending.version,
             ballot: self.ballot,
-            part: part.bytes,
+            part,
         };
         self.repairer.host.propose(put).await?.into_result().map_err(Failure::from)?;
         Ok(())
     }
 
     /// Writes the progress to the log, and reads whether the job is paused.
-    async fn report_progress(&mut self) -> Result<(), MigrationError> {
+    pub(super) async fn report_progress(&mut self) -> Result<(), MigrationError> {
         self.reported_at = self.repairer.host.now();
         let put = Command::JobPut { job: self.job.clone(), term: self.context.term };
         match self.repairer.host.propose(put).await?.into_result() {
-            Ok(Response::Job { id, state }) => (self.job.id, self.job.state) = (id, state),
+            Ok(Response::Job { id, state }) => {
+                self.job.id = id;
+                self.job.state = state;
+            }
             Err(_) if self.job.id != JobId::default() => return Err(MigrationError::JobEnded),
             Ok(_) | Err(_) => {}
         }
         Ok(())
     }
 
-    async fn wait_while_paused(&mut self) -> Result<(), MigrationError> {
+    pub(super) async fn wait_while_paused(&mut self) -> Result<(), MigrationError> {
+        // A pending version keeps its asset from moving and from getting tracks. Shrinking loses
+        // little by starting the asset again, so it does not hold one during a pause.
+        if self.goal == Goal::Shrink {
+            let is_on = is_deriving_on(&self.repairer.host.local_state().view())?;
+            if !is_on || self.job.state == JobState::Paused {
+                return Err(MigrationError::Stopped);
+            }
+        }
+
         while self.job.state == JobState::Paused {
             self.repairer.host.sleep(PROGRESS_INTERVAL).await;
             let job = self.repairer.host.linearizable_state().await?.view().job(self.job.id)?;
@@ -581,7 +639,8 @@ impl<S: NodeHost> Migration<'_, S> {
     }
 }
 
-fn because(what: &str, why: impl fmt::Display) -> String {
+/// The description of a job with the reason for its failure appended.
+pub(super) fn because(what: &str, why: impl fmt::Display) -> String {
     format!("{what}: {why}").chars().take(400).collect()
 }
 

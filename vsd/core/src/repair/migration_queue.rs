@@ -65,10 +65,8 @@ pub(super) struct MigrationInputs<'a> {
 impl MigrationInputs<'_> {
     /// None when the asset has its desired scheme.
     fn desired_scheme(&self, asset: &AssetRecord) -> Result<Option<DesiredScheme>, TableError> {
-        let (views, nodes) = (
-            total_views(self.view, asset.id)?,
-            self.context.current_layout().map_or(0, Layout::width),
-        );
+        let views = total_views(self.view, asset.id)?;
+        let nodes = self.context.current_layout().map_or(0, Layout::width);
         let desired = desired_scheme(asset, views, self.now, &self.policy, nodes);
         Ok(Some(desired).filter(|desired| desired.scheme != asset.scheme))
     }
@@ -79,8 +77,9 @@ impl MigrationInputs<'_> {
 }
 
 impl<S: NodeHost> Repairer<S> {
-    /// The next asset to migrate, those with an open job first: garbage collection deletes what was written for them.
-    /// Aborts pending versions that no leader finishes, and ends jobs without work.
+    /// The next asset to migrate, those with an open job first: garbage collection deletes what was
+    /// written for them. Aborts pending versions that no leader finishes, and ends jobs without
+    /// work.
     pub(super) async fn next_to_migrate(
         &self,
         context: &PassContext,
@@ -90,10 +89,11 @@ impl<S: NodeHost> Repairer<S> {
         let view = state.view();
         let is_open = |job: &JobRecord| job.kind == JobKind::Migrate && !job.state.is_over();
         let open: Vec<_> = view.jobs(None, PAGE_ITEMS_MAX)?.into_iter().filter(is_open).collect();
+
         let is_away =
             context.current_layout().is_some_and(|layout| context.has_unavailable_node(layout));
         if is_away {
-            // these nodes may be the reason for the failures: retry as soon as all are up
+            // These nodes may be the reason for the failures, so retry as soon as all are up.
             memory.failed.clear();
         }
         let is_paused = open.iter().any(|job| job.state == JobState::Paused);
@@ -101,13 +101,16 @@ impl<S: NodeHost> Repairer<S> {
             || context.has_full_node()
             || is_away
             || self.has_urgent_repairs.load(Relaxed);
-        let (policy, now, drop_delay_ms) = (
-            RedundancyPolicy::from_settings(view)?,
-            view.cluster_time()?,
-            view.setting(SettingName::DropDelay)?,
-        );
-        let inputs =
-            MigrationInputs { context, view, policy, now, drop_delay_ms, open, is_blocked };
+        let inputs = MigrationInputs {
+            context,
+            view,
+            policy: RedundancyPolicy::from_settings(view)?,
+            now: view.cluster_time()?,
+            drop_delay_ms: view.setting(SettingName::DropDelay)?,
+            open,
+            is_blocked,
+        };
+
         for id in inputs.open.iter().filter_map(|job| job.asset) {
             let is_due = memory
                 .failed
@@ -120,6 +123,8 @@ impl<S: NodeHost> Repairer<S> {
                 return Ok(next);
             }
         }
+
+        // A scan that begins in the middle starts over once, to see the pages that it skipped.
         let mut has_skipped = memory.page_after.is_some();
         loop {
             let page = asset_page(&self.host, state, memory.page_after).await?;
@@ -133,6 +138,7 @@ impl<S: NodeHost> Repairer<S> {
                 }
                 return Ok(NextMigration::Idle);
             };
+
             for asset in page {
                 let is_due = !memory.failed.contains_key(&asset.id);
                 if let Some(next) =
@@ -151,11 +157,11 @@ impl<S: NodeHost> Repairer<S> {
         inputs: &MigrationInputs<'_>,
         asset: AssetRecord,
         is_due: bool,
-        left: &mut BTreeMap<(AssetId, Version), ClusterTime>,
+        pending_since: &mut BTreeMap<(AssetId, Version), ClusterTime>,
     ) -> Result<Option<NextMigration>, Unavailable> {
         if let Some(pending) = asset.pending {
             let version = pending.version;
-            let since = *left.entry((asset.id, version)).or_insert(inputs.now);
+            let since = *pending_since.entry((asset.id, version)).or_insert(inputs.now);
             let stays = match pending.lease {
                 Some(lease) => inputs.now <= lease.until,
                 None => {
@@ -166,21 +172,24 @@ impl<S: NodeHost> Repairer<S> {
             if stays {
                 return Ok(None);
             }
+
             let abort =
                 Command::VersionAbort { asset: asset.id, version, term: inputs.context.term };
             let aborted = self.host.propose(abort).await?.into_result();
             return Ok(aborted.is_ok().then_some(NextMigration::Rescan));
         }
+
         let is_healthy = asset.is_finished() && !asset.damaged && !asset.has_misplaced_replicas();
         if !is_healthy || !is_due || inputs.is_blocked {
             return Ok(None);
         }
-        let (desired, job) = (inputs.desired_scheme(&asset)?, inputs.job_of(asset.id));
+        let desired = inputs.desired_scheme(&asset)?;
+        let job = inputs.job_of(asset.id);
         Ok(desired.map(|desired| NextMigration::Migrate(Box::new(asset), desired, job)))
     }
 
-    /// Whether a pending version may stay until it can go on: it has the desired scheme and the current layout, and
-    /// neither a newer layout nor a repair waits for it.
+    /// Whether a pending version may stay until it can go on: it has the desired scheme and the
+    /// current layout, and neither a newer layout nor a repair waits for it.
     fn can_stay_pending(
         &self,
         inputs: &MigrationInputs<'_>,
@@ -211,6 +220,7 @@ impl<S: NodeHost> Repairer<S> {
             if asset.as_ref().is_some_and(|asset| asset.track_lease().is_some()) {
                 continue;
             }
+
             let (state, line) = if asset.is_some_and(|asset| asset.damaged) {
                 (JobState::Failed, "the asset is damaged, so its scheme was not changed")
             } else {

@@ -1,12 +1,13 @@
-//! Plans the repair of one group, which is a replicated chunk or a stripe: compares the desired replicas with what
-//! nodes report.
+//! Plans the repair of one group, which is a replicated chunk or a stripe: compares the desired
+//! replicas with what nodes report.
 //!
 //! Invariants:
-//! - Members are written only to locations that a layout computes, those of the target layout. A silent location is
-//!   waited for until a newer layout replaces it. An asset that cannot move to that newer layout yet, because the
-//!   layout has too few nodes or the asset is being written, gets members in its locations while something is waited
-//!   for.
-//! - A readable group is never reported missing, and a group that lacks a replica is never reported healthy.
+//! - Members are written only to locations that a layout computes, those of the target layout. A
+//!   silent location is waited for until a newer layout replaces it. An asset that cannot move to
+//!   that newer layout yet, because the layout has too few nodes or the asset is being written,
+//!   gets members in its locations while something is waited for.
+//! - A readable group is never reported missing, and a group with a missing replica is never
+//!   reported healthy.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,6 @@ use vs_core::{
     group::ChunkGroup,
     hash::ChunkHash,
     id::NodeId,
-    injected,
     layout::{DesiredState, Layout, Scheme},
     manifest::{ChunkRef, MisplacedReplica},
     state::{NodeState, ReplicaState},
@@ -62,7 +62,7 @@ impl RepairPlan {
 fn usable_width(scheme: Scheme, layout: &Layout, stays: impl Fn(NodeId) -> bool) -> usize {
     let mut counted: Vec<u16> = Vec::new();
     for &at in layout.slots().iter().flatten() {
-        // the first slots list enough nodes, unless some leave
+        // The first slots list enough nodes, unless some leave.
         if counted.len() >= scheme.width() {
             break;
         }
@@ -73,34 +73,51 @@ fn usable_width(scheme: Scheme, layout: &Layout, stays: impl Fn(NodeId) -> bool)
     counted.len()
 }
 
-/// The layout that an asset should use: the newest one with nodes for as many members as its current one. Nodes that
-/// are removed or being removed do not count in the current one; draining nodes do, so data that fits nowhere else
-/// stays. The target must fit enough members for a read: an asset on too few nodes waits until its scheme changes.
+/// The layout that an asset should use: the newest one with nodes for as many members as its
+/// current one. Nodes that are removed or being removed do not count in the current one; draining
+/// nodes do, so data that fits nowhere else stays. The target must fit enough members for a read:
+/// an asset on too few nodes waits until its scheme changes.
 #[must_use]
 pub fn target_layout(
     scheme: Scheme,
     layouts: &[Layout],
     state_of: impl Fn(NodeId) -> NodeState,
 ) -> Option<&Layout> {
-    let (since, newest) = (layouts.first()?, layouts.last()?);
+    let since = layouts.first()?;
+    let newest = layouts.last()?;
+
     let is_leaving = |id| {
         newest.nodes.iter().any(|node| node.id == id && node.desired_state == DesiredState::Out)
     };
     let needed =
         usable_width(scheme, since, |id| state_of(id) != NodeState::Out && !is_leaving(id))
             .max(scheme.data_count());
+
     let has_room = |layout: &&Layout| {
         usable_width(scheme, layout, |id| state_of(id) != NodeState::Out) >= needed
     };
     layouts.iter().rev().find(has_room).or(Some(since))
 }
 
+/// What the intact replicas on nodes that are up amount to.
 struct ReachableReplicas {
     is_readable: bool,
-    /// No location lacks its member.
+    /// There is a replica for every location.
     is_whole: bool,
     /// Locations that have their member.
     copies: usize,
+}
+
+impl ReachableReplicas {
+    fn health(&self) -> GroupHealth {
+        if !self.is_readable {
+            GroupHealth::Missing
+        } else if self.is_whole {
+            GroupHealth::Healthy
+        } else {
+            GroupHealth::Degraded
+        }
+    }
 }
 
 /// A group with its current and target layouts.
@@ -133,6 +150,8 @@ impl GroupPlacement<'_> {
         self.misplaced.iter().filter_map(|misplaced| Some((misplaced.handoff?, misplaced.chunk)))
     }
 
+    /// The health of the group and the writes that it needs, given the state of each node and what
+    /// it reports of each chunk.
     pub fn plan_repair(
         &self,
         state_of: impl Fn(NodeId) -> NodeState,
@@ -143,15 +162,12 @@ impl GroupPlacement<'_> {
         };
         let reach = self.reachable_replicas(&good);
         let mut plan = RepairPlan {
-            health: match () {
-                () if !reach.is_readable => GroupHealth::Missing,
-                () if reach.is_whole => GroupHealth::Healthy,
-                () => GroupHealth::Degraded,
-            },
+            health: reach.health(),
             losses_tolerated: reach.copies.saturating_sub(self.group.data_count),
             writes: Vec::new(),
             waiting_for: Vec::new(),
         };
+
         for (place, (node, chunk)) in self.group.replica_locations(self.target).enumerate() {
             match held(node, &chunk.hash) {
                 _ if !state_of(node).is_up() => plan.waiting_for.push(node),
@@ -162,16 +178,20 @@ impl GroupPlacement<'_> {
                 ReplicaState::Unknown => plan.waiting_for.push(node),
             }
         }
-        if let Some(fallback) =
-            self.fallback_layout.filter(|_| !plan.waiting_for.is_empty() && !reach.is_whole)
+
+        // While a location is waited for and replicas are missing, the newest layout's locations
+        // get members too.
+        if let Some(fallback) = self.fallback_layout
+            && !plan.waiting_for.is_empty()
+            && !reach.is_whole
         {
-            let lacks = |node, chunk: &ChunkHash| {
+            let is_missing = |node, chunk: &ChunkHash| {
                 state_of(node).is_up()
                     && matches!(held(node, chunk), ReplicaState::Missing | ReplicaState::Damaged)
             };
             for (place, (node, chunk)) in self.group.replica_locations(fallback).enumerate() {
                 let write = (node, self.group.member_at(place));
-                if lacks(node, &chunk.hash) && !plan.writes.contains(&write) {
+                if is_missing(node, &chunk.hash) && !plan.writes.contains(&write) {
                     plan.writes.push(write);
                 }
             }
@@ -188,20 +208,23 @@ impl GroupPlacement<'_> {
         let is_stored = |member: &&ChunkRef| {
             up.iter().any(|node| held(*node, &member.hash) == ReplicaState::Stored)
         };
-        let mut report = self
-            .group
-            .members
-            .iter()
-            .flat_map(|member| up.iter().map(|node| held(*node, &member.hash)));
-        match self.group.members.iter().filter(is_stored).count() {
-            members if members >= self.group.data_count => Recoverability::Yes,
-            _ if report.any(|held| held == ReplicaState::Unknown) => Recoverability::Unknown,
-            _ => Recoverability::Lost,
+        if self.group.members.iter().filter(is_stored).count() >= self.group.data_count {
+            return Recoverability::Yes;
+        }
+
+        let is_unknown = |member: &ChunkRef| {
+            up.iter().any(|node| held(*node, &member.hash) == ReplicaState::Unknown)
+        };
+        if self.group.members.iter().any(is_unknown) {
+            Recoverability::Unknown
+        } else {
+            Recoverability::Lost
         }
     }
 
-    /// The reachable replicas. A chunk counts once for each node that has it, because it may be the member of several
-    /// locations: all members of a replicated group are the same chunk, and so are those of a stripe of one chunk.
+    /// The reachable replicas. A chunk counts once for each node that has it, because it may be the
+    /// member of several locations: all members of a replicated group are the same chunk, and so
+    /// are those of a stripe of one chunk.
     fn reachable_replicas(&self, good: &impl Fn(NodeId, &ChunkHash) -> bool) -> ReachableReplicas {
         let reachable: Vec<_> = self
             .replicas_to_query()
@@ -210,10 +233,12 @@ impl GroupPlacement<'_> {
             .collect();
         let holders =
             |chunk: &ChunkHash| reachable.iter().filter(|(_, other)| other == chunk).count();
+
         let mut places: BTreeMap<ChunkHash, usize> = BTreeMap::new();
-        self.group
-            .replica_locations(self.placed_layout)
-            .for_each(|(_, chunk)| *places.entry(chunk.hash).or_default() += 1);
+        for (_, chunk) in self.group.replica_locations(self.placed_layout) {
+            *places.entry(chunk.hash).or_default() += 1;
+        }
+
         let members = self.group.members.iter().filter(|member| holders(&member.hash) > 0).count();
         ReachableReplicas {
             is_readable: members >= self.group.data_count,
@@ -222,9 +247,9 @@ impl GroupPlacement<'_> {
         }
     }
 
-    /// The replicas to verify before the asset counts as placed by the target layout: those that are new there, were
-    /// missing or are on handoff nodes. All of them when there are fewer locations than before, because the others are
-    /// deleted.
+    /// The replicas to verify before the asset counts as placed by the target layout: those that
+    /// are new there, were missing or are on handoff nodes. All of them when there are fewer
+    /// locations than before, because the others are deleted.
     #[must_use]
     pub fn replicas_to_verify(&self) -> Vec<(NodeId, ChunkHash)> {
         let since: Vec<_> = self.group.replica_locations(self.placed_layout).collect();
@@ -235,8 +260,9 @@ impl GroupPlacement<'_> {
                 .any(|misplaced| (misplaced.chunk, misplaced.location) == (*chunk, node)),
             _ => true,
         };
+
         let placed: Vec<_> = self.group.replica_locations(self.target).collect();
-        let is_fewer = placed.len() < since.len() && !injected!(ShrunkLayoutNotRead);
+        let is_fewer = placed.len() < since.len();
         let placed = placed.into_iter().enumerate();
         placed
             .filter(|(place, (node, chunk))| is_fewer || differs(*place, *node, &chunk.hash))
@@ -446,8 +472,8 @@ mod tests {
     }
 
     proptest! {
-        /// By definition: every planned write is missing on a node that is up, after the writes every location that is
-        /// up has its member, and the health is what a reader would find.
+        /// By definition: every planned write is missing on a node that is up, after the writes
+        /// every location that is up has its member, and the health is what a reader would find.
         #[test]
         fn repair_plan_matches_what_nodes_report(
             // replicas, a stripe of three, and a stripe of one chunk whose parity is the same chunk

@@ -1,11 +1,11 @@
-//! The priority of copy tasks: which ones a full queue keeps, in which order they run, and when failed ones are
-//! retried.
+//! The priority of copy tasks: which ones a full queue keeps, in which order they run, and when
+//! failed ones are retried.
 //!
 //! Invariants:
-//! - Moves wait for repairs. A queue with a move in it has all repairs that have not failed recently, and a repair that
-//!   fails is retried before the moves are done.
-//! - Failed tasks block nothing and are not forgotten: they have a share of every queue, and count as new again after a
-//!   pause that grows with every failure.
+//! - Moves wait for repairs. A queue with a move in it has all repairs that have not failed
+//!   recently, and a repair that fails is retried before the moves are done.
+//! - Failed tasks block nothing and are not forgotten: they have a share of every queue, and count
+//!   as new again after a pause that grows with every failure.
 //! - Tasks whose group cannot be read now have a limited share.
 
 #[cfg(test)]
@@ -25,14 +25,15 @@ const RETRY_AFTER_MIN: Duration = Duration::from_secs(60);
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
 /// Failures in memory; with more of them all tasks count as new.
 const FAILED_TASKS_MAX: usize = 100_000;
-/// Bounds of a [`TaskLimit`]. A task takes some 400 bytes, and a survey holds up to three times the limit.
+/// Bounds of a [`TaskLimit`]. A task takes some 400 bytes, and a survey holds up to three times the
+/// limit.
 const TASKS_MIN: usize = 4_096;
 const TASKS_MAX: usize = 65_536;
 /// The tasks of a pass should take this many times as long as its survey.
 const WORK_PER_SURVEY: u128 = 4;
 
-/// How many tasks a pass keeps; the next one finds the others. A short list retries failed repairs sooner, and a long
-/// one keeps a large library from being surveyed for longer than it is repaired.
+/// How many tasks a pass keeps; the next one finds the others. A short list retries failed repairs
+/// sooner, and a long one keeps a large library from being surveyed for longer than it is repaired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct TaskLimit(usize);
 
@@ -55,6 +56,7 @@ impl TaskLimit {
     }
 }
 
+/// How urgent a task is, the most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TaskClass {
     Repair,
@@ -92,17 +94,21 @@ impl TaskPriority {
     }
 }
 
-/// Sorts the tasks and keeps `max` of them; returns the others. Called now and then while tasks come in, it keeps the
-/// same ones.
+/// Sorts the tasks and keeps `max` of them; returns the others. Calling it repeatedly while tasks
+/// come in keeps the same tasks as calling it once at the end.
 pub fn keep_most_urgent<T>(
     tasks: &mut Vec<T>,
     max: usize,
     rank: impl Fn(&T) -> TaskPriority,
 ) -> Vec<T> {
     tasks.sort_by_cached_key(&rank);
+
     let mut have = [0; KINDS];
-    tasks.iter().for_each(|task| have[rank(task).kind()] += 1);
+    for task in tasks.iter() {
+        have[rank(task).kind()] += 1;
+    }
     let mut keep = shares(have, max);
+
     let (kept, dropped) = tasks.drain(..).partition(|task| {
         let left = &mut keep[rank(task).kind()];
         let is_kept = *left > 0;
@@ -113,10 +119,13 @@ pub fn keep_most_urgent<T>(
     dropped
 }
 
+/// How many tasks of each kind a queue of `max` tasks keeps.
 fn shares(have: [usize; KINDS], max: usize) -> [usize; KINDS] {
     let mut keep = [0; KINDS];
     let mut left = max;
-    // moves last: they get nothing while a repair would have to be dropped
+
+    // Each kind first gets its reserved share, and then what is left. Moves are the last to get
+    // their share: they get nothing while a repair would have to be dropped.
     let reserved = [(REPAIR_RETRY, max / 4), (LOST, max / 8), (REPAIR, max), (MOVE, max / 8)];
     let rest = (0..KINDS).map(|kind| (kind, max));
     for (kind, share) in reserved.into_iter().chain(rest) {
@@ -127,7 +136,7 @@ fn shares(have: [usize; KINDS], max: usize) -> [usize; KINDS] {
     keep
 }
 
-/// Tasks that failed when they were last tried. Time has any origin.
+/// Tasks that failed when they were last tried, by their name `N`. Times may have any origin.
 #[derive(Clone, Debug)]
 pub struct RetryTracker<N> {
     failed: HashMap<N, FailedTask>,
@@ -154,35 +163,43 @@ impl<N: Copy + Eq + Hash> RetryTracker<N> {
     pub fn begin_pass(&mut self, now: Duration) -> HashSet<N> {
         let last_began = std::mem::replace(&mut self.pass_began, now);
         self.repair_waits_since = None;
+
         let ago = |failed: &FailedTask| now.saturating_sub(failed.at);
         self.failed
             .retain(|_, failed| failed.at >= last_began || ago(failed) < 2 * RETRY_AFTER_MAX);
+
         let is_recent =
             |failed: &FailedTask| failed.at >= last_began || ago(failed) < failed.backoff;
         self.failed.iter().filter(|(_, failed)| is_recent(failed)).map(|(name, _)| *name).collect()
     }
 
+    /// Marks a task as failed, for twice as long as the last time, up to a limit.
     pub fn record_failure(&mut self, name: N, class: TaskClass, now: Duration) {
         if self.failed.len() >= FAILED_TASKS_MAX {
             self.failed.clear();
         }
+
         let again_after =
             self.failed.get(&name).map_or(RETRY_AFTER_MIN, |failed| failed.backoff * 2);
         self.failed.insert(name, FailedTask { at: now, backoff: again_after.min(RETRY_AFTER_MAX) });
+
         if class == TaskClass::Repair {
             self.repair_waits_since.get_or_insert(now);
         }
     }
 
+    /// Forgets the failures of a task.
     pub fn record_success(&mut self, name: &N) {
         self.failed.remove(name);
     }
 
+    /// Forgets all failures.
     pub fn clear(&mut self) {
         self.failed.clear();
     }
 
-    /// Whether a failed repair should be retried before more moves. Moves get at least as much time as a survey takes.
+    /// Whether a failed repair should be retried before more moves. Moves get at least as much time
+    /// as a survey takes.
     #[must_use]
     pub fn is_repair_retry_due(&self, now: Duration, survey_time: Duration) -> bool {
         let waits = self.repair_waits_since.map(|since| now.saturating_sub(since));

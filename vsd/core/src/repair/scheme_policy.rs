@@ -1,9 +1,11 @@
-//! The desired redundancy scheme of an asset: what its owner chose, or else what its age and views suggest.
+//! The desired redundancy scheme of an asset: what its owner chose, or else what its age and views
+//! suggest.
 //!
 //! Invariants:
-//! - Between the two view limits an asset keeps its scheme, so that it does not change back and forth.
-//! - An asset becomes erasure coded only when there is a node for each member of a stripe. It stays so when nodes
-//!   leave: full replicas would need twice the space.
+//! - Between the two view limits an asset keeps its scheme, so that it does not change back and
+//!   forth.
+//! - An asset becomes erasure coded only when there is a node for each member of a stripe. It stays
+//!   so when nodes leave: full replicas would need twice the space.
 
 use std::fmt;
 
@@ -15,14 +17,20 @@ use crate::meta::{
     view::View,
 };
 
+/// The settings that decide between replicas and erasure coding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RedundancyPolicy {
+    /// An erasure coded asset with more views than this becomes hot.
     pub hot_views: u64,
+    /// A replicated asset with at most this many views becomes cold.
     pub cold_views: u64,
+    /// A younger asset is always hot.
     pub min_age_ms: u64,
 }
 
 impl RedundancyPolicy {
+    /// Reads the policy from the cluster's settings.
+    ///
     /// # Errors
     /// When the tables cannot be read.
     pub fn from_settings(view: View<'_>) -> Result<Self, TableError> {
@@ -34,6 +42,7 @@ impl RedundancyPolicy {
     }
 }
 
+/// How much an asset is in demand, and so which scheme suits it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Temperature {
     /// Full replicas: fast to read.
@@ -42,6 +51,7 @@ pub enum Temperature {
     Cold,
 }
 
+/// Why an asset should have a scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SchemeReason {
     Requested,
@@ -81,6 +91,7 @@ impl fmt::Display for ErasureDeferral {
     }
 }
 
+/// The scheme that an asset should have, and why.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DesiredScheme {
     pub scheme: Scheme,
@@ -99,9 +110,8 @@ pub struct SchemeFacts {
 }
 
 impl From<&AssetRecord> for SchemeFacts {
-    fn from(
-        &AssetRecord { scheme, redundancy, created_at, no_migration_until, .. }: &AssetRecord,
-    ) -> Self {
+    fn from(asset: &AssetRecord) -> Self {
+        let &AssetRecord { scheme, redundancy, created_at, no_migration_until, .. } = asset;
         Self { scheme, redundancy, created_at, no_migration_until }
     }
 }
@@ -115,6 +125,7 @@ pub fn total_views(view: View<'_>, asset: AssetId) -> Result<u64, TableError> {
     Ok(videos.iter().fold(0, |views: u64, video| views.saturating_add(video.views)))
 }
 
+/// Whether an asset is hot or cold, by its age and its views.
 #[must_use]
 pub fn temperature(
     asset: impl Into<SchemeFacts>,
@@ -126,13 +137,15 @@ pub fn temperature(
     if asset.created_at.plus_ms(policy.min_age_ms) > now {
         return (Temperature::Hot, SchemeReason::New);
     }
-    // limits in the wrong order count as one
+
+    // If the cold limit is above the hot one, the hot limit counts for both.
     let limit = if asset.scheme.is_erasure_coded() {
         policy.hot_views
     } else {
         policy.cold_views.min(policy.hot_views)
     };
-    (if views > limit { Temperature::Hot } else { Temperature::Cold }, SchemeReason::Views(views))
+    let temperature = if views > limit { Temperature::Hot } else { Temperature::Cold };
+    (temperature, SchemeReason::Views(views))
 }
 
 /// The scheme of an asset with so many views, on a layout of so many nodes.
@@ -152,6 +165,7 @@ pub fn desired_scheme(
             deferred: None,
         };
     }
+
     let (scheme, why) = match asset.redundancy {
         Redundancy::Replicate(copies) => (Scheme::Replicate(copies), SchemeReason::Requested),
         Redundancy::Erasure => (Scheme::ERASURE_CODED, SchemeReason::Requested),
@@ -163,6 +177,8 @@ pub fn desired_scheme(
     if !scheme.is_erasure_coded() || layout_nodes >= scheme.width() {
         return DesiredScheme { scheme, reason: why, deferred: None };
     }
+
+    // The layout is too small for a stripe. Existing stripes stay, and new ones are deferred.
     if asset.scheme.is_erasure_coded() {
         return DesiredScheme { scheme: asset.scheme, reason: why, deferred: None };
     }

@@ -1,11 +1,8 @@
 //! The progress of repair and moves, the actions of operators, and the limit on their write rate.
 
-use std::{
-    sync::{Mutex, PoisonError},
-    time::Duration,
-};
+use std::{sync::Mutex, time::Duration};
 
-use vs_core::id::JobId;
+use vs_core::{id::JobId, sync::lock};
 
 use crate::{
     cluster::{io::NodeHost, view::FullNodeReport},
@@ -28,6 +25,8 @@ impl Default for WriteThrottle {
 }
 
 impl WriteThrottle {
+    /// Waits until `bytes` may be written. The rate is read again while it waits, so that a new
+    /// setting takes effect.
     pub(crate) async fn acquire(
         &self,
         host: &impl NodeHost,
@@ -37,7 +36,7 @@ impl WriteThrottle {
         loop {
             let bytes_per_s = bytes_per_s();
             let wait = {
-                let mut pace = self.pace.lock().unwrap_or_else(PoisonError::into_inner);
+                let mut pace = lock(&self.pace);
                 let now = host.now();
                 pace.set_rate(now, bytes_per_s);
                 let wait = pace.time_to_ready(now);
@@ -51,6 +50,7 @@ impl WriteThrottle {
     }
 }
 
+/// What repair or rebalancing is doing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum WorkState {
     #[default]
@@ -62,6 +62,7 @@ pub enum WorkState {
 }
 
 impl WorkState {
+    /// The name that operators see.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -73,6 +74,7 @@ impl WorkState {
     }
 }
 
+/// The progress of either repair or moves.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct JobProgress {
     pub state: WorkState,
@@ -88,6 +90,7 @@ pub struct JobProgress {
     pub wait_reasons: Vec<String>,
 }
 
+/// The leader's view of repair, moves and the health of chunks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RepairStatus {
     pub repair: JobProgress,
@@ -103,6 +106,7 @@ pub struct RepairStatus {
     pub last_pass_at_ms: Option<u64>,
 }
 
+/// What an operator can tell the repair loop to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OperatorAction {
     /// Start a survey now. Ends a pause, and for moves a stop.
@@ -113,6 +117,7 @@ pub enum OperatorAction {
     StopMoves,
 }
 
+/// The work that an [`OperatorAction`] applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ActionTarget {
     Repair,

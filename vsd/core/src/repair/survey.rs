@@ -1,7 +1,7 @@
 //! One pass over all assets: which replicas are missing or in the wrong place.
 //!
-//! Queries each node for the chunks that it should have, part by part; [`plan`] evaluates the responses. Nodes respond
-//! from their index, and the task limit bounds memory.
+//! Queries each node for the chunks that it should have, part by part; [`plan`] evaluates the
+//! responses. Nodes respond from their index, and the task limit bounds memory.
 
 use std::{
     collections::{BTreeMap, HashSet},
@@ -9,9 +9,9 @@ use std::{
 };
 
 use vs_core::{
+    error::{ErrorCode, Failure},
     hash::{ChunkHash, Hash},
     id::{AssetId, Epoch, NodeId},
-    injected,
     limit::PAGE_ITEMS_MAX,
     manifest::Part,
 };
@@ -23,7 +23,7 @@ use super::{
     task::{CopyTask, TaskKind},
 };
 use crate::{
-    cluster::io::{MetaState, NodeHost},
+    cluster::io::{BackgroundWork, MetaState, NodeHost},
     meta::{
         kv::TableError,
         table::assets::{AssetRecord, AssetState},
@@ -31,10 +31,12 @@ use crate::{
     },
 };
 
+/// How long a scan pauses after a full page of assets.
 const PAGE_PAUSE: Duration = Duration::from_millis(1);
 /// Disks whose usage differs by less count as equally full.
 const FULLNESS_STEP: u64 = 5;
 
+/// A number of chunks, and their total size.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Amount {
     pub(crate) chunks: u64,
@@ -46,26 +48,33 @@ impl Amount {
         self.chunks == 0
     }
 
+    /// Adds another amount to this one.
     pub(crate) fn join(&mut self, other: Self) {
         self.chunks += other.chunks;
         self.bytes += other.bytes;
     }
 
+    /// Counts one more chunk.
     fn add(&mut self, bytes: u64) {
         self.chunks += 1;
         self.bytes += bytes;
     }
 }
 
+/// What the survey has found in the groups of one asset so far.
 struct AssetFindings {
+    /// Every location of the target layout has its member.
     settled: bool,
+    /// Every group can be read.
     readable: bool,
+    /// Some group cannot be restored from any node.
     is_lost: bool,
     /// The asset can be committed once its tasks are done.
     can_finish: bool,
     tasks: Vec<CopyTask>,
 }
 
+/// The result of a survey: the health of all chunks, and the work to do.
 #[derive(Debug, Default)]
 pub(crate) struct Survey {
     /// Data chunks by the health of their group.
@@ -80,6 +89,7 @@ pub(crate) struct Survey {
     pub(crate) waiting_for_node: BTreeMap<NodeId, u64>,
     /// Members that wait for disk space.
     pub(crate) waiting_for_space: BTreeMap<NodeId, Amount>,
+    /// Bytes that the newest layout places on each node.
     pub(crate) placed_bytes: BTreeMap<NodeId, u64>,
     /// Assets that can be committed once their tasks are done, with the epoch of the layout.
     pub(crate) placeable_after_tasks: BTreeMap<AssetId, Epoch>,
@@ -123,8 +133,7 @@ impl<'a> AssetPlacement<'a> {
 
     /// Whether its version is complete, so that it can move to a newer layout.
     fn is_placeable(&self) -> bool {
-        let is_pending = self.asset.pending.is_some() && !injected!(PlacedWhilePending);
-        self.asset.is_finished() && !is_pending
+        self.asset.is_finished() && self.asset.pending.is_none()
     }
 
     /// The index of the [target layout](plan::target_layout) among its layouts.
@@ -138,8 +147,8 @@ impl<'a> AssetPlacement<'a> {
     }
 }
 
-/// The next assets of a scan. It pauses at each full page: scans, copies and the actions of operators share one task,
-/// which cannot be stopped either while it runs.
+/// The next assets of a scan. It pauses after each full page, because scans, copies and the actions
+/// of operators share one async task: until it yields, nothing else runs and it cannot be stopped.
 pub(crate) async fn asset_page<S: NodeHost>(
     host: &S,
     state: &S::State,
@@ -162,18 +171,32 @@ pub(crate) fn part_ids(asset: &AssetRecord) -> impl Iterator<Item = (usize, u32)
 }
 
 /// A part of the current version; none when the asset has changed meanwhile.
+///
+/// A part that cannot be decoded is reported to the host and is none as well. An error would end
+/// the whole pass, and so keep all other assets from being repaired.
 pub(crate) fn load_part(
+    host: &impl NodeHost,
     state: &impl MetaState,
     asset: &AssetRecord,
     (track, no): (usize, u32),
 ) -> Result<Option<Part>, TableError> {
     let Some(track) = asset.tracks.get(track) else { return Ok(None) };
     let bytes = state.view().part(asset.id, asset.version, track.ballot, &track.name, no)?;
-    Ok(bytes.and_then(|bytes| Part::decode(&bytes).ok()))
+    let Some(bytes) = bytes else { return Ok(None) };
+
+    match Part::decode(&bytes) {
+        Ok(part) => Ok(Some(part)),
+        Err(error) => {
+            let what = format!("part {no} of track {} of {} is damaged", track.name, asset.id);
+            let failure = Failure::new(ErrorCode::Integrity, what).because(error);
+            BackgroundWork::ReadParts.report(host, failure);
+            Ok(None)
+        }
+    }
 }
 
-/// Asks all nodes for groups that cannot be read from their locations, unless a silent node may still return with them.
-/// A group that is found counts as degraded. Returns whether any is lost.
+/// Asks all nodes for groups that cannot be read from their locations, unless a silent node may
+/// still return with them. A group that is found counts as degraded. Returns whether any is lost.
 async fn search_all_nodes(
     host: &impl NodeHost,
     context: &PassContext,
@@ -187,6 +210,7 @@ async fn search_all_nodes(
     if missing.is_empty() || context.awaits_node() {
         return false;
     }
+
     let up = context.nodes_up();
     let mut desired = Vec::new();
     for (placement, _) in &missing {
@@ -195,6 +219,7 @@ async fn search_all_nodes(
         }
     }
     let report = context.query_chunks(host, asset, desired, false).await;
+
     let mut is_lost = false;
     for (placement, plan) in missing {
         let held = |node, chunk: &ChunkHash| report.status(node, chunk);
@@ -245,6 +270,7 @@ impl Survey {
                 }
             }
         }
+
         survey.keep_most_urgent();
         survey.made_at_ms = host.wall_ms();
         Ok(survey)
@@ -267,10 +293,13 @@ impl Survey {
             can_finish: true,
             tasks: Vec::new(),
         };
-        // a newer layout that is no target yet still has better locations than a node that is gone
+
+        // A newer layout that is not the target yet still has better locations than a node that is
+        // gone.
         let fallback = layouts.last().filter(|_| to + 1 < layouts.len());
+
         for name in part_ids(asset) {
-            let Some(part) = load_part(state, asset, name)? else { return Ok(()) };
+            let Some(part) = load_part(host, state, asset, name)? else { return Ok(()) };
             let groups: Vec<_> = part.groups(asset.id, asset.scheme).collect();
             let misplaced: Vec<_> =
                 groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
@@ -283,6 +312,7 @@ impl Survey {
                     misplaced,
                 });
             let placements: Vec<_> = placements.collect();
+
             let queries = placements.iter().flat_map(GroupPlacement::replicas_to_query);
             let report = context.query_chunks(host, asset.id, queries, false).await;
             let plan_group = |placement: &GroupPlacement<'_>| {
@@ -294,25 +324,42 @@ impl Survey {
             let mut plans: Vec<_> = placements.iter().map(plan_group).collect();
             seen.is_lost |=
                 search_all_nodes(host, context, asset.id, &placements, &mut plans).await;
-            let newest = layouts.last().into_iter();
-            for (node, chunk) in newest
-                .flat_map(|newest| groups.iter().flat_map(|group| group.replica_locations(newest)))
-            {
-                *self.placed_bytes.entry(node).or_default() += u64::from(chunk.bytes);
+
+            if let Some(newest) = layouts.last() {
+                for (node, chunk) in groups.iter().flat_map(|group| group.replica_locations(newest))
+                {
+                    *self.placed_bytes.entry(node).or_default() += u64::from(chunk.bytes);
+                }
             }
             for (placement, plan) in placements.into_iter().zip(plans) {
                 self.add_finding(context, subject, placement, plan, &mut seen);
             }
         }
+
+        self.add_asset(context, subject, to, seen);
+        Ok(())
+    }
+
+    /// Records what an asset needs, after all its groups were inspected. `to` is the index of its
+    /// target layout.
+    fn add_asset(
+        &mut self,
+        context: &PassContext,
+        subject: &AssetPlacement<'_>,
+        to: usize,
+        seen: AssetFindings,
+    ) {
+        let asset = subject.asset;
+        let layouts = subject.epochs.layouts();
         let AssetFindings { settled, readable, is_lost, can_finish, tasks } = seen;
+
         let needs_commit = subject.is_placeable() && (to > 0 || asset.has_misplaced_replicas());
-        let skips_copy = needs_commit && injected!(OldDroppedBeforeNewVerified);
-        let (settled, tasks) = if skips_copy { (true, Vec::new()) } else { (settled, tasks) };
         if settled && needs_commit {
             self.ready_to_place.push((asset.id, layouts[to].epoch));
         } else if can_finish && needs_commit {
             self.placeable_after_tasks.insert(asset.id, layouts[to].epoch);
         }
+
         if to + 1 < layouts.len() && subject.is_placeable() {
             self.short_of_nodes += 1;
         }
@@ -322,10 +369,14 @@ impl Survey {
         if is_lost && !asset.damaged {
             self.lost.push(asset.id);
         }
+
+        // All tasks of an asset get the same fullness, so that its moves stay together in the
+        // queue.
         let targets = tasks.iter().flat_map(|task| &task.writes);
         let fullness = targets.map(|(node, _)| context.used_percent(*node)).max().unwrap_or(0);
-        tasks.into_iter().for_each(|task| self.push_task(CopyTask { fullness, ..task }));
-        Ok(())
+        for task in tasks {
+            self.push_task(CopyTask { fullness, ..task });
+        }
     }
 
     /// Counts a group, and adds a task for what can be written now.
@@ -344,15 +395,18 @@ impl Survey {
             GroupHealth::Missing => &mut self.missing,
         };
         *counted += u64::try_from(group.data_count).unwrap_or(0);
+
         seen.settled &= plan.is_complete();
         seen.readable &= plan.health != GroupHealth::Missing;
         seen.can_finish &= plan.waiting_for.is_empty();
-        plan.waiting_for
-            .iter()
-            .for_each(|node| *self.waiting_for_node.entry(*node).or_default() += 1);
+        for node in &plan.waiting_for {
+            *self.waiting_for_node.entry(*node).or_default() += 1;
+        }
+
         if plan.writes.is_empty() {
             return;
         }
+
         let leaving = group
             .replica_locations(placement.placed_layout)
             .map(|(node, _)| node)
@@ -361,13 +415,19 @@ impl Survey {
             GroupHealth::Healthy => leaving.map_or(TaskKind::Move, TaskKind::Drain),
             GroupHealth::Degraded | GroupHealth::Missing => TaskKind::Repair,
         };
+
         if work != TaskKind::Repair && !context.may_move_to(placement.target.epoch) {
             self.stopped_moves += u64::try_from(plan.writes.len()).unwrap_or(0);
             seen.can_finish = false;
             return;
         }
+
         let left = self.remaining.entry(work).or_default();
-        plan.writes.iter().for_each(|(_, member)| left.add(group.members[*member].bytes.into()));
+        for (_, member) in &plan.writes {
+            left.add(group.members[*member].bytes.into());
+        }
+
+        // Writes to full nodes count as remaining work, but get no task.
         let (full, writes): (Vec<_>, Vec<_>) =
             plan.writes.drain(..).partition(|(node, _)| context.is_full(*node));
         for (node, member) in &full {
@@ -376,7 +436,8 @@ impl Survey {
                 .or_default()
                 .add(group.members[*member].bytes.into());
         }
-        // a long asset has more tasks than are kept, and is not complete after them
+
+        // A long asset may have more tasks than are kept, and is then not complete after them.
         let fits = seen.tasks.len() < self.task_limit.get();
         seen.can_finish &= full.is_empty() && fits;
         if !writes.is_empty() && fits {
@@ -394,6 +455,11 @@ impl Survey {
         }
     }
 
+    /// Whether members wait for a node or for disk space.
+    pub(crate) fn has_waiting_work(&self) -> bool {
+        !self.waiting_for_node.is_empty() || !self.waiting_for_space.is_empty()
+    }
+
     /// Whether there is a repair that has not failed recently.
     pub(crate) fn is_urgent(&self) -> bool {
         self.tasks.iter().any(|task| {
@@ -408,8 +474,8 @@ impl Survey {
         }
     }
 
-    /// Repairs come before moves. Repairs that tolerate the fewest losses come first. Moves to the emptiest disks come
-    /// first, which frees space on the fuller ones.
+    /// Repairs come before moves. Repairs that tolerate the fewest losses come first. Moves to the
+    /// emptiest disks come first, which frees space on the fuller ones.
     fn keep_most_urgent(&mut self) {
         let failed = &self.recently_failed;
         let rank = |task: &CopyTask| {
@@ -427,6 +493,8 @@ impl Survey {
                 asset: task.asset,
             }
         };
+
+        // An asset that loses a task here will not be complete after this pass.
         for task in keep_most_urgent(&mut self.tasks, self.task_limit.get(), rank) {
             self.placeable_after_tasks.remove(&task.asset);
         }

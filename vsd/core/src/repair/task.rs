@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     cluster::{
-        io::{NodeHost, Purpose, PutError},
+        io::{NodeHost, Purpose, PutError, PutTerms},
         write::PUT_TIMEOUT,
     },
     meta::table::jobs::{JobKind, JobRecord},
@@ -41,10 +41,20 @@ impl TaskKind {
             (JobKind::Repair, _) => Some(Self::Repair),
             (JobKind::Drain, Some(node)) => Some(Self::Drain(node)),
             (JobKind::Move, _) => Some(Self::Move),
-            (JobKind::Drain | JobKind::Remove | JobKind::Migrate | JobKind::Encode, _) => None,
+            (
+                JobKind::Drain
+                | JobKind::Remove
+                | JobKind::Migrate
+                | JobKind::Encode
+                | JobKind::Reprocess
+                | JobKind::Probe
+                | JobKind::Shrink,
+                _,
+            ) => None,
         }
     }
 
+    /// The label that events give to the copies of this kind of task.
     pub(crate) fn purpose(self) -> Purpose {
         match self {
             Self::Repair => Purpose::Repair,
@@ -54,6 +64,7 @@ impl TaskKind {
     }
 }
 
+/// The members of one group that have to be written, and what is needed to read them.
 #[derive(Clone, Debug)]
 pub(crate) struct CopyTask {
     pub(crate) asset: AssetId,
@@ -70,6 +81,7 @@ pub(crate) struct CopyTask {
     pub(crate) fullness: u64,
 }
 
+/// What a task achieved. It may have written some replicas although it failed.
 #[derive(Debug, Default)]
 pub(crate) struct TaskResult {
     /// Replicas that are durable now.
@@ -82,6 +94,7 @@ pub(crate) struct TaskResult {
 }
 
 impl CopyTask {
+    /// Identifies the task from one pass to the next.
     pub(crate) fn key(&self) -> (AssetId, Hash) {
         (self.asset, self.group.key)
     }
@@ -94,6 +107,7 @@ impl CopyTask {
         }
     }
 
+    /// The bytes that the task writes.
     pub(crate) fn bytes(&self) -> u64 {
         self.writes.iter().map(|(_, member)| u64::from(self.group.members[*member].bytes)).sum()
     }
@@ -118,21 +132,26 @@ impl CopyTask {
                 return TaskResult { error: Some(failure), reads_failed, ..TaskResult::default() };
             }
         };
+
         let put = |(node, member): (NodeId, usize)| {
-            let (bytes, chunk) = (members[&member].clone(), self.group.members[member]);
+            let bytes = members[&member].clone();
+            let chunk = self.group.members[member];
             async move {
-                let put = host
-                    .put_chunk(node, self.asset, chunk.hash, bytes, context.log_index, PUT_TIMEOUT)
-                    .await;
+                let terms = PutTerms::at_index(context.log_index);
+                let put =
+                    host.put_chunk(node, self.asset, chunk.hash, bytes, terms, PUT_TIMEOUT).await;
                 put.map(|()| (node, chunk.hash, chunk.bytes)).map_err(|error| (node, error))
             }
         };
+
         let mut done = TaskResult { reads_failed, ..TaskResult::default() };
         for put in join_all(self.writes.iter().copied().map(put)).await {
             match put {
                 Ok(written) => done.written.push(written),
                 Err((node, error)) => {
-                    done.full_nodes.extend(matches!(error, PutError::Full(_)).then_some(node));
+                    if matches!(error, PutError::Full(_)) {
+                        done.full_nodes.push(node);
+                    }
                     let failure = Failure::new(
                         ErrorCode::Unreachable,
                         format!("{node} did not store a chunk"),

@@ -1,5 +1,5 @@
-//! What the repair loop remembers during one leader term. The next leader can do without it. `now` is always the time
-//! of the host.
+//! What the repair loop remembers during one leader term. The next leader can do without it. `now`
+//! is always the time of the host.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashSet},
@@ -34,6 +34,7 @@ use crate::{
 /// Most reasons for waiting that are shown.
 const LINES_MAX: usize = 20;
 
+/// The jobs, rates and failures of the repair loop since this node became the leader.
 pub(crate) struct TermState {
     pub(crate) number: LeaderTerm,
     pub(crate) verified: VerificationCache,
@@ -55,6 +56,7 @@ pub(crate) struct TermState {
     written_bytes: u64,
 }
 
+/// A running job of this kind, with its description.
 pub(crate) fn new_job(kind: JobKind) -> JobRecord {
     let what = match kind {
         JobKind::Repair => "repairing missing and damaged replicas",
@@ -63,6 +65,9 @@ pub(crate) fn new_job(kind: JobKind) -> JobRecord {
         JobKind::Drain => "draining a node",
         JobKind::Remove => "removing a node",
         JobKind::Encode => "making renditions",
+        JobKind::Reprocess => "making tracks anew",
+        JobKind::Probe => "probing an original again",
+        JobKind::Shrink => "deriving originals from their tracks",
     };
     JobRecord::new(kind, JobState::Running, what)
 }
@@ -86,7 +91,7 @@ impl TermState {
         }
     }
 
-    /// A pass starts, with the jobs in the log and the work that the survey found.
+    /// Starts a pass: brings the jobs from the log up to date with the work that the survey found.
     pub(crate) fn begin_pass(
         &mut self,
         known: Vec<JobRecord>,
@@ -98,6 +103,8 @@ impl TermState {
             .filter(|job| !job.state.is_over() && TaskKind::of_job(job).is_some())
             .collect();
         self.jobs_reported = self.jobs.clone();
+
+        // Work that has no job yet gets one.
         let mut left: BTreeMap<TaskKind, Amount> = BTreeMap::new();
         for (work, amount) in &survey.remaining {
             left.entry(self.effective_kind(*work)).or_default().join(*amount);
@@ -107,25 +114,29 @@ impl TermState {
                 self.jobs.push(new_job(kind));
             }
         }
-        let blocked = wait_reasons(context, survey).into_iter().next();
+
+        let wait_note = wait_reasons(context, survey).into_iter().next().map(JobNote::Text);
         for job in &mut self.jobs {
             let left =
                 TaskKind::of_job(job).and_then(|work| left.get(&work)).copied().unwrap_or_default();
             job.chunks_total = job.chunks_done + left.chunks;
             job.bytes_total = job.bytes_done + left.bytes;
-            // a node is drained only when no layout in use places chunks on it
+
+            // A drain does not end here: a node is drained only when no layout in use places chunks
+            // on it.
             if left.is_empty() && job.state == JobState::Running && job.kind != JobKind::Drain {
                 job.state = JobState::Done;
             }
-            if let Some(line) = blocked
-                .as_ref()
-                .filter(|_| !left.is_empty())
-                .map(|line| JobNote::Text(line.clone()))
-                && job.log.last().is_none_or(|(_, last)| *last != line)
+
+            if let Some(note) = &wait_note
+                && !left.is_empty()
+                && job.log.last().is_none_or(|(_, last)| last != note)
             {
-                job.log.push((survey.made_at_ms, line));
+                job.log.push((survey.made_at_ms, note.clone()));
             }
         }
+
+        // Forget the nodes and the assets that this pass has no work for.
         let targets = survey.tasks.iter().flat_map(|task| &task.writes).map(|(node, _)| *node);
         let awaited: BTreeSet<_> =
             targets.chain(survey.waiting_for_space.keys().copied()).collect();
@@ -173,10 +184,12 @@ impl TermState {
         self.jobs.iter_mut().find(|job| TaskKind::of_job(job) == Some(work))
     }
 
+    /// Forgets the reasons that the status shows, but not which tasks failed.
     pub(crate) fn forget_failures(&mut self) {
         self.failure_reasons.clear();
     }
 
+    /// Records that a task failed. `full` are the nodes that refused it for lack of space.
     pub(crate) fn failed(
         &mut self,
         task: &CopyTask,
@@ -187,12 +200,14 @@ impl TermState {
         self.full_since.extend(full.iter().map(|node| (*node, now)));
         self.refused_for_space.extend(full);
         self.recent_failures.record_failure(task.key(), task.class(), now);
+
         if self.failure_reasons.len() < LINES_MAX {
             let why = failure.why.last().map(|why| format!(": {why}")).unwrap_or_default();
             self.failure_reasons.insert(format!("{}{why}", failure.what));
         }
     }
 
+    /// Records that a task succeeded.
     pub(crate) fn done(&mut self, task: &CopyTask) {
         self.recent_failures.record_success(&task.key());
     }
@@ -228,8 +243,10 @@ impl TermState {
             if work == TaskKind::Repair { &mut self.repair_rate } else { &mut self.move_rate };
         rate.add(now, bytes);
         self.written_bytes += bytes;
+
         self.refused_for_space.remove(&node);
         self.verified.lock().insert(asset, node, chunk);
+
         let work = self.effective_kind(work);
         if let Some(job) = self.job(work) {
             job.chunks_done += 1;
@@ -239,6 +256,7 @@ impl TermState {
         }
     }
 
+    /// Adds failed reads to the job that counts this kind of task.
     pub(crate) fn reads_failed(&mut self, work: TaskKind, count: u64) {
         let work = self.effective_kind(work);
         if let Some(job) = self.job(work) {
@@ -267,6 +285,7 @@ impl TermState {
         self.jobs_reported.retain(|known| TaskKind::of_job(known) != TaskKind::of_job(job));
     }
 
+    /// `Duration::MAX` before the first report.
     pub(crate) fn since_last_report(&self, now: Duration) -> Duration {
         self.reported_at.map_or(Duration::MAX, |at| now.saturating_sub(at))
     }
@@ -280,6 +299,7 @@ impl TermState {
         {
             return FullNodeReport::default();
         }
+
         let full_ids = survey.waiting_for_space.keys().chain(&self.refused_for_space);
         let placed = |node: &NodeId| survey.placed_bytes.get(node).copied().unwrap_or_default();
         FullNodeReport {
@@ -288,6 +308,7 @@ impl TermState {
         }
     }
 
+    /// The progress that operators see.
     pub(crate) fn status(
         &mut self,
         context: &PassContext,
@@ -298,47 +319,29 @@ impl TermState {
             .into_iter()
             .chain(self.failure_reasons.iter().cloned())
             .collect();
-        let rates = (self.repair_rate.bytes_per_s(now), self.move_rate.bytes_per_s(now));
-        let mut moving: Vec<_> =
-            self.jobs.iter().filter(|job| job.kind != JobKind::Repair).collect();
-        moving.sort_by_key(|job| (job.state != JobState::Running, job.id));
+        let repair_rate = self.repair_rate.bytes_per_s(now);
+        let move_rate = self.move_rate.bytes_per_s(now);
+
+        // Of the move and drain jobs, the status shows one: a running one if there is any.
+        let move_job = self
+            .jobs
+            .iter()
+            .filter(|job| job.kind != JobKind::Repair)
+            .min_by_key(|job| (job.state != JobState::Running, job.id));
+        let has_moves = survey.tasks.iter().any(|task| task.kind != TaskKind::Repair);
+        let move_state = work_state(move_job, has_moves, survey);
+        let moves = job_progress(move_job, move_state, move_rate, &lines);
+
         let repair_job = self.jobs.iter().find(|job| job.kind == JobKind::Repair);
-        let any = |is: fn(TaskKind) -> bool| survey.tasks.iter().any(|task| is(task.kind));
-        let progress = |job: Option<&JobRecord>, rate: Option<u64>, has_tasks: bool| {
-            let state = match job {
-                Some(job) if job.state == JobState::Paused => WorkState::Paused,
-                Some(_) if has_tasks => WorkState::Running,
-                _ if !survey.waiting_for_node.is_empty()
-                    || !survey.waiting_for_space.is_empty() =>
-                {
-                    WorkState::Waiting
-                }
-                _ => WorkState::Idle,
-            };
-            let of_job = |of: fn(&JobRecord) -> u64| job.map_or(0, of);
-            let left = of_job(|job| job.bytes_total.saturating_sub(job.bytes_done));
-            let runs = state == WorkState::Running;
-            let eta_ms =
-                rate.filter(|rate| *rate > 0 && runs).map(|rate| left.saturating_mul(1_000) / rate);
-            JobProgress {
-                state,
-                chunks_total: of_job(|job| job.chunks_total),
-                chunks_done: of_job(|job| job.chunks_done),
-                bytes_total: of_job(|job| job.bytes_total),
-                bytes_done: of_job(|job| job.bytes_done),
-                bytes_per_s: rate,
-                eta: eta_ms.map(Duration::from_millis),
-                wait_reasons: lines.clone(),
-                job: job.map(|job| job.id),
-            }
+        let repair = if repair_job.is_some() {
+            let has_repairs = survey.tasks.iter().any(|task| task.kind == TaskKind::Repair);
+            let repair_state = work_state(repair_job, has_repairs, survey);
+            job_progress(repair_job, repair_state, repair_rate, &lines)
+        } else {
+            // Other writes are also a reason why not everything is healthy.
+            moves.clone()
         };
-        let moves =
-            progress(moving.first().copied(), rates.1, any(|work| work != TaskKind::Repair));
-        let repair = match repair_job {
-            Some(job) => progress(Some(job), rates.0, any(|work| work == TaskKind::Repair)),
-            // other writes are also a reason why not everything is healthy
-            None => moves.clone(),
-        };
+
         RepairStatus {
             repair,
             moves,
@@ -351,35 +354,55 @@ impl TermState {
     }
 }
 
+fn work_state(job: Option<&JobRecord>, has_tasks: bool, survey: &Survey) -> WorkState {
+    match job {
+        Some(job) if job.state == JobState::Paused => WorkState::Paused,
+        Some(_) if has_tasks => WorkState::Running,
+        _ if survey.has_waiting_work() => WorkState::Waiting,
+        _ => WorkState::Idle,
+    }
+}
+
+fn job_progress(
+    job: Option<&JobRecord>,
+    state: WorkState,
+    bytes_per_s: Option<u64>,
+    wait_reasons: &[String],
+) -> JobProgress {
+    let bytes_total = job.map_or(0, |job| job.bytes_total);
+    let bytes_done = job.map_or(0, |job| job.bytes_done);
+    let bytes_left = bytes_total.saturating_sub(bytes_done);
+    let eta = bytes_per_s
+        .filter(|rate| *rate > 0 && state == WorkState::Running)
+        .map(|rate| Duration::from_millis(bytes_left.saturating_mul(1_000) / rate));
+
+    JobProgress {
+        state,
+        chunks_total: job.map_or(0, |job| job.chunks_total),
+        chunks_done: job.map_or(0, |job| job.chunks_done),
+        bytes_total,
+        bytes_done,
+        bytes_per_s,
+        eta,
+        wait_reasons: wait_reasons.to_vec(),
+        job: job.map(|job| job.id),
+    }
+}
+
 /// Why work waits, one line for each reason.
 fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
-    let line = |(node, chunks): (&NodeId, &u64)| {
-        let silent_ms = context.nodes.get(node).map_or(0, |node| node.silent_ms);
-        let chunks = format!("{chunks} chunks waiting");
-        let left = Duration::from_millis(context.grace_ms.saturating_sub(silent_ms));
-        match context.node_state(*node) {
-            state if state.is_up() => format!("{node} did not report its chunks: {chunks}"),
-            NodeState::Out => format!("{node} was removed: {chunks}"),
-            _ if left.is_zero() => {
-                format!("{node} is down and no other node can replace it: {chunks}")
-            }
-            _ => {
-                format!(
-                    "{node} is down: {chunks}; it will be replaced in {} if it stays down",
-                    vs_core::unit::human_duration(left)
-                )
-            }
-        }
-    };
-    let mut lines: Vec<_> = survey.waiting_for_node.iter().take(LINES_MAX).map(line).collect();
-    let full = |(node, waits): (&NodeId, &Amount)| {
-        format!(
+    let mut lines = Vec::new();
+    for (node, chunks) in survey.waiting_for_node.iter().take(LINES_MAX) {
+        lines.push(node_wait_reason(context, *node, *chunks));
+    }
+    for (node, waits) in survey.waiting_for_space.iter().take(LINES_MAX) {
+        lines.push(format!(
             "{node} is {} % full: {} chunks waiting for disk space",
             context.used_percent(*node),
             waits.chunks
-        )
-    };
-    lines.extend(survey.waiting_for_space.iter().take(LINES_MAX).map(full));
+        ));
+    }
+
     if survey.stopped_moves > 0 {
         lines.push(format!("rebalancing is stopped: {} chunks not moved", survey.stopped_moves));
     }
@@ -391,6 +414,25 @@ fn wait_reasons(context: &PassContext, survey: &Survey) -> Vec<String> {
         ));
     }
     lines
+}
+
+/// Why so many chunks wait for this node.
+fn node_wait_reason(context: &PassContext, node: NodeId, chunks: u64) -> String {
+    let chunks = format!("{chunks} chunks waiting");
+    let silent_ms = context.nodes.get(&node).map_or(0, |node| node.silent_ms);
+    let grace_left = Duration::from_millis(context.grace_ms.saturating_sub(silent_ms));
+
+    match context.node_state(node) {
+        state if state.is_up() => format!("{node} did not report its chunks: {chunks}"),
+        NodeState::Out => format!("{node} was removed: {chunks}"),
+        _ if grace_left.is_zero() => {
+            format!("{node} is down and no other node can replace it: {chunks}")
+        }
+        _ => format!(
+            "{node} is down: {chunks}; it will be replaced in {} if it stays down",
+            vs_core::unit::human_duration(grace_left)
+        ),
+    }
 }
 
 #[cfg(test)]

@@ -1,29 +1,32 @@
-//! Verifies new replicas before the old ones are deleted: when an asset moves to a newer layout or version (DUR-2).
+//! Verifies new replicas before the old ones are deleted: when an asset moves to a newer layout or
+//! version (DUR-2).
 //!
 //! Invariants:
-//! - Reading a long asset takes hours, in which a node may lose what was read first. So everything is checked once more
-//!   at the end, and that counts only if no node reports a change of its disks meanwhile.
-//! - Verified replicas are remembered, so that an interrupted verification goes on. The memory for that is bounded; the
-//!   rest is read again.
+//! - Reading a long asset takes hours, in which a node may lose what was read first. So everything
+//!   is checked once more at the end, and that counts only if no node reports a change of its disks
+//!   meanwhile.
+//! - Verified replicas are remembered, so that an interrupted verification goes on. The memory for
+//!   that is bounded; the rest is read again.
 
 #[cfg(test)]
 mod tests;
 
 use std::{
     collections::{HashMap, HashSet},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard},
 };
 
 use vs_core::{
     hash::ChunkHash,
     id::{AssetId, NodeId},
     state::{NodeState, ReplicaState},
+    sync::lock,
 };
 
 /// How often everything is checked again before the verification is put off.
 const RECHECKS_MAX: u32 = 3;
 
-/// The next step.
+/// What the caller of an [`AssetVerification`] has to do next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VerifyStep {
     /// Read the replicas of this part that are not verified.
@@ -44,22 +47,16 @@ pub struct AssetVerification<M> {
     /// Parts that were read, and those that were checked since.
     read: usize,
     rechecked: usize,
-    /// When the last check began.
+    /// The state of the disks when the current recheck began.
     disks: Option<M>,
     rechecks: u32,
 }
 
 impl<M: PartialEq> AssetVerification<M> {
+    /// Starts a verification that reads so many parts, and then rechecks so many.
     #[must_use]
-    pub fn new(to_read: usize, to_look: usize) -> Self {
-        Self {
-            parts_to_read: to_read,
-            parts_to_recheck: to_look,
-            read: 0,
-            rechecked: 0,
-            disks: None,
-            rechecks: 0,
-        }
+    pub fn new(parts_to_read: usize, parts_to_recheck: usize) -> Self {
+        Self { parts_to_read, parts_to_recheck, read: 0, rechecked: 0, disks: None, rechecks: 0 }
     }
 
     /// The next step, when all earlier ones have succeeded.
@@ -68,6 +65,8 @@ impl<M: PartialEq> AssetVerification<M> {
             self.read += 1;
             return VerifyStep::Read(self.read - 1);
         }
+
+        // A recheck counts only if the disks stay the same from its start to its end.
         if self.disks.as_ref().is_some_and(|before| *before != disks) {
             self.restart_recheck();
         }
@@ -78,6 +77,7 @@ impl<M: PartialEq> AssetVerification<M> {
             self.rechecks += 1;
             self.disks = Some(disks);
         }
+
         if self.rechecked < self.parts_to_recheck {
             self.rechecked += 1;
             return VerifyStep::Recheck(self.rechecked - 1);
@@ -86,7 +86,8 @@ impl<M: PartialEq> AssetVerification<M> {
     }
 
     fn restart_recheck(&mut self) {
-        (self.disks, self.rechecked) = (None, 0);
+        self.disks = None;
+        self.rechecked = 0;
     }
 
     /// A node did not answer: everything is checked again.
@@ -96,8 +97,8 @@ impl<M: PartialEq> AssetVerification<M> {
     }
 }
 
-/// The state of a replica that has to be on a node: stored, missing for good, or unknown as long as the node may still
-/// report it. A node that is not in the newest layout is not waited for.
+/// The state of a replica that has to be on a node: stored, missing for good, or unknown as long as
+/// the node may still report it. A node that is not in the newest layout is not waited for.
 #[must_use]
 pub fn required_replica(
     node: NodeState,
@@ -126,6 +127,7 @@ impl VerifiedReplicas {
         Self { pairs: HashMap::new(), count: 0, count_max }
     }
 
+    /// Remembers a replica, unless the limit is reached.
     pub fn insert(&mut self, asset: AssetId, node: NodeId, chunk: ChunkHash) {
         if self.count < self.count_max && self.pairs.entry(asset).or_default().insert((node, chunk))
         {
@@ -138,17 +140,19 @@ impl VerifiedReplicas {
         self.pairs.get(&asset).is_some_and(|pairs| pairs.contains(pair))
     }
 
+    /// Forgets all replicas of an asset.
     pub fn forget(&mut self, asset: AssetId) {
         self.count -= self.pairs.remove(&asset).map_or(0, |pairs| pairs.len());
     }
 
-    /// Forgets all other assets.
+    /// Forgets the assets for which `keep` is false.
     pub fn retain(&mut self, keep: impl Fn(AssetId) -> bool) {
         self.pairs.retain(|asset, _| keep(*asset));
         self.count = self.pairs.values().map(HashSet::len).sum();
     }
 }
 
+/// The most replicas that a [`VerificationCache`] remembers.
 pub(crate) const VERIFIED_MAX: usize = 500_000;
 
 /// Replicas that were verified in this leader term, shared by all that write and verify.
@@ -163,6 +167,6 @@ impl Default for VerificationCache {
 
 impl VerificationCache {
     pub(crate) fn lock(&self) -> MutexGuard<'_, VerifiedReplicas> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }

@@ -18,14 +18,15 @@ use super::{
     op::{Move, WriteOp, is_full},
     reader::EngineShared,
 };
-use crate::mutants::injected;
 
-/// Every file keeps space for two footers: one to seal it, and one in case the first is found damaged.
+/// Every file keeps space for two footers: one to seal it, and one in case the first is found
+/// damaged.
 const FOOTERS_MAX: u64 = 2;
 /// Fills a record up to whole blocks.
 const PADDING: [u8; 4096] = [0; 4096];
 const _: () = assert!(PADDING.len() as u64 == BLOCK_BYTES);
 
+/// A change in the form in which it is appended to a superblock.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PendingRecord<'a> {
     pub(crate) op: &'a WriteOp,
@@ -40,27 +41,44 @@ pub(crate) struct PendingRecord<'a> {
 
 impl<'a> PendingRecord<'a> {
     pub(crate) fn of(op: &'a WriteOp) -> Self {
-        let (kind, payload, payload_bytes, payload_crc, sequence) = match op {
-            WriteOp::Put(put) => (
-                StoredKind::Chunk,
-                &put.chunk.bytes()[..],
-                put.chunk.length(),
-                put.chunk.crc(),
-                None,
-            ),
-            WriteOp::Delete(_) => (StoredKind::Tombstone, &[][..], 0, 0, None),
+        let key = op.key();
+        match op {
+            WriteOp::Put(put) => Self {
+                op,
+                kind: StoredKind::Chunk,
+                key,
+                payload: &put.chunk.bytes()[..],
+                payload_bytes: put.chunk.length(),
+                payload_crc: put.chunk.crc(),
+                sequence: None,
+            },
+            WriteOp::Delete(_) => Self {
+                op,
+                kind: StoredKind::Tombstone,
+                key,
+                payload: &[],
+                payload_bytes: 0,
+                payload_crc: 0,
+                sequence: None,
+            },
             WriteOp::Move(Move { entry, payload, payload_crc }) => {
                 let kind =
                     if entry.is_tombstone() { StoredKind::Tombstone } else { StoredKind::Chunk };
-                let resequenced = match kind {
-                    StoredKind::Tombstone => injected!(TombstoneResequenced),
-                    StoredKind::Chunk => injected!(ChunkResequenced),
-                };
-                let sequence = (!resequenced).then_some(entry.sequence);
-                (kind, &payload[..], entry.location.payload_bytes(), *payload_crc, sequence)
+
+                // A moved record keeps its sequence, so that it hides nothing that was written
+                // after it.
+                let sequence = Some(entry.sequence);
+                Self {
+                    op,
+                    kind,
+                    key,
+                    payload: &payload[..],
+                    payload_bytes: entry.location.payload_bytes(),
+                    payload_crc: *payload_crc,
+                    sequence,
+                }
             }
-        };
-        Self { op, kind, key: op.key(), payload, payload_bytes, payload_crc, sequence }
+        }
     }
 
     /// Bytes in the file.
@@ -82,16 +100,16 @@ pub(crate) struct ActiveSuperblock<F> {
     pub(crate) end: u64,
     pub(crate) entries: Vec<FooterEntry>,
     pub(crate) damage: RecoveredDamage,
-    /// Sequences used in this file.
+    /// How many sequence numbers this file has handed out.
     sequences: u32,
     /// The end of the allocated blocks.
     allocated_to: u64,
 }
 
 impl<F> ActiveSuperblock<F> {
-    pub(crate) fn new(
-        SpareSuperblock { superblock, reserve_bytes, .. }: SpareSuperblock<F>,
-    ) -> Self {
+    /// Starts writing to the spare superblock.
+    pub(crate) fn new(spare: SpareSuperblock<F>) -> Self {
+        let SpareSuperblock { superblock, reserve_bytes, .. } = spare;
         Self {
             allocated_to: reserve_bytes,
             ..Self::recovered(superblock, Vec::new(), RECORDS_START, RecoveredDamage::default())
@@ -108,11 +126,13 @@ impl<F> ActiveSuperblock<F> {
         Self { superblock, end, entries, damage, sequences: 0, allocated_to: 0 }
     }
 
-    /// Whether a record of this length fits at `end` after `entries` others, together with the footer.
+    /// Whether a record of this length fits at `end` after `entries` others, together with the
+    /// footer.
     pub(crate) fn has_room(&self, end: u64, entries: usize, bytes: u64, limit: u64) -> bool {
         end + bytes + FOOTERS_MAX * footer_bytes(self.entries.len() + entries + 1) <= limit
     }
 
+    /// The allocated bytes that are still unused.
     pub(crate) fn reserve_left(&self) -> u64 {
         self.allocated_to.saturating_sub(self.end)
     }
@@ -124,32 +144,41 @@ impl<F> ActiveSuperblock<F> {
         record: &PendingRecord<'_>,
         end: u64,
     ) -> io::Result<FooterEntry> {
-        let own = u64::from(self.superblock.number) << 32 | u64::from(self.sequences);
-        let sequence = record.sequence.unwrap_or(own);
+        let next_sequence = (u64::from(self.superblock.number) << 32) | u64::from(self.sequences);
+        let sequence = record.sequence.unwrap_or(next_sequence);
         let mut header = RecordHeader {
             kind: record.kind,
             key: record.key,
             payload_bytes: record.payload_bytes,
             payload_crc: record.payload_crc,
             sequence,
+            // This is the synced end, not `end`. Recovery uses it to tell damage from a batch that
+            // a crash interrupted.
             durable_to: self.end,
             tag: Tag::default(),
         };
-        let encrypted =
-            self.superblock.key.as_ref().filter(|_| record.kind == StoredKind::Chunk).map(|key| {
+
+        let encrypted = match &self.superblock.key {
+            Some(key) if record.kind == StoredKind::Chunk => {
                 let mut bytes = shared.pool.take(record.payload.len());
                 bytes.as_mut().copy_from_slice(record.payload);
                 header.tag =
                     key.encrypt(&self.superblock.salt.name_of(&record.key), bytes.as_mut());
                 header.payload_crc = crc32c::crc32c(bytes.as_ref());
-                bytes
-            });
+                Some(bytes)
+            }
+            _ => None,
+        };
         let payload = encrypted.as_ref().map_or(record.payload, AsRef::as_ref);
+
         let padding = record.bytes() - RECORD_HEADER_BYTES as u64 - u64::from(record.payload_bytes);
         let padding = &PADDING[..usize::try_from(padding).expect("less than a block")];
         let parts = [&header.encode(self.superblock.salt, end)[..], payload, padding];
         self.append(shared, &parts, record.bytes(), end)?;
-        self.sequences += u32::from(record.sequence.is_none());
+
+        if record.sequence.is_none() {
+            self.sequences += 1;
+        }
         Ok(FooterEntry {
             key: record.key,
             sequence,
@@ -159,7 +188,7 @@ impl<F> ActiveSuperblock<F> {
         })
     }
 
-    /// Adds synced records.
+    /// Moves the end of the file past `batch`. Call it only after the batch was synced.
     pub(crate) fn add(&mut self, batch: Vec<FooterEntry>) {
         self.end += batch.iter().map(|entry| record_bytes(entry.payload_bytes)).sum::<u64>();
         self.entries.extend(batch);
@@ -171,16 +200,18 @@ impl<F> ActiveSuperblock<F> {
         if self.end + bytes > SUPERBLOCK_BYTES_MAX {
             return Err(io::ErrorKind::FileTooLarge.into());
         }
+
         let footer = encode_footer(&mut self.entries, self.end, self.damage, self.superblock.salt);
         self.append(shared, &[&footer], bytes, self.end)?;
-        // if this fails, the blocks past the end are freed when the file is compacted
+
+        // This frees the unused reserve. If it fails, compaction frees those blocks later.
         let _ = shared.disk.truncate(&self.superblock.file, self.end + bytes);
         shared.sync(&self.superblock.file)?;
         Ok(bytes)
     }
 
-    /// Appends `parts`, `bytes` in total. An error truncates the file to its old end, so that it takes no more space
-    /// and a footer still fits.
+    /// Appends `parts`, `bytes` in total. An error truncates the file to its old end, so that it
+    /// takes no more space and a footer still fits.
     fn append<D: Disk<File = F>>(
         &mut self,
         shared: &EngineShared<D>,
@@ -190,14 +221,17 @@ impl<F> ActiveSuperblock<F> {
     ) -> io::Result<()> {
         let file = &self.superblock.file;
         shared.disk.write_at(file, parts, end).inspect_err(|_| {
-            // what remains is never published, so errors do not matter
+            // What remains is never published, so a failed truncation does no harm.
             let _ = shared.disk.truncate(file, end);
+
+            // Truncating has also freed the reserve, so it is allocated again.
             if self.allocated_to > end
                 && shared.disk.allocate(file, end, self.allocated_to - end).is_err()
             {
                 self.allocated_to = end;
             }
         })?;
+
         shared.counters.written_bytes.fetch_add(bytes, Relaxed);
         Ok(())
     }
@@ -209,7 +243,8 @@ pub(crate) struct SpareSuperblock<F> {
     pub(crate) superblock: Arc<Superblock<F>>,
     /// Allocated length of the file, with headers.
     pub(crate) reserve_bytes: u64,
-    /// Whether the reserve is complete, or the file system cannot allocate. Otherwise only deletes are accepted.
+    /// Whether the reserve is complete, or the file system cannot allocate. Otherwise only deletes
+    /// are accepted.
     pub(crate) is_fully_reserved: bool,
 }
 
@@ -226,10 +261,11 @@ impl<F> SpareSuperblock<F> {
             target_bytes /= 2;
         }
         spare.is_fully_reserved &= target_bytes == config.reserve_bytes;
+
+        // The header and the file's name must be durable before a record in the file is
+        // acknowledged (DUR-1).
         shared.sync(&spare.superblock.file)?;
-        if !injected!(CreationNotSynced) {
-            shared.sync_dir()?;
-        }
+        shared.sync_dir()?;
         Ok(spare)
     }
 
@@ -248,9 +284,11 @@ impl<F> SpareSuperblock<F> {
         shared: &EngineShared<D>,
         bytes: u64,
     ) -> io::Result<bool> {
-        let allocated = if injected!(ReserveIgnored) { 0 } else { bytes };
-        match shared.disk.allocate(&self.superblock.file, 0, allocated) {
-            Ok(()) => (self.reserve_bytes, self.is_fully_reserved) = (bytes, true),
+        match shared.disk.allocate(&self.superblock.file, 0, bytes) {
+            Ok(()) => {
+                self.reserve_bytes = bytes;
+                self.is_fully_reserved = true;
+            }
             Err(error) if error.kind() == io::ErrorKind::Unsupported => {
                 self.is_fully_reserved = true
             }
@@ -271,8 +309,12 @@ pub(crate) fn create_spare<D: Disk>(
     if number > NUMBER_MAX {
         return Err(io::Error::other("all superblock numbers are used up"));
     }
-    let (disk, name, salt) = (&shared.disk, file_name(number), config.salt(number));
+
+    let disk = &shared.disk;
+    let name = file_name(number);
+    let salt = config.salt(number);
     let file = disk.create(&name)?;
+
     let key = config.keys.current().cloned();
     let header =
         FileHeader { number, dir: config.dir, salt, key: key.as_ref().map(StorageKey::id) }
@@ -282,7 +324,9 @@ pub(crate) fn create_spare<D: Disk>(
     let spare = written.and_then(|()| {
         SpareSuperblock::new(shared, Arc::new(Superblock { number, file, salt, key }), config)
     });
-    // it is empty; if it cannot be removed now, the next open does it
+
+    // After a failure the file is removed, and its number is tried again. If it cannot be removed,
+    // the number is skipped; the file holds no records, so the next open removes it.
     if spare.is_ok() || disk.remove(&name).is_err() {
         *next_number += 1;
     }

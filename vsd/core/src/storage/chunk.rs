@@ -7,7 +7,8 @@ use vs_core::{
     limit::CHUNK_BYTES_MAX,
 };
 
-/// Ordered by hash first, so that listings can go by leading hash bits.
+/// Identifies a stored chunk. Keys are ordered by hash first, so that a listing can select a range
+/// of leading hash bits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ChunkKey {
     pub hash: ChunkHash,
@@ -22,6 +23,7 @@ pub struct VerifiedChunk {
     bytes: Bytes,
 }
 
+/// Why bytes were not accepted as a chunk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidChunk {
     #[error("a chunk has at least one byte")]
@@ -44,6 +46,7 @@ impl VerifiedChunk {
         if bytes.len() > CHUNK_BYTES_MAX {
             return Err(InvalidChunk::TooLong);
         }
+
         let actual = Hash::of(&bytes);
         if actual != name {
             return Err(InvalidChunk::Mismatch { actual });

@@ -1,13 +1,15 @@
 //! Compaction: rewrites the live records of a superblock elsewhere and removes the file.
 //!
 //! Invariants:
-//! - Moved records keep their sequences. Of two equal records, the one in the later superblock counts.
-//! - A chunk is moved only while the index points to it. Blocks of the old record are freed once the new one is
-//!   durable, so compaction needs space for one batch and the headers, not for a superblock.
-//! - A tombstone is kept while another superblock may hold a record of its chunk with a lower sequence, unless a later
-//!   live record hides that too.
-//! - The old file is removed last, by [`Engine::retire`](super::engine::Engine::retire). A crash leaves duplicates,
-//!   never gaps.
+//! - Moved records keep their sequences. Of two equal records, the one in the later superblock
+//!   counts.
+//! - A chunk is moved only while the index points to it. Blocks of the old record are freed once
+//!   the new one is durable, so compaction needs space for one batch and the headers, not for a
+//!   superblock.
+//! - A tombstone is kept while another superblock may hold a record of its chunk with a lower
+//!   sequence, unless a later live record hides that too.
+//! - The old file is removed last, by [`Engine::retire`](super::engine::Engine::retire). A crash
+//!   leaves duplicates, never gaps.
 
 use std::{collections::BTreeSet, io, sync::Arc};
 
@@ -21,11 +23,11 @@ use super::{
     reader::EngineReader,
     scan::{Footer, footer},
 };
-use crate::mutants::injected;
 
-/// With less free space than this, besides the headers of moved records, records are moved one at a time.
+/// With less free space than this, besides the headers of moved records, records are moved one at a
+/// time.
 const BATCH_ROOM_BYTES: u64 = 8 << 20;
-/// Lookups while the index is locked once.
+/// The most lookups that are made under one lock of the index.
 const LOOKUPS_MAX: usize = 1024;
 
 /// Compaction of one superblock. Holds no lock, and can be dropped and planned again at any time.
@@ -41,6 +43,7 @@ pub struct Compaction<D: Disk> {
     is_short_of_space: bool,
 }
 
+/// The records that one step of a compaction has read.
 #[derive(Debug, Default)]
 pub struct MoveBatch {
     /// For [`Engine::write_batch`](super::engine::Engine::write_batch).
@@ -51,8 +54,9 @@ pub struct MoveBatch {
 }
 
 impl<D: Disk> Compaction<D> {
-    /// Selects the superblock with the most garbage, if that is at least `garbage_percent_min` of its disk space.
-    /// One that lacks the current key is rewritten in any case. Ignores those in `skip`. Reads footers, so this may take long.
+    /// Selects the superblock with the most garbage, if that is at least `garbage_percent_min` of
+    /// its disk space. One that was not written with the current key is rewritten in any case.
+    /// Ignores those in `skip`. Reads footers, so this may take long.
     ///
     /// # Errors
     /// When the disk does not report the size of a file.
@@ -64,41 +68,33 @@ impl<D: Disk> Compaction<D> {
         if reader.0.read_only_reason().is_some() {
             return Ok(None);
         }
-        let is_garbage = |garbage: u64, of: u64| {
-            garbage * 100 >= of * u64::from(garbage_percent_min) && garbage > 0
-        };
-        let has_old_key = |held: &SuperblockEntry<D::File>| {
-            !reader.0.keys.is_current(held.superblock.key.as_ref())
-        };
-        let state = reader.0.state();
-        let was_needed = |held: &SuperblockEntry<D::File>| {
-            let now = (state.files.changes, held.stats.live_bytes);
-            held.not_worth_compacting_at
-                .is_some_and(|(at, percent)| at == now && percent <= garbage_percent_min)
-        };
-        let is_open = |held: &&SuperblockEntry<D::File>| held.stats.sealed && !was_needed(held);
-        let sealed: Vec<SuperblockEntry<D::File>> =
-            state.files.iter().filter(is_open).cloned().collect();
-        drop(state);
+
         let mut candidates = Vec::new();
-        for held in sealed.into_iter().filter(|held| !skip.contains(&held.superblock.number)) {
+        for held in sealed_superblocks(reader, garbage_percent_min) {
+            if skip.contains(&held.superblock.number) {
+                continue;
+            }
             let allocated = reader.0.disk.allocated_bytes(&held.superblock.file)?;
             let garbage = allocated.saturating_sub(held.stats.live_bytes);
-            if is_garbage(garbage, allocated) || has_old_key(&held) {
-                candidates.push((garbage * 1000 / allocated.max(1), allocated, held));
+            if has_enough_garbage(garbage, allocated, garbage_percent_min)
+                || has_old_key(reader, &held)
+            {
+                let garbage_permille = garbage * 1000 / allocated.max(1);
+                candidates.push((garbage_permille, allocated, held));
             }
         }
         candidates.sort_by_key(|(permille, ..)| std::cmp::Reverse(*permille));
+
+        // The estimate above counts every tombstone as garbage. The plan knows which of them must
+        // be kept, so the share is checked again.
         for (_, allocated, held) in candidates {
             let Some(plan) = Self::of(reader, &held) else { continue };
-            if !is_garbage(allocated.saturating_sub(plan.bytes_total), allocated)
-                && !has_old_key(&held)
-            {
-                reader
-                    .0
-                    .state_mut()
-                    .files
-                    .mark_not_worth_compacting(plan.superblock.number, garbage_percent_min);
+            let garbage = allocated.saturating_sub(plan.bytes_total);
+            let is_worth_compacting = has_enough_garbage(garbage, allocated, garbage_percent_min)
+                || has_old_key(reader, &held);
+            if !is_worth_compacting {
+                let number = plan.superblock.number;
+                reader.0.state_mut().files.mark_not_worth_compacting(number, garbage_percent_min);
             } else if let Some(plan) = plan.fitted(reader) {
                 return Ok(Some(plan));
             }
@@ -112,13 +108,12 @@ impl<D: Disk> Compaction<D> {
         let number = held.superblock.number;
         let (chunks, tombstones): (Vec<_>, Vec<_>) =
             entries.into_iter().partition(|entry| entry.kind == StoredKind::Chunk);
+
         let mut records = live_entries(reader, number, &chunks);
         records.sort_unstable_by_key(|entry| entry.location.offset());
-        records.extend(
-            needed_tombstones(reader, number, &tombstones)
-                .iter()
-                .map(|entry| IndexEntry::new(number, entry)),
-        );
+        let tombstones = needed_tombstones(reader, number, &tombstones);
+        records.extend(tombstones.iter().map(|entry| IndexEntry::new(number, entry)));
+
         let bytes_total =
             records.iter().map(|entry| record_bytes(entry.location.payload_bytes())).sum();
         let superblock = Arc::clone(&held.superblock);
@@ -132,12 +127,15 @@ impl<D: Disk> Compaction<D> {
         })
     }
 
-    /// `None` if the disk has no room for it. The headers of moved records keep their blocks until the file is removed.
+    /// Adapts the plan to the free space. Returns `None` if the disk has no room for it.
     fn fitted(self, reader: &EngineReader<D>) -> Option<Self> {
         let free = reader.0.disk.space().map_or(u64::MAX, |space| space.free);
         if reader.0.disk.keeps_punched_space() {
             return (self.bytes_total <= free).then_some(self);
         }
+
+        // The header of a moved record keeps its block until the file is removed. What is left must
+        // hold the rest of any one record.
         let room = free.checked_sub(self.records.len() as u64 * BLOCK_BYTES)?;
         let fits = self
             .records
@@ -149,6 +147,7 @@ impl<D: Disk> Compaction<D> {
         })
     }
 
+    /// The number of the superblock that is compacted.
     #[must_use]
     pub fn superblock(&self) -> u32 {
         self.superblock.number
@@ -176,6 +175,7 @@ impl<D: Disk> Compaction<D> {
             self.next += 1;
             let bytes = record_bytes(entry.location.payload_bytes());
             self.bytes_left -= bytes;
+
             if entry.is_tombstone() {
                 batch.read_bytes += bytes;
                 batch.moves.push(WriteOp::Move(Move {
@@ -185,11 +185,13 @@ impl<D: Disk> Compaction<D> {
                 }));
                 continue;
             }
-            // it may have been deleted or rewritten since
+
+            // The chunk may have been deleted or rewritten since the plan was made.
             let is_live = || reader.0.state().index.get(&entry.key) == Some(&entry);
             if !is_live() {
                 continue;
             }
+
             batch.read_bytes += bytes;
             match reader.0.read(&entry.key, entry.location, &self.superblock) {
                 Ok((payload, payload_crc)) => {
@@ -202,6 +204,7 @@ impl<D: Disk> Compaction<D> {
                     }
                     batch.unreadable.push(entry.key);
                 }
+                // The chunk was deleted or rewritten during the read, so this record is not needed.
                 Err(_) => {}
             }
         }
@@ -217,13 +220,39 @@ impl<D: Disk> Compaction<D> {
     }
 }
 
+/// Whether `garbage` is at least `percent_min` percent of `allocated`, and not zero.
+fn has_enough_garbage(garbage: u64, allocated: u64, percent_min: u8) -> bool {
+    garbage > 0 && garbage * 100 >= allocated * u64::from(percent_min)
+}
+
+/// Whether the superblock must be rewritten because the key for new data has changed.
+fn has_old_key<D: Disk>(reader: &EngineReader<D>, held: &SuperblockEntry<D::File>) -> bool {
+    !reader.0.keys.is_current(held.superblock.key.as_ref())
+}
+
+/// The sealed superblocks, except those that are already known to have too little garbage.
+fn sealed_superblocks<D: Disk>(
+    reader: &EngineReader<D>,
+    garbage_percent_min: u8,
+) -> Vec<SuperblockEntry<D::File>> {
+    let state = reader.0.state();
+    let mut sealed = Vec::new();
+    for held in state.files.iter() {
+        if held.stats.sealed && !state.files.is_not_worth_compacting(held, garbage_percent_min) {
+            sealed.push(held.clone());
+        }
+    }
+    sealed
+}
+
+/// The entries of the superblock's footer, if it is intact.
 fn footer_of<D: Disk>(
     reader: &EngineReader<D>,
     held: &SuperblockEntry<D::File>,
 ) -> Option<Vec<FooterEntry>> {
     let Superblock { file, salt, .. } = &*held.superblock;
     match footer(&reader.0.disk, file, *salt, held.stats.file_bytes) {
-        Footer::Sound { entries, .. } => Some(entries),
+        Footer::Intact { entries, .. } => Some(entries),
         _ => None,
     }
 }
@@ -235,7 +264,8 @@ fn live_entries<D: Disk>(
     chunks: &[FooterEntry],
 ) -> Vec<IndexEntry> {
     let mut live = Vec::new();
-    // in small batches, because the writer waits for the lock, and readers for the writer
+    // The lock is released between batches, because the writer waits for it, and other readers wait
+    // for the writer.
     for some in chunks.chunks(LOOKUPS_MAX) {
         let state = reader.0.state();
         let is_live = |entry: &IndexEntry| state.index.get(&entry.key) == Some(entry);
@@ -250,13 +280,11 @@ fn needed_tombstones<D: Disk>(
     number: u32,
     tombstones: &[FooterEntry],
 ) -> Vec<FooterEntry> {
-    if injected!(TombstoneDropped) {
-        return Vec::new();
-    }
-    let mut open = newest_tombstones(reader, tombstones);
-    let Some(sequence_max) = open.iter().map(|entry| entry.sequence).max() else {
+    let mut undecided = newest_tombstones(reader, tombstones);
+    let Some(sequence_max) = undecided.iter().map(|entry| entry.sequence).max() else {
         return Vec::new();
     };
+
     let state = reader.0.state();
     let unlisted = state.files.has_unlisted_records();
     let quarantined = state.files.lowest_quarantined(number);
@@ -265,29 +293,39 @@ fn needed_tombstones<D: Disk>(
     let others: Vec<_> =
         others.filter(|held| held.stats.sequence_min < sequence_max).cloned().collect();
     drop(state);
+
+    // Records that are in no footer cannot be searched, so every tombstone may be needed.
     if unlisted {
-        return open;
+        return undecided;
     }
+
+    // A quarantined range may have held any chunk, so a tombstone is kept if it was first written
+    // to that superblock or a later one.
     let written_to =
         |entry: &FooterEntry| u32::try_from(entry.sequence >> 32).expect("the high half");
     let may_be_quarantined =
         |entry: &mut FooterEntry| quarantined.is_some_and(|lowest| lowest <= written_to(entry));
-    let mut needed: Vec<_> = open.extract_if(.., may_be_quarantined).collect();
+    let mut needed: Vec<_> = undecided.extract_if(.., may_be_quarantined).collect();
+
+    // Each of the rest is needed only if another footer lists an older record of its chunk.
     for held in others {
         let Some(entries) = footer_of(reader, &held) else {
-            // it may hold anything
-            needed.append(&mut open);
+            // Without its footer, the superblock may hold any chunk.
+            needed.append(&mut undecided);
             break;
         };
-        let hides = |tombstone: &mut FooterEntry| {
-            let first = entries.partition_point(|entry| entry.key < tombstone.key);
-            let mut of_key = entries[first..].iter().take_while(|entry| entry.key == tombstone.key);
-            of_key
-                .any(|entry| entry.kind == StoredKind::Chunk && entry.sequence < tombstone.sequence)
-        };
-        needed.extend(open.extract_if(.., hides));
+        needed.extend(undecided.extract_if(.., |tombstone| hides_any(tombstone, &entries)));
     }
     needed
+}
+
+/// Whether `tombstone` hides a chunk among `entries`, which are sorted by key.
+fn hides_any(tombstone: &FooterEntry, entries: &[FooterEntry]) -> bool {
+    let first = entries.partition_point(|entry| entry.key < tombstone.key);
+    entries[first..]
+        .iter()
+        .take_while(|entry| entry.key == tombstone.key)
+        .any(|entry| entry.kind == StoredKind::Chunk && entry.sequence < tombstone.sequence)
 }
 
 /// The newest tombstone of each chunk that was not stored again since.
@@ -302,6 +340,7 @@ fn newest_tombstones<D: Disk>(
             state.index.get(&entry.key).is_none_or(|live| live.sequence < entry.sequence)
         };
         for tombstone in some.iter().filter(is_last) {
+            // A footer is sorted by key and sequence, so a later tombstone of a chunk is newer.
             last.pop_if(|before| before.key == tombstone.key);
             last.push(*tombstone);
         }

@@ -1,13 +1,15 @@
-//! The chunk directories of a node: which one stores a new chunk, their health, and the state of a chunk over all of
-//! them.
+//! The chunk directories of a node: which one stores a new chunk, their health, and the state of a
+//! chunk over all of them.
 //!
-//! Rendezvous hashing weighted by capacity selects the directory, so all fill at the same rate and a new one takes its
-//! share without moves. Reads ask every directory's index, so directories may be added, removed and resized.
+//! Rendezvous hashing weighted by capacity selects the directory, so all fill at the same rate and
+//! a new one takes its share without moves. Reads ask every directory's index, so directories may
+//! be added, removed and resized.
 
 use vs_core::{hash::Hash, id::DirId, state::ReplicaState};
 
 use super::{chunk::ChunkKey, disk::DiskSpace, reader::ChunkReadError};
 
+/// The condition of a chunk directory's disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DirHealth {
     /// The disk does not answer in time.
@@ -21,13 +23,14 @@ impl DirHealth {
     /// How suitable the directory is for a new chunk.
     #[must_use]
     pub fn write_preference(self, full_percent: u8) -> WritePreference {
-        match () {
-            () if self.is_slow => WritePreference::Slow,
-            () if self.is_read_only => WritePreference::ReadOnly,
-            () if self.space.is_some_and(|space| space.available_bytes(full_percent) == 0) => {
-                WritePreference::Full
-            }
-            () => WritePreference::Healthy,
+        if self.is_slow {
+            WritePreference::Slow
+        } else if self.is_read_only {
+            WritePreference::ReadOnly
+        } else if self.space.is_some_and(|space| space.available_bytes(full_percent) == 0) {
+            WritePreference::Full
+        } else {
+            WritePreference::Healthy
         }
     }
 
@@ -42,6 +45,65 @@ impl DirHealth {
     #[must_use]
     pub fn available_bytes(self, full_percent: u8) -> Option<u64> {
         if self.is_read_only { Some(0) } else { Some(self.space?.available_bytes(full_percent)) }
+    }
+}
+
+/// How suitable a directory is for a chunk, best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum WritePreference {
+    /// It has the chunk already. Its engine verifies it, and rewrites it if it is damaged.
+    HasChunk,
+    Healthy,
+    Full,
+    ReadOnly,
+    /// Requests to it hang, so it is the last choice.
+    Slow,
+}
+
+/// A chunk directory that a new chunk may be written to.
+#[derive(Clone, Copy, Debug)]
+pub struct DirCandidate {
+    pub dir: DirId,
+    pub preference: WritePreference,
+    /// Size of its disk.
+    pub capacity_bytes: u64,
+}
+
+/// Indexes of `candidates`, in the order in which to try them.
+#[must_use]
+pub fn rank_dirs(key: &ChunkKey, candidates: &[DirCandidate]) -> Vec<usize> {
+    let mut order: Vec<_> = (0..candidates.len()).collect();
+    if candidates.len() > 1 {
+        let scores: Vec<_> = candidates.iter().map(|candidate| score(key, candidate)).collect();
+        order.sort_by(|&a, &b| {
+            let by_preference = candidates[a].preference.cmp(&candidates[b].preference);
+            by_preference.then_with(|| scores[b].total_cmp(&scores[a]))
+        });
+    }
+    order
+}
+
+/// The probability to have the highest score is proportional to the directory's capacity.
+fn score(key: &ChunkKey, candidate: &DirCandidate) -> f64 {
+    let mut input = key.hash.0.to_vec();
+    input.extend(key.asset.0.to_be_bytes());
+    input.extend(candidate.dir.0.to_be_bytes());
+
+    // An `f64` holds 53 bits exactly. They are scaled to a number between 0 and 1, both excluded.
+    let drawn = Hash::of(&input).leading_u64() >> 11;
+    let drawn = (drawn as f64 + 0.5) / (1_u64 << 53) as f64;
+    candidate.capacity_bytes.max(1) as f64 / -drawn.ln()
+}
+
+/// The state of a replica after reading it from disk.
+#[must_use]
+pub fn replica_state(checked: &Result<u32, ChunkReadError>, is_suspect: bool) -> ReplicaState {
+    match checked {
+        Ok(_) if is_suspect => ReplicaState::Damaged,
+        Ok(_) => ReplicaState::Stored,
+        Err(ChunkReadError::NotFound) => ReplicaState::Missing,
+        Err(error) if error.is_copy_damaged() => ReplicaState::Damaged,
+        Err(_) => ReplicaState::Unknown,
     }
 }
 
@@ -74,51 +136,6 @@ mod tests {
         );
         assert_eq!(DirHealth::default().available_bytes(95), None, "its disk does not say");
     }
-}
-
-/// How suitable a directory is for a chunk, best first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum WritePreference {
-    /// It has the chunk already. Its engine verifies it, and rewrites it if it is damaged.
-    HasChunk,
-    Healthy,
-    Full,
-    ReadOnly,
-    /// Requests to it hang, so it is the last choice.
-    Slow,
-}
-
-#[derive(Clone, Copy, Debug)]
-pub struct DirCandidate {
-    pub dir: DirId,
-    pub preference: WritePreference,
-    /// Size of its disk.
-    pub capacity_bytes: u64,
-}
-
-/// Indexes of `candidates`, in the order in which to try them.
-#[must_use]
-pub fn rank_dirs(key: &ChunkKey, candidates: &[DirCandidate]) -> Vec<usize> {
-    let mut order: Vec<_> = (0..candidates.len()).collect();
-    if candidates.len() > 1 {
-        let scores: Vec<_> = candidates.iter().map(|candidate| score(key, candidate)).collect();
-        order.sort_by(|&a, &b| {
-            let by_preference = candidates[a].preference.cmp(&candidates[b].preference);
-            by_preference.then_with(|| scores[b].total_cmp(&scores[a]))
-        });
-    }
-    order
-}
-
-/// The probability to have the highest score is proportional to the directory's capacity.
-fn score(key: &ChunkKey, candidate: &DirCandidate) -> f64 {
-    let mut input = key.hash.0.to_vec();
-    input.extend(key.asset.0.to_be_bytes());
-    input.extend(candidate.dir.0.to_be_bytes());
-    let drawn = Hash::of(&input).leading_u64() >> 11;
-    // between 0 and 1, both excluded
-    let drawn = (drawn as f64 + 0.5) / (1_u64 << 53) as f64;
-    candidate.capacity_bytes.max(1) as f64 / -drawn.ln()
 }
 
 #[cfg(test)]
@@ -168,18 +185,6 @@ mod pick_tests {
         for nth in 0..50 {
             assert_eq!(rank_dirs(&key(nth), &all), [4, 3, 2, 1, 0]);
         }
-    }
-}
-
-/// The state of a replica after reading it from disk.
-#[must_use]
-pub fn replica_state(checked: &Result<u32, ChunkReadError>, is_suspect: bool) -> ReplicaState {
-    match checked {
-        Ok(_) if is_suspect => ReplicaState::Damaged,
-        Ok(_) => ReplicaState::Stored,
-        Err(ChunkReadError::NotFound) => ReplicaState::Missing,
-        Err(error) if error.is_copy_damaged() => ReplicaState::Damaged,
-        Err(_) => ReplicaState::Unknown,
     }
 }
 

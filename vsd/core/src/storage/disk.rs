@@ -1,5 +1,5 @@
-//! The `Disk` trait: one flat directory of files. The daemon uses a real disk, and tests a simulated one with faults.
-//! Also the options of the engine.
+//! The `Disk` trait: one flat directory of files. The daemon uses a real disk, and tests a
+//! simulated one with faults. Also the options of the engine.
 
 use std::{fmt::Debug, io};
 
@@ -10,6 +10,7 @@ use super::{
     format::{BLOCK_BYTES, SUPERBLOCK_BYTES_MAX, Salt},
 };
 
+/// The size and free space of a file system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DiskSpace {
     /// Bytes that unprivileged processes may use.
@@ -29,8 +30,8 @@ impl DiskSpace {
 
 /// One directory on one disk.
 ///
-/// Only [`sync`](Self::sync) and [`sync_dir`](Self::sync_dir) make anything durable. After a power cut, any part of
-/// later changes may exist, in any order.
+/// Only [`sync`](Self::sync) and [`sync_dir`](Self::sync_dir) make anything durable. After a power
+/// cut, any part of later changes may exist, in any order.
 pub trait Disk: Debug + Send + Sync {
     /// An open file. It stays usable after [`remove`](Self::remove).
     type File: Debug + Send + Sync;
@@ -50,8 +51,8 @@ pub trait Disk: Debug + Send + Sync {
     fn write_at(&self, file: &Self::File, parts: &[&[u8]], offset: u64) -> io::Result<()>;
     /// Replaces a range by a hole, which frees its blocks. The file keeps its length.
     fn punch(&self, file: &Self::File, offset: u64, bytes: u64) -> io::Result<()>;
-    /// Allocates blocks, so that writing to the range cannot find the disk full. The file keeps its length. Fails with
-    /// [`io::ErrorKind::Unsupported`] if the file system cannot do that.
+    /// Allocates blocks, so that writing to the range cannot find the disk full. The file keeps its
+    /// length. Fails with [`io::ErrorKind::Unsupported`] if the file system cannot do that.
     fn allocate(&self, file: &Self::File, offset: u64, bytes: u64) -> io::Result<()>;
     /// Sets the file's length and frees all blocks past it, including allocated ones.
     fn truncate(&self, file: &Self::File, length: u64) -> io::Result<()>;
@@ -71,14 +72,15 @@ pub trait Disk: Debug + Send + Sync {
 /// Space for deletes on a full disk: a thousand tombstones, which free up to 2 GiB.
 pub(crate) const RESERVE_BYTES: u64 = 4 << 20;
 
+/// The options of the engine for one chunk directory.
 #[derive(Clone, Debug)]
 pub struct EngineConfig {
     /// Files of another directory are rejected.
     pub dir: DirId,
     /// Random bytes, from which the salts of new superblocks are derived.
     pub seed: [u8; 32],
-    /// An earlier fsync failed and the directory is still unchecked. It rejects writes and serves only data known to be
-    /// durable.
+    /// An earlier fsync failed and the directory is still unchecked. It rejects writes and serves
+    /// only data known to be durable.
     pub failed_fsync: bool,
     /// Chunks are rejected while the disk is at least this full. Deletes and compaction continue.
     pub full_percent: u8,
@@ -103,8 +105,8 @@ impl EngineConfig {
         }
     }
 
-    /// Smaller superblocks and a smaller reserve for a small disk. Compaction takes only sealed superblocks, and has to
-    /// fit into the 5 % that chunks leave free.
+    /// Smaller superblocks and a smaller reserve for a small disk. Compaction takes only sealed
+    /// superblocks, and has to fit into the 5 % that chunks leave free.
     #[must_use]
     pub fn scaled_to(self, disk_bytes: u64) -> Self {
         let share =

@@ -1,11 +1,11 @@
 //! The single writer of a chunk directory.
 //!
-//! A batch of changes is appended, synced once, then published and answered. After a failed write nothing is published
-//! and its blocks are freed. A failed fsync ends all writes and discards the batch. A footer that cannot be written is
-//! written later.
+//! A batch of changes is appended, synced once, then published and answered. After a failed write
+//! nothing is published and its blocks are freed. A failed fsync ends all writes and discards the
+//! batch. A footer that cannot be written is written later.
 //!
-//! Blocks are freed only after the sync of the tombstone or of the moved record that replaces them. A freed record
-//! keeps its header, so that a scan does not report it as damaged.
+//! Blocks are freed only after the sync of the tombstone or of the moved record that replaces them.
+//! A freed record keeps its header, so that a scan does not report it as damaged.
 
 use std::{
     collections::{BTreeSet, HashMap, HashSet},
@@ -23,11 +23,12 @@ use super::{
         BLOCK_BYTES, FooterEntry, RECORDS_START, SUPERBLOCK_BYTES_MAX, file_name, record_bytes,
     },
     index::{IndexEntry, PackedLocation},
-    op::{Move, Put, ReadOnlyReason, WriteError, WriteOp, WriteOutcome, is_full},
+    op::{
+        LAST_FULL_PERCENT, Move, Put, ReadOnlyReason, WriteError, WriteOp, WriteOutcome, is_full,
+    },
     reader::{EngineReader, EngineShared},
     recovery::{self, OpenError, RecoveredState, RecoveryReport},
 };
-use crate::mutants::injected;
 
 /// Maximum payload bytes per fsync. More would take over 100 ms.
 pub const BATCH_BYTES_MAX: usize = 16 << 20;
@@ -55,11 +56,13 @@ pub struct Engine<D: Disk> {
     unsealed: Vec<ActiveSuperblock<D::File>>,
     /// The first superblock that this process writes to.
     first_number: u32,
-    /// Whether earlier removals of files are durable. Otherwise a tombstone in a removed file may reappear.
+    /// Whether earlier removals of files are durable. Otherwise a tombstone in a removed file may
+    /// reappear.
     is_dir_synced: bool,
     /// Moved tombstones, with the superblock that they were in.
     moved_tombstones: BTreeSet<(u32, ChunkKey, u64)>,
-    /// Superblocks whose name is gone. They are never punched: the file may only have been moved.
+    /// Superblocks whose file is no longer in the directory. No holes are punched in them, because
+    /// the file may only have been moved.
     nameless: BTreeSet<u32>,
 }
 
@@ -67,8 +70,8 @@ impl<D: Disk> Engine<D> {
     /// Opens a directory, which may be empty, and recovers its contents.
     ///
     /// # Errors
-    /// When the directory belongs to another node or a newer release, or is unreadable. Damaged files are no error:
-    /// they are reported, and everything else is served.
+    /// When the directory belongs to another node or a newer release, or is unreadable. Damaged
+    /// files are no error: they are reported, and everything else is served.
     pub fn open(disk: D, config: EngineConfig) -> Result<(Self, RecoveryReport), OpenError> {
         let config = EngineConfig {
             superblock_bytes_max: config.superblock_bytes_max.min(SUPERBLOCK_BYTES_MAX),
@@ -77,6 +80,9 @@ impl<D: Disk> Engine<D> {
         let shared = Arc::new(EngineShared::new(disk, config.keys.clone()));
         let RecoveredState { next_number, empty, unsealed, is_dir_synced, recovery } =
             recovery::recover(&shared, &config)?;
+
+        // If the empty superblock cannot become the spare, `ensure_spare` below creates another. A
+        // failed sync is not lost here: it has made the directory read-only.
         let spare =
             empty.and_then(|superblock| SpareSuperblock::new(&shared, superblock, &config).ok());
         let first_number = spare.as_ref().map_or(next_number, |spare| spare.superblock.number);
@@ -92,7 +98,9 @@ impl<D: Disk> Engine<D> {
             moved_tombstones: BTreeSet::new(),
             nameless: BTreeSet::new(),
         };
-        // chunks are accepted only while the reserve is complete
+
+        // The reserve for deletes gets free space first, and missing footers after it. A full or
+        // read-only directory still opens, and the error comes back with the first write.
         if engine.ensure_spare().is_ok() && engine.has_reserve() {
             engine.seal_pending();
         }
@@ -100,12 +108,14 @@ impl<D: Disk> Engine<D> {
         Ok((engine, recovery))
     }
 
+    /// A handle for reading, which can be used from any thread.
     #[must_use]
     pub fn reader(&self) -> EngineReader<D> {
         EngineReader(Arc::clone(&self.shared))
     }
 
-    /// Writes changes with one fsync, or one for each file that they are in. Results are in the order of `ops`.
+    /// Writes changes with one fsync, or one for each file that they are in. Results are in the
+    /// order of `ops`.
     ///
     /// Equal changes are written once. Different changes of a chunk are written in order.
     pub fn write_batch(&mut self, ops: &[WriteOp]) -> Vec<Result<WriteOutcome, WriteError>> {
@@ -143,17 +153,21 @@ impl<D: Disk> Engine<D> {
         let Some(file_entry) = self.shared.state().files.entry(number).cloned() else {
             return Ok(0);
         };
+
+        // The file may go only when all that is needed of it is durable elsewhere (DUR-2).
+        // `live_chunks` and `moved_tombstones` change in `publish`, which follows the sync.
         let is_moved = |(key, sequence): &(ChunkKey, u64)| {
             self.moved_tombstones.contains(&(number, *key, *sequence))
         };
         let left = compaction.tombstones().filter(|tombstone| !is_moved(tombstone)).count();
-        let in_use = file_entry.stats.live_chunks > 0 && !injected!(LiveNotCounted);
+        let in_use = file_entry.stats.live_chunks > 0;
         if in_use || left > 0 || !file_entry.stats.sealed {
             return Err(RetireError::InUse {
                 live_chunks: file_entry.stats.live_chunks,
                 tombstones: left,
             });
         }
+
         let freed = file_entry.info(&self.shared.disk).allocated_bytes;
         match self.shared.disk.remove(&file_name(number)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => {
@@ -161,10 +175,11 @@ impl<D: Disk> Engine<D> {
             }
             _ => {}
         }
-        // the next compaction relies on the removal being durable
-        if !injected!(RemovalNotSynced) {
-            self.shared.sync_dir().map_err(|_| self.read_only_error())?;
-        }
+
+        // The removal is synced before the file is forgotten. The next compaction may drop
+        // tombstones that hide chunks in this file, so it must not come back (ENG-DEL).
+        self.shared.sync_dir().map_err(|_| self.read_only_error())?;
+
         let mut state = self.shared.state_mut();
         state.files.remove(number);
         state.files.record_change();
@@ -174,78 +189,101 @@ impl<D: Disk> Engine<D> {
         Ok(freed)
     }
 
-    /// Writes the records of one superblock again whose file was removed from outside: it can still be read while it is
-    /// open. Returns its number and whether all were saved. Those that were not count as damaged.
+    /// Rescues one superblock whose file another process has removed. The file can still be read
+    /// while it is open, so its records are written again. Returns its number and whether all
+    /// records were saved. Those that were not count as damaged.
     pub fn rescue_removed_file(&mut self) -> Option<(u32, bool)> {
         let number = self.reader().removed_file()?;
         self.nameless.insert(number);
+
+        // The spare's file may be gone as well, and the records must not be written to it then.
         let names = self.shared.disk.list().ok()?;
         self.spare.take_if(|spare| !names.contains(&file_name(spare.superblock.number)));
+
+        // Compaction finds the records in the footer, so the file has to be sealed first.
         if self.check_writable().is_ok()
             && self.active.as_ref().is_some_and(|tail| tail.superblock.number == number)
         {
             self.seal_active();
         }
-        let (reader, held) = (self.reader(), self.shared.state().files.entry(number)?.clone());
-        let is_saved = Compaction::of(&reader, &held).is_some_and(|mut compaction| {
-            while compaction.bytes_left() > 0 {
-                let batch = compaction.next(&reader, BATCH_BYTES_MAX as u64);
-                if self.write_batch(&batch.moves).iter().any(Result::is_err) {
-                    return false;
-                }
-            }
-            self.retire(&compaction).is_ok()
-        });
+
+        let reader = self.reader();
+        let held = self.shared.state().files.entry(number)?.clone();
+        let is_saved = Compaction::of(&reader, &held)
+            .is_some_and(|compaction| self.move_and_retire(&reader, compaction));
         if !is_saved {
             self.shared.state_mut().files.stats_of(number).is_unlinked = true;
         }
         Some((number, is_saved))
     }
 
-    /// Writes changes of different chunks.
+    /// Runs a whole compaction at once. Returns whether the superblock is gone.
+    fn move_and_retire(&mut self, reader: &EngineReader<D>, mut compaction: Compaction<D>) -> bool {
+        while compaction.bytes_left() > 0 {
+            let batch = compaction.next(reader, BATCH_BYTES_MAX as u64);
+            if self.write_batch(&batch.moves).iter().any(Result::is_err) {
+                return false;
+            }
+        }
+        self.retire(&compaction).is_ok()
+    }
+
+    /// Writes changes that are either equal or concern different chunks.
     fn write_independent(&mut self, ops: &[WriteOp]) -> Vec<Result<WriteOutcome, WriteError>> {
-        let mut first: HashMap<OpIdentity, usize> = HashMap::new();
+        // Equal changes share one slot in `results`. `position` has the slot of each of `ops`.
+        let mut slots: HashMap<OpIdentity, usize> = HashMap::new();
         let mut results: Vec<Option<Result<WriteOutcome, WriteError>>> = Vec::new();
-        let mut position = Vec::with_capacity(ops.len());
-        let (mut deletes, mut chunks) = (Vec::new(), Vec::new());
+        let mut position: Vec<usize> = Vec::with_capacity(ops.len());
+        let mut deletes = Vec::new();
+        let mut chunks = Vec::new();
         for op in ops {
-            position.push(*first.entry(op_identity(op)).or_insert_with(|| {
-                let at = results.len();
-                let resolved = self.outcome_without_write(op);
-                results.push(resolved.map(Ok));
+            let identity = op_identity(op);
+            if let Some(&at) = slots.get(&identity) {
+                position.push(at);
+                continue;
+            }
+
+            let at = results.len();
+            slots.insert(identity, at);
+            position.push(at);
+
+            let resolved = self.outcome_without_write(op);
+            results.push(resolved.map(Ok));
+            if resolved.is_none() {
                 match op {
-                    _ if resolved.is_some() => {}
                     WriteOp::Delete(_) => deletes.push((at, op)),
                     WriteOp::Put(_) | WriteOp::Move(_) => chunks.push((at, op)),
                 }
-                at
-            }));
+            }
         }
         let refused = self.reject_chunks(&mut chunks);
-        // deletes first, because they succeed even on a full disk
+
+        // Deletes go first, because they succeed even on a full disk.
         let pending: Vec<_> = deletes.into_iter().chain(chunks).collect();
         let records: Vec<_> = pending.iter().map(|(_, op)| PendingRecord::of(op)).collect();
         let (durable, error) = self.append(&records);
+
         for (nth, (at, op)) in pending.iter().enumerate() {
-            let failure = error.as_ref().filter(|_| nth >= durable);
-            if let (Some(_), WriteOp::Delete(key)) = (failure, op) {
-                self.shared.suspect_chunks().insert(*key);
-            }
-            results[*at] =
-                Some(failure.map_or_else(|| Ok(success_outcome(op)), |error| Err(error.clone())));
+            let result = match &error {
+                Some(error) if nth >= durable => {
+                    // The tombstone of a failed delete may have reached the disk anyway.
+                    if let WriteOp::Delete(key) = op {
+                        self.shared.suspect_chunks().insert(*key);
+                    }
+                    Err(error.clone())
+                }
+                _ => Ok(success_outcome(op)),
+            };
+            results[*at] = Some(result);
         }
         for (at, error) in refused {
             results[at] = Some(Err(error));
         }
-        let answer = |(nth, at): (usize, &usize)| {
-            let is_repeated_put =
-                || position[..nth].contains(at) && matches!(ops[nth], WriteOp::Put(_));
-            if injected!(DuplicateBeforeSync) && is_repeated_put() {
-                return Ok(WriteOutcome::AlreadyDurable);
-            }
-            results[*at].clone().expect("resolved, refused or appended")
-        };
-        position.iter().enumerate().map(answer).collect()
+
+        // A repeated change gets the result of the first, so it is not acknowledged before the sync
+        // either (DUR-1).
+        let answer = |at: &usize| results[*at].clone().expect("resolved, refused or appended");
+        position.iter().map(answer).collect()
     }
 
     /// The result if nothing has to be written.
@@ -256,7 +294,8 @@ impl<D: Disk> Engine<D> {
             }
             WriteOp::Delete(key) => {
                 let state = self.shared.state();
-                // an unreadable file may hold it, and may be readable later
+                // A file that is unreadable now may hold the chunk and be readable later, so a
+                // tombstone is written in that case.
                 let is_absent = state.index.get(key).is_none() && !state.files.has_unread_records();
                 drop(state);
                 if is_absent {
@@ -267,19 +306,23 @@ impl<D: Disk> Engine<D> {
             WriteOp::Move(Move { entry, .. }) if entry.is_tombstone() => None,
             WriteOp::Move(Move { entry, .. }) => {
                 let is_current = self.shared.state().index.get(&entry.key) == Some(entry);
-                (!is_current && !injected!(OutdatedMoved)).then_some(WriteOutcome::Outdated)
+                (!is_current).then_some(WriteOutcome::Outdated)
             }
         }
     }
 
-    /// Whether a put can be skipped because the chunk is stored durably. It is rewritten if the stored copy differs or
-    /// was ever found damaged, or if a tombstone of it may reappear at the next open.
+    /// Whether a put can be skipped because the chunk is stored durably. It is rewritten if the
+    /// stored copy differs or was ever found damaged, or if a tombstone of it may reappear at the
+    /// next open.
     fn is_stored_durably(&self, put: &Put) -> bool {
         let key = &put.key();
-        let is_suspect = self.shared.suspect_chunks().contains(key) && !injected!(SuspectForgotten);
+        let is_suspect = self.shared.suspect_chunks().contains(key);
         if is_suspect || self.reader().is_unlinked(key) || self.shared.damaged().contains(key) {
             return false;
         }
+
+        // A tombstone in a file that is unreadable, or whose removal is not durable, may come back.
+        // It would hide a record of an earlier process, but not a new one.
         let state = self.shared.state();
         let is_older = |entry: &IndexEntry| entry.sequence >> 32 < u64::from(self.first_number);
         let may_be_hidden = state.files.has_unread_records() || !self.is_dir_synced;
@@ -287,36 +330,36 @@ impl<D: Disk> Engine<D> {
             return false;
         }
         drop(state);
+
         self.shared.get(key).is_ok_and(|stored| stored == put.chunk.bytes())
     }
 
-    /// Removes `chunks` that the directory does not accept now, with the reason.
+    /// Takes the writes that the directory does not accept now out of `chunks`, and returns them
+    /// with the reason.
     fn reject_chunks(&mut self, chunks: &mut Vec<(usize, &WriteOp)>) -> Vec<(usize, WriteError)> {
         let mut refused = Vec::new();
-        let mut refuse = |chunks: &mut Vec<(usize, &WriteOp)>,
-                          error: &WriteError,
-                          is_refused: fn(&WriteOp) -> bool| {
-            let out = chunks.extract_if(.., |(_, op)| is_refused(op));
-            refused.extend(out.map(|(at, _)| (at, error.clone())));
-        };
         if let Err(error) = self.check_writable() {
-            refuse(chunks, &error, |_| true);
+            refused.extend(take_refused(chunks, &error, |_| true));
         }
-        // moves free as much as they take
+
+        // Moves are allowed on a full disk, because they free as much as they take.
         let is_put = |op: &WriteOp| matches!(op, WriteOp::Put(_));
-        if chunks.iter().any(|(_, op)| is_put(op)) && self.is_full() {
-            refuse(chunks, &WriteError::Full, is_put);
+        let is_ordinary_put = |op: &WriteOp| matches!(op, WriteOp::Put(put) if !put.frees_space);
+        if chunks.iter().any(|(_, op)| is_put(op)) && self.is_full(self.config.full_percent) {
+            let is_refused = if self.is_full(LAST_FULL_PERCENT) { is_put } else { is_ordinary_put };
+            refused.extend(take_refused(chunks, &WriteError::Full, is_refused));
         }
+
         if !chunks.is_empty()
             && let Err(error) = self.ensure_reserve()
         {
-            refuse(chunks, &error, |_| true);
+            refused.extend(take_refused(chunks, &error, |_| true));
         }
         refused
     }
 
-    /// Appends `records` in order. The returned number of them is durable and published; the others failed with the
-    /// error.
+    /// Appends `records` in order. The returned number of them is durable and published; the others
+    /// failed with the error.
     fn append(&mut self, records: &[PendingRecord<'_>]) -> (usize, Option<WriteError>) {
         let mut durable = 0;
         while durable < records.len() {
@@ -329,87 +372,85 @@ impl<D: Disk> Engine<D> {
     }
 
     /// Appends as many `records` as fit in one file, at least one. Returns their number.
+    ///
+    /// The order of the steps is what keeps DUR-1 and DUR-2: write, sync, publish, and only then
+    /// free the blocks of the records that were replaced.
     fn append_some(&mut self, records: &[PendingRecord<'_>]) -> Result<usize, WriteError> {
         self.check_writable()?;
+
         let limit = self.config.superblock_bytes_max;
-        if !self
+        let has_room = self
             .active
             .as_ref()
-            .is_some_and(|tail| tail.has_room(tail.end, 0, records[0].bytes(), limit))
-        {
+            .is_some_and(|tail| tail.has_room(tail.end, 0, records[0].bytes(), limit));
+        if !has_room {
             self.roll()?;
         }
         if !records[0].is_delete() {
             self.ensure_reserve()?;
         }
+
+        // Write. The records are not durable yet, and readers cannot see them.
         let batch = match self.write(records) {
-            // the spare superblock has the reserve
+            // A delete still fits into the reserve of the spare superblock.
             Err(WriteError::Full) if records[0].is_delete() && self.spare.is_some() => {
                 self.roll()?;
                 self.write(records)?
             }
             written => written?,
         };
-        let early =
-            injected!(PublishBeforeSync).then(|| self.publish(&records[..batch.len()], &batch));
-        if injected!(PunchBeforeSync) {
-            let deletes = records[..batch.len()].iter().filter(|record| record.is_delete());
-            self.punch(
-                deletes
-                    .filter_map(|record| {
-                        Some(self.shared.state().index.get(&record.op.key())?.location)
-                    })
-                    .collect(),
-            );
-        }
-        let is_move = |record: &PendingRecord<'_>| matches!(record.op, WriteOp::Move(_));
-        let unsynced = injected!(AckBeforeSync)
-            || injected!(OldRemovedBeforeSync) && records[..batch.len()].iter().all(is_move);
+
+        // Sync. A failed fsync is never retried, because the kernel may have dropped the pages and
+        // forgotten the error (DSK-1).
         let tail = self.active.as_mut().expect("written to just now");
-        if !unsynced && self.shared.sync(&tail.superblock.file).is_err() {
-            // the batch is discarded: it is never published, and nothing is appended after it
+        if self.shared.sync(&tail.superblock.file).is_err() {
+            // The batch is discarded: it is never published, and nothing is appended after it.
             self.active = None;
             return Err(self.read_only_error());
         }
-        let obsolete = early.unwrap_or_else(|| self.publish(&records[..batch.len()], &batch));
+
+        // Publish. Readers must never see a record that a power cut could take back (DUR-1).
+        let obsolete = self.publish(&records[..batch.len()], &batch);
         let written = batch.len();
         let tail = self.active.as_mut().expect("synced just now");
         tail.add(batch);
         self.update_reserve_stats();
+
+        // Free the old blocks last, when what replaces them is durable (DUR-2) and readers are
+        // directed to it.
         self.punch(obsolete);
         Ok(written)
     }
 
-    /// Writes records to the end of the file without a sync: the first one, and others until one fails or does not fit.
+    /// Writes records to the end of the file without a sync: the first one, and others until one
+    /// fails or does not fit.
     fn write(&mut self, records: &[PendingRecord<'_>]) -> Result<Vec<FooterEntry>, WriteError> {
-        // without a spare, the current superblock is the reserve
+        // Without a complete spare, the space in the current superblock is kept for deletes.
         let takes_chunks = self.has_reserve();
         let tail = self.active.as_mut().expect("rolled before");
+
         let mut batch: Vec<FooterEntry> = Vec::new();
         let mut end = tail.end;
         for record in records {
             if !takes_chunks && !record.is_delete() {
                 break;
             }
-            if !batch.is_empty()
-                && !tail.has_room(
-                    end,
-                    batch.len(),
-                    record.bytes(),
-                    self.config.superblock_bytes_max,
-                )
-            {
+            let limit = self.config.superblock_bytes_max;
+            if !batch.is_empty() && !tail.has_room(end, batch.len(), record.bytes(), limit) {
                 break;
             }
+
             match tail.write(&self.shared, record, end) {
                 Ok(entry) => batch.push(entry),
                 Err(error) if batch.is_empty() => {
                     if !is_full(&error) {
-                        // the fault may be local to this file, so the next write uses another
+                        // The fault may be local to this file, so the next write uses another.
                         self.seal_active();
                     }
                     return Err(self.failed(error));
                 }
+                // The records before it are synced first. The next batch then starts with this one,
+                // and reports its error if it fails again.
                 Err(_) => break,
             }
             end += record.bytes();
@@ -417,7 +458,8 @@ impl<D: Disk> Engine<D> {
         Ok(batch)
     }
 
-    /// Publishes durable records to readers. Returns the locations of the records that they replace.
+    /// Publishes durable records to readers. Returns the locations of the records that they
+    /// replace.
     fn publish(
         &mut self,
         records: &[PendingRecord<'_>],
@@ -425,6 +467,7 @@ impl<D: Disk> Engine<D> {
     ) -> Vec<PackedLocation> {
         let number = self.active.as_ref().expect("written to just now").superblock.number;
         let mut obsolete = Vec::new();
+
         let mut state = self.shared.state_mut();
         let counters = &self.shared.counters;
         for (record, placed) in records.iter().zip(batch) {
@@ -441,6 +484,8 @@ impl<D: Disk> Engine<D> {
                 WriteOp::Move(Move { entry: old, .. }) => {
                     counters.moved_bytes.fetch_add(record.bytes(), Relaxed);
                     if old.is_tombstone() {
+                        // A moved tombstone keeps its old sequence, so it stays out of the index,
+                        // where it could hide a newer record.
                         state.files.stats_of(number).add(&entry);
                         self.moved_tombstones.insert((
                             old.location.number(),
@@ -454,7 +499,10 @@ impl<D: Disk> Engine<D> {
             }
         }
         drop(state);
-        let (mut damaged, mut suspect) = (self.shared.damaged(), self.shared.suspect_chunks());
+
+        // A durable put or delete replaces whatever was wrong with the chunk's earlier records.
+        let mut damaged = self.shared.damaged();
+        let mut suspect = self.shared.suspect_chunks();
         for record in records.iter().filter(|record| !matches!(record.op, WriteOp::Move(_))) {
             damaged.remove(&record.op.key());
             suspect.remove(&record.op.key());
@@ -462,33 +510,31 @@ impl<D: Disk> Engine<D> {
         obsolete
     }
 
-    /// Frees the blocks of records, except those with their headers.
+    /// Frees the blocks of records. The first block of each stays, because it holds the header.
     fn punch(&self, obsolete: Vec<PackedLocation>) {
-        for old_location in
-            obsolete.into_iter().filter(|old| !self.nameless.contains(&old.number()))
-        {
+        for old_location in obsolete {
+            if self.nameless.contains(&old_location.number()) {
+                continue;
+            }
             let bytes = record_bytes(old_location.payload_bytes()) - BLOCK_BYTES;
             let Some(superblock) = self.shared.state().files.get(old_location.number()).cloned()
             else {
                 continue;
             };
-            // if that fails, compaction frees them later
-            if bytes > 0
-                && self
-                    .shared
-                    .disk
-                    .punch(&superblock.file, old_location.offset() + BLOCK_BYTES, bytes)
-                    .is_ok()
-            {
+
+            // If punching fails, compaction frees the blocks later.
+            let offset = old_location.offset() + BLOCK_BYTES;
+            if bytes > 0 && self.shared.disk.punch(&superblock.file, offset, bytes).is_ok() {
                 self.shared.counters.punched_bytes.fetch_add(bytes, Relaxed);
             }
         }
     }
 
     fn check_writable(&self) -> Result<(), WriteError> {
-        self.shared
-            .read_only_reason()
-            .map_or(Ok(()), |read_only_reason| Err(WriteError::ReadOnly(read_only_reason.clone())))
+        match self.shared.read_only_reason() {
+            Some(reason) => Err(WriteError::ReadOnly(reason.clone())),
+            None => Ok(()),
+        }
     }
 
     fn read_only_error(&self) -> WriteError {
@@ -497,7 +543,8 @@ impl<D: Disk> Engine<D> {
         )
     }
 
-    /// The error for the caller. If the file system is read-only, all writes end.
+    /// Converts an I/O error into the error for the caller. If it says that the file system is
+    /// read-only, all writes end.
     fn failed(&self, error: io::Error) -> WriteError {
         let error = WriteError::from(error);
         if let WriteError::ReadOnly(read_only_reason) = &error {
@@ -506,18 +553,16 @@ impl<D: Disk> Engine<D> {
         self.check_writable().err().unwrap_or(error)
     }
 
-    /// Whether the file system is too full for more chunks. `false` if the disk does not report that.
-    fn is_full(&self) -> bool {
-        self.shared
-            .disk
-            .space()
-            .is_ok_and(|space| space.available_bytes(self.config.full_percent) == 0)
+    /// Whether the file system is this full. `false` if the disk does not report that.
+    fn is_full(&self, percent: u8) -> bool {
+        self.shared.disk.space().is_ok_and(|space| space.available_bytes(percent) == 0)
     }
 
     /// Creates the spare superblock, with as much reserve as fits on the disk.
     fn ensure_spare(&mut self) -> Result<(), WriteError> {
         self.check_writable()?;
         let had_reserve = self.has_reserve();
+
         let made = match &mut self.spare {
             Some(spare) if spare.is_fully_reserved => return Ok(()),
             Some(spare) => spare.top_up(&self.shared, &self.config),
@@ -526,6 +571,8 @@ impl<D: Disk> Engine<D> {
         };
         self.update_reserve_stats();
         made.map_err(|error| self.failed(error))?;
+
+        // There is space again, so the footers that did not fit are written now.
         if self.has_reserve() && !had_reserve {
             self.seal_pending();
         }
@@ -536,7 +583,8 @@ impl<D: Disk> Engine<D> {
         self.spare.as_ref().is_some_and(|spare| spare.is_fully_reserved)
     }
 
-    /// Everything that later deletes need must exist before a chunk is accepted.
+    /// Fails unless the reserve for deletes is complete. It must be before a chunk is accepted, so
+    /// that a full disk can still be emptied (ENG-SPACE).
     fn ensure_reserve(&mut self) -> Result<(), WriteError> {
         self.ensure_spare()?;
         if self.has_reserve() { Ok(()) } else { Err(WriteError::Full) }
@@ -546,11 +594,14 @@ impl<D: Disk> Engine<D> {
     fn roll(&mut self) -> Result<(), WriteError> {
         self.seal_active();
         self.ensure_spare()?;
+
         let spare = self.spare.take().expect("made just now");
         let stats = SuperblockStats { file_bytes: RECORDS_START, ..SuperblockStats::default() };
         self.shared.state_mut().files.add(Arc::clone(&spare.superblock), stats);
         self.active = Some(ActiveSuperblock::new(spare));
-        // without a spare, only deletes are accepted
+
+        // Deletes go on without a new spare. For a chunk, `ensure_reserve` tries again and reports
+        // the error.
         let _ = self.ensure_spare();
         self.update_reserve_stats();
         self.check_writable()
@@ -565,19 +616,23 @@ impl<D: Disk> Engine<D> {
         self.shared.reserve_bytes.store(in_tail + in_spare, Relaxed);
     }
 
-    /// Ends the current superblock. Its records are durable and indexed. If its footer cannot be written, the next open
-    /// scans the file.
+    /// Ends the current superblock. Its records are durable and indexed. If its footer cannot be
+    /// written, the next open scans the file.
     fn seal_active(&mut self) {
         let Some(mut tail) = self.active.take() else { return };
+
         if tail.entries.is_empty() {
-            // it holds no records; if it stays, the next open removes it
+            // The file holds no records. If it cannot be removed now, the next open removes it.
             let _ = self.shared.disk.remove(&file_name(tail.superblock.number));
             self.shared.state_mut().files.remove(tail.superblock.number);
         } else if self.write_footer_of(&mut tail).is_err() {
-            // its records are in no footer, so tombstones in other files may be needed to hide some of them
+            // Its records are in no footer, so compaction cannot tell which tombstones hide them
+            // and has to keep them all. `seal_pending` tries the footer again.
             self.shared.state_mut().files.stats_of(tail.superblock.number).is_abandoned = true;
             self.unsealed.push(tail);
         }
+
+        // Merging and freeing are slow for a large index, so only the swap takes the write lock.
         let runs = self.shared.state().index.merged_runs();
         let freed = self.shared.state_mut().index.seal(runs);
         drop(freed);
@@ -594,14 +649,26 @@ impl<D: Disk> Engine<D> {
         }
     }
 
+    /// Writes and syncs the footer, and only then marks the superblock as sealed.
     fn write_footer_of(&self, tail: &mut ActiveSuperblock<D::File>) -> io::Result<()> {
         let bytes = tail.seal(&self.shared)?;
+
         let mut state = self.shared.state_mut();
         let stats = state.files.stats_of(tail.superblock.number);
-        (stats.sealed, stats.file_bytes) = (true, tail.end + bytes);
+        stats.sealed = true;
+        stats.file_bytes = tail.end + bytes;
         state.files.record_change();
         Ok(())
     }
+}
+
+/// Takes the writes for which `is_refused` holds out of `chunks`. Returns their slots with `error`.
+fn take_refused(
+    chunks: &mut Vec<(usize, &WriteOp)>,
+    error: &WriteError,
+    is_refused: fn(&WriteOp) -> bool,
+) -> Vec<(usize, WriteError)> {
+    chunks.extract_if(.., |(_, op)| is_refused(op)).map(|(at, _)| (at, error.clone())).collect()
 }
 
 /// Identifies a change. Equal changes are written once.
@@ -622,13 +689,18 @@ fn op_identity(op: &WriteOp) -> OpIdentity {
     }
 }
 
-/// How many of the first `ops` are independent, because each changes another chunk.
+/// How many of the first `ops` can be written together: the prefix ends before the second,
+/// different change of a chunk.
 fn independent_prefix(ops: &[WriteOp]) -> usize {
     let mut identities: HashSet<OpIdentity> = HashSet::new();
     let mut keys: HashSet<ChunkKey> = HashSet::new();
-    let conflict =
-        ops.iter().position(|op| identities.insert(op_identity(op)) && !keys.insert(op.key()));
-    conflict.unwrap_or(ops.len())
+    for (at, op) in ops.iter().enumerate() {
+        let is_new_change = identities.insert(op_identity(op));
+        if is_new_change && !keys.insert(op.key()) {
+            return at;
+        }
+    }
+    ops.len()
 }
 
 fn success_outcome(op: &WriteOp) -> WriteOutcome {

@@ -12,6 +12,7 @@ use super::{
     index::{IndexEntry, PackedLocation},
 };
 
+/// An open superblock file, with what is needed to verify and decrypt its records.
 #[derive(Debug)]
 pub(crate) struct Superblock<F> {
     pub(crate) number: u32,
@@ -61,6 +62,7 @@ impl Default for SuperblockStats {
 }
 
 impl SuperblockStats {
+    /// Counts a record of the file, whether or not it is live.
     pub(crate) fn add(&mut self, entry: &IndexEntry) {
         self.sequence_min = self.sequence_min.min(entry.sequence);
         self.tombstones += u64::from(entry.is_tombstone());
@@ -79,12 +81,23 @@ impl SuperblockStats {
     }
 }
 
+/// An open superblock with its statistics.
 #[derive(Debug)]
 pub(crate) struct SuperblockEntry<F> {
     pub(crate) superblock: Arc<Superblock<F>>,
     pub(crate) stats: SuperblockStats,
-    /// The state of all files at which less than this percentage of it was garbage.
-    pub(crate) not_worth_compacting_at: Option<((u64, u64), u8)>,
+    /// The last time that compaction found too little garbage in it.
+    not_worth_compacting: Option<NotWorthCompacting>,
+}
+
+/// A superblock had less than `garbage_percent` of garbage. That stays true while the other two
+/// fields are current.
+#[derive(Clone, Copy, Debug)]
+struct NotWorthCompacting {
+    /// The value of `SuperblockSet::changes` at that time.
+    changes: u64,
+    live_bytes: u64,
+    garbage_percent: u8,
 }
 
 impl<F> Clone for SuperblockEntry<F> {
@@ -93,6 +106,7 @@ impl<F> Clone for SuperblockEntry<F> {
     }
 }
 
+/// The statistics of a superblock, for operators and tests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SuperblockInfo {
     pub number: u32,
@@ -128,6 +142,7 @@ impl<F> SuperblockEntry<F> {
     }
 }
 
+/// All superblocks of a chunk directory, by number.
 #[derive(Debug)]
 pub(crate) struct SuperblockSet<F> {
     held: BTreeMap<u32, SuperblockEntry<F>>,
@@ -147,7 +162,7 @@ impl<F> SuperblockSet<F> {
     pub(crate) fn add(&mut self, superblock: Arc<Superblock<F>>, stats: SuperblockStats) {
         self.held.insert(
             superblock.number,
-            SuperblockEntry { superblock, stats, not_worth_compacting_at: None },
+            SuperblockEntry { superblock, stats, not_worth_compacting: None },
         );
     }
 
@@ -160,12 +175,26 @@ impl<F> SuperblockSet<F> {
         self.changes += 1;
     }
 
-    /// Not worth compacting until something changes.
+    /// Remembers that less than `percent` of the superblock is garbage, so that its footer is not
+    /// read again until something changes.
     pub(crate) fn mark_not_worth_compacting(&mut self, number: u32, percent: u8) {
         let changes = self.changes;
         if let Some(held) = self.held.get_mut(&number) {
-            held.not_worth_compacting_at = Some(((changes, held.stats.live_bytes), percent));
+            held.not_worth_compacting = Some(NotWorthCompacting {
+                changes,
+                live_bytes: held.stats.live_bytes,
+                garbage_percent: percent,
+            });
         }
+    }
+
+    /// Whether `held` is still known to have less than `percent` of garbage.
+    pub(crate) fn is_not_worth_compacting(&self, held: &SuperblockEntry<F>, percent: u8) -> bool {
+        held.not_worth_compacting.is_some_and(|found| {
+            found.changes == self.changes
+                && found.live_bytes == held.stats.live_bytes
+                && found.garbage_percent <= percent
+        })
     }
 
     pub(crate) fn get(&self, number: u32) -> Option<&Arc<Superblock<F>>> {
@@ -185,6 +214,7 @@ impl<F> SuperblockSet<F> {
         self.stats_of(place.number())
     }
 
+    /// The statistics of a superblock, which must be open.
     pub(crate) fn stats_of(&mut self, number: u32) -> &mut SuperblockStats {
         &mut self.held.get_mut(&number).expect("what is indexed lies in an open file").stats
     }
@@ -205,7 +235,8 @@ impl<F> SuperblockSet<F> {
             || self.iter().any(|held| held.stats.is_abandoned && !held.stats.sealed)
     }
 
-    /// The lowest number of a file other than `except` in which damaged bytes may have been records.
+    /// The lowest number of a file other than `except` in which damaged bytes may have been
+    /// records.
     pub(crate) fn lowest_quarantined(&self, except: u32) -> Option<u32> {
         let is_quarantined = |held: &&SuperblockEntry<F>| {
             held.stats.quarantined_bytes > 0 && held.superblock.number != except

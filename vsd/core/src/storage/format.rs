@@ -1,5 +1,5 @@
-//! Bytes of a superblock, format version 1, or 2 if its payloads are encrypted. Integers are little-endian; reserved bytes
-//! are written as zero and ignored when read.
+//! Bytes of a superblock, format version 1, or 2 if its payloads are encrypted. Integers are
+//! little-endian; reserved bytes are written as zero and ignored when read.
 //!
 //! A superblock is the file `NNNNNNNN.vsb` (its number in decimal) of at most 1 GiB:
 //!
@@ -10,11 +10,12 @@
 //! | 8192 | records, each starting on a multiple of 4096, padded with zeros to the next |
 //! | … | footer, once sealed; nothing is appended after it |
 //!
-//! Blocks may be allocated past the end of an unsealed file, as a reserve for tombstones on a full disk. They are not
-//! part of the file. All blocks of a deleted or moved chunk except the first may be a hole.
+//! Blocks may be allocated past the end of an unsealed file, as a reserve for tombstones on a full
+//! disk. They are not part of the file. All blocks of a deleted or moved chunk except the first may
+//! be a hole.
 //!
-//! File header, 4096 bytes. Magic, version and CRC stay where they are in every later version, so that an older
-//! release can tell a newer file from a damaged one.
+//! File header, 4096 bytes. Magic, version and CRC stay where they are in every later version, so
+//! that an older release can tell a newer file from a damaged one.
 //!
 //! | offset | bytes | field |
 //! |---|---|---|
@@ -27,9 +28,9 @@
 //! | 48 | 4044 | reserved |
 //! | 4092 | 4 | CRC-32C of the bytes before |
 //!
-//! Record: header of 128 bytes, then the payload. The CRC starts from the file's salt and the record's offset: a
-//! header is valid in the one place it was written to, and a payload that contains superblocks (ours or forged) is
-//! never taken for records.
+//! Record: header of 128 bytes, then the payload. The CRC starts from the file's salt and the
+//! record's offset: a header is valid in the one place it was written to, and a payload that
+//! contains superblocks (ours or forged) is never taken for records.
 //!
 //! | offset | bytes | field |
 //! |---|---|---|
@@ -40,13 +41,18 @@
 //! | 12 | 4 | CRC-32C of the payload as it is stored |
 //! | 16 | 8 | asset |
 //! | 24 | 32 | SHA-256 of the plain payload: the chunk's name |
-//! | 56 | 8 | sequence: superblock number it was first written to in the high half, a count in the low half; compaction keeps it |
-//! | 64 | 8 | `durable_to`: this file was known to be synced up to here when the record was written |
+//! | 56 | 8 | sequence |
+//! | 64 | 8 | `durable_to` |
 //! | 72 | 16 | version 2: tag of AES-256-GCM |
 //! | 88 | 36 | reserved |
 //! | 124 | 4 | CRC-32C of salt, offset and the bytes before |
 //!
-//! Footer: entries of 64 bytes sorted by (hash, asset, sequence), zeros up to the last 64 bytes of a block, trailer.
+//! The high half of the sequence is the number of the superblock that the record was first written
+//! to, and the low half is a count. Compaction keeps the sequence. `durable_to` is the offset up to
+//! which this file was known to be synced when the record was written.
+//!
+//! Footer: entries of 64 bytes sorted by (hash, asset, sequence), zeros up to the last 64 bytes of
+//! a block, trailer.
 //!
 //! | offset | bytes | field of an entry |
 //! |---|---|---|
@@ -79,7 +85,6 @@ use super::{
     chunk::ChunkKey,
     cipher::{KeyId, TAG_BYTES, Tag},
 };
-use crate::mutants::injected;
 
 /// The newest version that this release reads. It writes it only for encrypted superblocks.
 pub const FORMAT_VERSION: u32 = 2;
@@ -93,7 +98,8 @@ pub const RECORDS_START: u64 = (FILE_HEADER_BYTES * FILE_HEADER_COPIES) as u64;
 pub(crate) const RECORD_HEADER_BYTES: usize = 128;
 pub(crate) const ENTRY_BYTES: usize = 64;
 pub(crate) const TRAILER_BYTES: usize = 64;
-/// The index stores superblock numbers in 24 bits. That is enough for 16 PiB of writes to a directory.
+/// The index stores superblock numbers in 24 bits. That is enough for 16 PiB of writes to a
+/// directory.
 pub(crate) const NUMBER_MAX: u32 = (1 << 24) - 1;
 
 const FILE_MAGIC: [u8; 8] = *b"VSSUPERB";
@@ -121,11 +127,12 @@ const _: () = assert!(CHUNK_BYTES_MAX < 1 << 22, "the index keeps 22 bits of a l
 pub(crate) struct Salt(pub(crate) [u8; 16]);
 
 impl Salt {
-    /// What a chunk is encrypted under in the file with this salt.
+    /// The message name from which a chunk's key is derived in the file with this salt.
     pub(crate) fn name_of(self, key: &ChunkKey) -> Vec<u8> {
         [&b"chunk"[..], &self.0, &key.hash.0].concat()
     }
 
+    /// The CRC of a record header or trailer. It matches only at this offset of this file.
     pub(crate) fn crc(self, offset: u64, bytes: &[u8]) -> u32 {
         let seed = crc32c::crc32c_append(crc32c::crc32c(&self.0), &offset.to_le_bytes());
         crc32c::crc32c_append(seed, bytes)
@@ -156,6 +163,7 @@ pub(crate) fn footer_bytes(entries: usize) -> u64 {
     round_up_to_block((entries * ENTRY_BYTES + TRAILER_BYTES) as u64)
 }
 
+/// The start of a superblock. The module's documentation has the layout of all structures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct FileHeader {
     pub(crate) number: u32,
@@ -174,6 +182,7 @@ pub(crate) enum FileHeaderCheck {
     Damaged,
 }
 
+/// The format version of a superblock that has this key, or none.
 pub(crate) fn format_version(key: Option<KeyId>) -> u32 {
     if key.is_some() { FORMAT_VERSION } else { PLAIN_VERSION }
 }
@@ -187,6 +196,7 @@ impl FileHeader {
         out[16..24].copy_from_slice(&self.dir.0.to_le_bytes());
         out[24..40].copy_from_slice(&self.salt.0);
         out[40..48].copy_from_slice(&self.key.map_or([0; 8], |key| key.0));
+
         let crc = crc32c::crc32c(&out[..FILE_HEADER_BYTES - CRC_BYTES]);
         out[FILE_HEADER_BYTES - CRC_BYTES..].copy_from_slice(&crc.to_le_bytes());
         out
@@ -197,6 +207,7 @@ impl FileHeader {
         if bytes[..8] != FILE_MAGIC || crc != u32_at(bytes, FILE_HEADER_BYTES - CRC_BYTES) {
             return FileHeaderCheck::Damaged;
         }
+
         match u32_at(bytes, 8) {
             version @ (PLAIN_VERSION | FORMAT_VERSION) => FileHeaderCheck::Valid(Self {
                 number: u32_at(bytes, 12),
@@ -209,6 +220,7 @@ impl FileHeader {
     }
 }
 
+/// The kind of a record, as it is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum StoredKind {
     Chunk = 1,
@@ -227,6 +239,7 @@ impl StoredKind {
     }
 }
 
+/// What precedes the payload of a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct RecordHeader {
     pub(crate) kind: StoredKind,
@@ -251,6 +264,7 @@ impl RecordHeader {
         out[56..64].copy_from_slice(&self.sequence.to_le_bytes());
         out[64..72].copy_from_slice(&self.durable_to.to_le_bytes());
         out[72..88].copy_from_slice(&self.tag);
+
         let crc = salt.crc(offset, &out[..RECORD_HEADER_BYTES - CRC_BYTES]);
         out[RECORD_HEADER_BYTES - CRC_BYTES..].copy_from_slice(&crc.to_le_bytes());
         out
@@ -268,6 +282,7 @@ impl RecordHeader {
         {
             return None;
         }
+
         let payload_bytes = u32_at(bytes, 8);
         Some(Self {
             kind: StoredKind::decode(bytes[4], payload_bytes)?,
@@ -287,6 +302,7 @@ impl RecordHeader {
     }
 }
 
+/// A record as the footer lists it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct FooterEntry {
     pub(crate) key: ChunkKey,
@@ -326,6 +342,7 @@ impl FooterEntry {
     }
 }
 
+/// The last bytes of a sealed superblock, which locate and protect the footer's entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Trailer {
     pub(crate) entries: u32,
@@ -344,6 +361,7 @@ impl Trailer {
         out[16..24].copy_from_slice(&self.quarantined_bytes.to_le_bytes());
         out[24..28].copy_from_slice(&self.entries_crc.to_le_bytes());
         out[28..36].copy_from_slice(&self.durable_to.to_le_bytes());
+
         let crc = salt.crc(offset, &out[..TRAILER_BYTES - CRC_BYTES]);
         out[TRAILER_BYTES - CRC_BYTES..].copy_from_slice(&crc.to_le_bytes());
         out
@@ -358,12 +376,13 @@ impl Trailer {
         {
             return None;
         }
+
         let trailer = Self::read(bytes);
         trailer.ends_at(file_bytes).then_some(trailer)
     }
 
-    /// Whether these bytes are a damaged trailer. A trailer is within one sector, so a crash never writes only half of
-    /// it.
+    /// Whether these bytes are a damaged trailer. A trailer is within one sector, so a crash never
+    /// writes only half of it.
     pub(crate) fn is_damaged(bytes: &[u8; TRAILER_BYTES], salt: Salt, file_bytes: u64) -> bool {
         let looks_like_one = bytes[..4] == TRAILER_MAGIC || Self::read(bytes).ends_at(file_bytes);
         looks_like_one && Self::decode(bytes, salt, file_bytes).is_none()
@@ -379,12 +398,14 @@ impl Trailer {
         }
     }
 
+    /// Whether the footer that this trailer describes ends exactly at `file_bytes`.
     fn ends_at(&self, file_bytes: u64) -> bool {
         let end = self.records_end.checked_add(footer_bytes(self.entries as usize));
         self.records_end >= RECORDS_START && end == Some(file_bytes)
     }
 }
 
+/// Sorts `entries` and encodes the footer that starts at `records_end`.
 pub(crate) fn encode_footer(
     entries: &mut [FooterEntry],
     records_end: u64,
@@ -393,6 +414,7 @@ pub(crate) fn encode_footer(
 ) -> Vec<u8> {
     entries.sort_unstable_by_key(|entry| (entry.key, entry.sequence));
     let mut out: Vec<u8> = entries.iter().flat_map(FooterEntry::encode).collect();
+
     let trailer = Trailer {
         entries: u32::try_from(entries.len()).expect("a superblock has at most 2^18 records"),
         entries_crc: crc32c::crc32c(&out),
@@ -400,6 +422,7 @@ pub(crate) fn encode_footer(
         quarantined_bytes: damage.quarantined_bytes,
         durable_to: damage.durable_to,
     };
+
     let length = footer_bytes(entries.len());
     let offset = records_end + length - TRAILER_BYTES as u64;
     out.resize(usize::try_from(length).expect("a footer fits in memory") - TRAILER_BYTES, 0);
@@ -409,12 +432,13 @@ pub(crate) fn encode_footer(
 
 /// The entries of a footer, if they match the trailer.
 pub(crate) fn decode_entries(bytes: &[u8], trailer: &Trailer) -> Option<Vec<FooterEntry>> {
-    if crc32c::crc32c(bytes) != trailer.entries_crc && !injected!(FooterWithoutCrc) {
+    if crc32c::crc32c(bytes) != trailer.entries_crc {
         return None;
     }
+
     let decode = |entry| FooterEntry::decode(entry, trailer.records_end);
     let entries: Vec<_> = bytes.chunks_exact(ENTRY_BYTES).map(decode).collect::<Option<_>>()?;
-    // they are searched by key
+    // Compaction finds entries by binary search, so a footer that is not sorted is damaged.
     entries.is_sorted_by_key(|entry| (entry.key, entry.sequence)).then_some(entries)
 }
 
@@ -430,6 +454,14 @@ fn u32_at(bytes: &[u8], at: usize) -> u32 {
 
 fn u64_at(bytes: &[u8], at: usize) -> u64 {
     u64::from_le_bytes(array_at(bytes, at))
+}
+
+/// Results of the recovery of a file, for its footer. Empty for a file of this process.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct RecoveredDamage {
+    pub(crate) quarantined_bytes: u64,
+    /// Everything below was durable before the crash; 0 if that is everything.
+    pub(crate) durable_to: u64,
 }
 
 #[cfg(test)]
@@ -525,12 +557,4 @@ mod tests {
             prop_assert_eq!(Trailer::decode(&array_at(&bytes, 0), SALT, offset), None);
         }
     }
-}
-
-/// Results of the recovery of a file, for its footer. Empty for a file of this process.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct RecoveredDamage {
-    pub(crate) quarantined_bytes: u64,
-    /// Everything below was durable before the crash; 0 if that is everything.
-    pub(crate) durable_to: u64,
 }

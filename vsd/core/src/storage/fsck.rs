@@ -2,7 +2,8 @@
 //!
 //! Invariants:
 //! - [`check`] writes nothing.
-//! - It reports the same damage as recovery, and ignores records that a later one of the same chunk replaces.
+//! - It reports the same damage as recovery, and ignores records that a later one of the same chunk
+//!   replaces.
 //! - [`fix`] runs recovery. It overwrites only damaged copies of file headers, and loses no record.
 
 #[cfg(test)]
@@ -30,6 +31,7 @@ use super::{
     scan::{Footer, Scan, ScannedBlock, walk_records},
 };
 
+/// What [`check`] expects of a chunk directory, and how much of it is read.
 #[derive(Clone, Debug)]
 pub struct CheckOptions {
     pub dir: DirId,
@@ -40,56 +42,35 @@ pub struct CheckOptions {
     pub keys: KeyRing,
 }
 
+/// Something that [`check`] found wrong with a superblock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SuperblockIssue {
     /// Recovery reports the same.
     Recovery(RecoveryFinding),
     /// The footer is damaged. Every record can be found without it.
-    FooterDamaged {
-        superblock: u32,
-    },
+    FooterDamaged { superblock: u32 },
     /// Valid records that are missing in the valid footer. They are not served.
-    UnlistedRecords {
-        superblock: u32,
-        records: usize,
-    },
+    UnlistedRecords { superblock: u32, records: usize },
     /// The writer stopped without sealing it.
-    Unsealed {
-        superblock: u32,
-        records: usize,
-    },
+    Unsealed { superblock: u32, records: usize },
     /// It has no header, because of a crash during its creation. It never held records.
-    EmptyFile {
-        superblock: u32,
-    },
+    EmptyFile { superblock: u32 },
     /// One of the two copies of the file header is damaged.
-    DamagedHeaderCopy {
-        superblock: u32,
-    },
-    Newer {
-        superblock: u32,
-        version: u32,
-    },
-    WrongDirectory {
-        superblock: u32,
-        found: DirId,
-        expected: DirId,
-    },
-    WrongNumber {
-        superblock: u32,
-        found: u32,
-    },
-    TooLong {
-        superblock: u32,
-        bytes: u64,
-    },
-    Unreadable {
-        superblock: u32,
-        why: String,
-    },
+    DamagedHeaderCopy { superblock: u32 },
+    /// A newer release wrote it.
+    Newer { superblock: u32, version: u32 },
+    /// Its header names another chunk directory.
+    WrongDirectory { superblock: u32, found: DirId, expected: DirId },
+    /// Its header has another number than its file name.
+    WrongNumber { superblock: u32, found: u32 },
+    /// The file is longer than a superblock can be.
+    TooLong { superblock: u32, bytes: u64 },
+    /// The disk failed to read it, or its key is missing.
+    Unreadable { superblock: u32, why: String },
 }
 
 impl SuperblockIssue {
+    /// The number of the superblock that has the issue.
     #[must_use]
     pub fn superblock(&self) -> u32 {
         match self {
@@ -177,6 +158,7 @@ impl fmt::Display for SuperblockIssue {
         if let Self::Recovery(finding) = self {
             return finding.fmt(f);
         }
+
         write!(f, "superblock {}: ", self.superblock())?;
         match self {
             Self::Recovery(_) => Ok(()),
@@ -192,11 +174,12 @@ impl fmt::Display for SuperblockIssue {
             Self::Newer { version, .. } => {
                 write!(
                     f,
-                    "written by a newer release (format {version}, this one reads {FORMAT_VERSION})"
+                    "written by a newer release (format {version}, this one reads \
+                     {FORMAT_VERSION})"
                 )
             }
             Self::WrongDirectory { found, expected, .. } => {
-                write!(f, "belongs to data directory {found}, not to {expected}")
+                write!(f, "belongs to chunk directory {found}, not to {expected}")
             }
             Self::WrongNumber { found, .. } => {
                 write!(f, "the file header says that it is superblock {found}")
@@ -212,6 +195,7 @@ impl fmt::Display for SuperblockIssue {
     }
 }
 
+/// What [`check`] found in a chunk directory.
 #[derive(Debug, Default)]
 pub struct CheckReport {
     pub superblocks: u64,
@@ -255,7 +239,8 @@ struct Checker<'a, D: Disk> {
     checked: CheckReport,
 }
 
-/// Reads a directory and reports what is wrong with it. `progress` receives the bytes of checked files.
+/// Reads a directory and reports what is wrong with it. `progress` receives the bytes of checked
+/// files.
 ///
 /// # Errors
 /// When the directory cannot be read at all.
@@ -264,8 +249,15 @@ pub fn check<D: Disk>(
     check: CheckOptions,
     progress: &mut dyn FnMut(u64),
 ) -> io::Result<CheckReport> {
-    let (entries, suspects, checked) = (Vec::new(), Vec::new(), CheckReport::default());
-    let mut checking = Checker { disk, check, progress, entries, suspects, checked };
+    let mut checking = Checker {
+        disk,
+        check,
+        progress,
+        entries: Vec::new(),
+        suspects: Vec::new(),
+        checked: CheckReport::default(),
+    };
+
     let numbers = superblock_numbers(disk)?;
     for &number in &numbers {
         checking.file(number, may_be_empty(&numbers, number));
@@ -278,6 +270,7 @@ impl<D: Disk> Checker<'_, D> {
         self.checked.flaws.push(flaw);
     }
 
+    /// Checks one superblock: first its header, then its records.
     fn file(&mut self, superblock: u32, may_be_empty: bool) {
         self.checked.superblocks += 1;
         let mut file = match open_by_number(self.disk, superblock) {
@@ -285,13 +278,17 @@ impl<D: Disk> Checker<'_, D> {
             Err(why) => return self.not_opened(superblock, &why, may_be_empty),
         };
         self.checked.file_bytes += file.file_bytes;
+
         if file.dir != self.check.dir {
-            let (found, expected) = (file.dir, self.check.dir);
+            let found = file.dir;
+            let expected = self.check.dir;
             return self.add_issue(SuperblockIssue::WrongDirectory { superblock, found, expected });
         }
         if file.number != superblock {
             return self.add_issue(SuperblockIssue::WrongNumber { superblock, found: file.number });
         }
+
+        // These issues do not end the check: the records can still be checked by their CRCs.
         match file.key_id.map(|id| self.check.keys.get(id)).transpose() {
             Ok(key) => file.key = key,
             Err(missing) => {
@@ -304,6 +301,8 @@ impl<D: Disk> Checker<'_, D> {
         if file.file_bytes > SUPERBLOCK_BYTES_MAX {
             self.add_issue(SuperblockIssue::TooLong { superblock, bytes: file.file_bytes });
         }
+
+        // Payloads must come from the device, because the page cache may hide damage.
         if self.check.reads_payloads
             && let Err(error) = self.disk.drop_cache(&file.file, 0, file.file_bytes)
         {
@@ -312,6 +311,7 @@ impl<D: Disk> Checker<'_, D> {
                 why: format!("its cached pages cannot be dropped: {error}"),
             });
         }
+
         if file.file_bytes <= RECORDS_START {
             if !may_be_empty {
                 self.add_issue(SuperblockIssue::Recovery(RecoveryFinding::Truncated {
@@ -320,8 +320,9 @@ impl<D: Disk> Checker<'_, D> {
             }
             return;
         }
+
         match file.footer(self.disk) {
-            (Footer::Sound { entries, quarantined_bytes }, end) => {
+            (Footer::Intact { entries, quarantined_bytes }, end) => {
                 self.checked.sealed += 1;
                 if self.check.reads_payloads || quarantined_bytes > 0 {
                     self.check_sealed(&file, entries, end, quarantined_bytes > 0);
@@ -334,12 +335,16 @@ impl<D: Disk> Checker<'_, D> {
         (self.progress)(file.file_bytes);
     }
 
+    /// Reports a file whose header could not be read.
     fn not_opened(&mut self, superblock: u32, why: &InspectError, may_be_empty: bool) {
-        let begun = |disk: &D| disk.open(&file_name(superblock)).and_then(|file| disk.size(&file));
-        let holds_nothing = || match may_be_empty {
-            true => SuperblockIssue::EmptyFile { superblock },
-            false => SuperblockIssue::Recovery(RecoveryFinding::Truncated { superblock }),
+        let file_size =
+            |disk: &D| disk.open(&file_name(superblock)).and_then(|file| disk.size(&file));
+        let holds_nothing = if may_be_empty {
+            SuperblockIssue::EmptyFile { superblock }
+        } else {
+            SuperblockIssue::Recovery(RecoveryFinding::Truncated { superblock })
         };
+
         let flaw = match why {
             InspectError::Newer(version) => {
                 SuperblockIssue::Newer { superblock, version: *version }
@@ -347,9 +352,11 @@ impl<D: Disk> Checker<'_, D> {
             InspectError::Io(error) => {
                 SuperblockIssue::Unreadable { superblock, why: error.to_string() }
             }
-            InspectError::Empty => holds_nothing(),
-            InspectError::Damaged if begun(self.disk).is_ok_and(|bytes| bytes <= RECORDS_START) => {
-                holds_nothing()
+            InspectError::Empty => holds_nothing,
+            InspectError::Damaged
+                if file_size(self.disk).is_ok_and(|bytes| bytes <= RECORDS_START) =>
+            {
+                holds_nothing
             }
             InspectError::Damaged => {
                 SuperblockIssue::Recovery(RecoveryFinding::HeaderLost { superblock })
@@ -376,15 +383,16 @@ impl<D: Disk> Checker<'_, D> {
         end: u64,
         quarantined: bool,
     ) {
-        let (scan, mut sound) = self.scan(file, end);
+        let (scan, mut intact) = self.scan(file, end);
         for entry in entries {
-            let is_present = sound.remove(&entry.offset).is_some_and(|found| found == entry);
+            let is_present = intact.remove(&entry.offset).is_some_and(|found| found == entry);
             self.entry(file.number, &entry, is_present);
         }
-        if !sound.is_empty() {
+
+        if !intact.is_empty() {
             self.add_issue(SuperblockIssue::UnlistedRecords {
                 superblock: file.number,
-                records: sound.len(),
+                records: intact.len(),
             });
         }
         if quarantined {
@@ -416,6 +424,7 @@ impl<D: Disk> Checker<'_, D> {
             _ => scan.durable_to,
         };
         let torn = scan.torn_above(durable_to);
+
         if matches!(footer, Footer::Damaged { .. }) || damaged_trailer {
             self.add_issue(SuperblockIssue::FooterDamaged { superblock });
         } else {
@@ -427,6 +436,8 @@ impl<D: Disk> Checker<'_, D> {
                 }));
             }
         }
+
+        // After a failed fsync, recovery serves only the records that are known to be durable.
         if self.check.failed_fsync {
             let all = scan.entries.len();
             scan.keep_below(durable_to);
@@ -438,6 +449,7 @@ impl<D: Disk> Checker<'_, D> {
                 }));
             }
         }
+
         if scan.incomplete || *footer == Footer::Unreadable {
             self.add_read_error(superblock);
         }
@@ -445,9 +457,11 @@ impl<D: Disk> Checker<'_, D> {
         self.add_corrupt_ranges(superblock, &scan, durable_to);
     }
 
-    /// Reads everything up to `end`. Also returns the records by offset. Payloads are hashed if that was requested.
+    /// Reads everything up to `end`. Also returns the intact records by offset. Payloads are hashed
+    /// if that was requested.
     fn scan(&self, file: &OpenSuperblock<D::File>, end: u64) -> (Scan, HashMap<u64, FooterEntry>) {
-        let (mut scan, mut sound) = (Scan::default(), HashMap::new());
+        let mut scan = Scan::default();
+        let mut intact = HashMap::new();
         let hashed = self.check.reads_payloads;
         let complete =
             walk_records(self.disk, &file.file, file.salt, RECORDS_START, end, |offset, seen| {
@@ -459,15 +473,16 @@ impl<D: Disk> Checker<'_, D> {
                     }
                     seen => {
                         if let ScannedBlock::Record(header, _) = &seen {
-                            sound.insert(offset, header.entry(offset));
+                            intact.insert(offset, header.entry(offset));
                         }
                         scan.add(offset, &seen);
                     }
                 }
             });
+
         scan.incomplete = !complete;
         scan.durable_to = scan.durable_to.min(end);
-        (scan, sound)
+        (scan, intact)
     }
 
     fn add_read_error(&mut self, superblock: u32) {
@@ -486,8 +501,10 @@ impl<D: Disk> Checker<'_, D> {
         }));
     }
 
+    /// Counts the newest record of each chunk, and reports the damage that still matters.
     fn finish(self) -> CheckReport {
         let Self { mut entries, mut suspects, mut checked, .. } = self;
+
         newest_of_each(&mut entries);
         for entry in &entries {
             match entry.location.payload_bytes() {
@@ -499,7 +516,8 @@ impl<D: Disk> Checker<'_, D> {
             }
         }
         checked.newest = entries;
-        // listed in a footer and found by the scan
+
+        // A damaged record may be here twice: once from its footer and once from the scan.
         suspects.sort_by_key(|suspect| (suspect.superblock, suspect.offset));
         suspects.dedup_by_key(|suspect| (suspect.superblock, suspect.offset));
         for SuspectRange { superblock, offset, bytes, record } in suspects {
@@ -516,34 +534,41 @@ impl<D: Disk> Checker<'_, D> {
                 chunk,
             }));
         }
+
         checked.flaws.sort_by_key(SuperblockIssue::superblock);
         checked
     }
 }
 
-/// Runs recovery, which seals files and rebuilds footers, and rewrites damaged copies of file headers.
+/// Runs recovery, which seals files and rebuilds footers, and rewrites damaged copies of file
+/// headers.
 ///
-/// With `config.failed_fsync` everything is synced first and then read from the device, because the page cache may
-/// differ from it. If that succeeds, the directory can be used normally again.
+/// With `config.failed_fsync` everything is synced first and then read from the device, because the
+/// page cache may differ from it. If that succeeds, the directory can be used normally again.
 ///
 /// # Errors
-/// When the directory is not writable by this release, or a sync fails. Nothing or only a part is repaired then.
+/// When the directory is not writable by this release, or a sync fails. Nothing or only a part is
+/// repaired then.
 pub fn fix<D: Disk>(disk: D, config: &EngineConfig) -> Result<RecoveryReport, OpenError> {
     let io = |file: &str| {
         let file = file.to_owned();
         move |source| OpenError::Io { file, source }
     };
+
     for number in superblock_numbers(&disk).map_err(io("."))? {
         let name = file_name(number);
+        // Recovery, below, deals with a file that cannot be opened or does not belong here.
         let Ok(file) = open_by_number(&disk, number) else { continue };
         if file.dir != config.dir || file.number != number {
             continue;
         }
+
         if config.failed_fsync {
             disk.sync(&file.file)
                 .and_then(|()| disk.drop_cache(&file.file, 0, file.file_bytes))
                 .map_err(io(&name))?;
         }
+
         if let Some(copy) = file.damaged_copy {
             let header =
                 FileHeader { number, dir: file.dir, salt: file.salt, key: file.key_id }.encode();
@@ -551,6 +576,7 @@ pub fn fix<D: Disk>(disk: D, config: &EngineConfig) -> Result<RecoveryReport, Op
             written.and_then(|()| disk.sync(&file.file)).map_err(io(&name))?;
         }
     }
+
     let shared = EngineShared::new(disk, config.keys.clone());
     let recovered =
         recovery::recover(&shared, &EngineConfig { failed_fsync: false, ..config.clone() })?;

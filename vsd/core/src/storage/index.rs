@@ -1,11 +1,11 @@
 //! The index: where each chunk of the directory is stored.
 //!
-//! The current superblock is indexed by a tree, and everything sealed by a few sorted arrays ("runs"). A run is merged
-//! into the previous one when it is half as long, so their number is logarithmic. An entry takes 56 bytes, and at most
-//! 64 with all overhead.
+//! The current superblock is indexed by a tree, and everything sealed by a few sorted arrays
+//! ("runs"). A run is merged into the previous one when it is half as long, so their number is
+//! logarithmic. An entry takes 56 bytes, and at most 64 with all overhead.
 //!
-//! Newer entries hide older ones: the tree hides the runs, and later runs hide earlier ones. A deleted chunk is an
-//! entry without payload until it is merged into the oldest run.
+//! Newer entries hide older ones: the tree hides the runs, and later runs hide earlier ones. A
+//! deleted chunk is an entry without payload until it is merged into the oldest run.
 
 use std::{
     collections::BTreeMap,
@@ -20,7 +20,6 @@ use super::{
     chunk::ChunkKey,
     format::{BLOCK_BYTES, FooterEntry},
 };
-use crate::mutants::injected;
 
 /// Superblock number, block and payload length in 24, 18 and 22 bits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,9 +27,10 @@ pub(crate) struct PackedLocation(u64);
 
 impl PackedLocation {
     pub(crate) fn new(number: u32, offset: u64, payload_bytes: u32) -> Self {
-        Self(u64::from(number) << 40 | (offset / BLOCK_BYTES) << 22 | u64::from(payload_bytes))
+        Self((u64::from(number) << 40) | ((offset / BLOCK_BYTES) << 22) | u64::from(payload_bytes))
     }
 
+    /// The number of the record's superblock.
     pub(crate) fn number(self) -> u32 {
         u32::try_from(self.0 >> 40).expect("24 bits remain")
     }
@@ -45,6 +45,7 @@ impl PackedLocation {
     }
 }
 
+/// Where one record of a chunk is stored. A record without payload is a tombstone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct IndexEntry {
     pub(crate) key: ChunkKey,
@@ -59,11 +60,10 @@ impl IndexEntry {
         self.location.payload_bytes() == 0
     }
 
-    /// Of two records of a chunk, the higher rank counts. For a moved record that is the new copy, because the old
-    /// one's blocks may be freed.
+    /// Of two records of a chunk, the higher rank counts. For a moved record that is the new copy,
+    /// because the old one's blocks may be freed.
     pub(crate) fn rank(&self) -> (u64, u32) {
-        let number = self.location.number();
-        (self.sequence, if injected!(OlderCopyWins) { u32::MAX - number } else { number })
+        (self.sequence, self.location.number())
     }
 
     pub(crate) fn new(number: u32, entry: &FooterEntry) -> Self {
@@ -74,6 +74,7 @@ impl IndexEntry {
 
 type Run = Arc<Vec<IndexEntry>>;
 
+/// The newest record of every chunk in the directory.
 #[derive(Debug, Default)]
 pub(crate) struct Index {
     memtable: BTreeMap<ChunkKey, IndexEntry>,
@@ -118,12 +119,13 @@ impl Index {
             self.chunks += 1;
             self.payload_bytes += u64::from(entry.location.payload_bytes());
         }
+
         self.memtable.insert(entry.key, entry);
         replaced
     }
 
-    /// The runs after sealing the current superblock. Slow for large indexes, so it does not block readers as
-    /// [`seal`](Self::seal) does.
+    /// Computes the runs that follow from sealing the current superblock. That is slow for a large
+    /// index, so it is separate from [`seal`](Self::seal), which blocks readers.
     pub(crate) fn merged_runs(&self) -> Vec<Run> {
         let mut runs = self.runs.clone();
         runs.push(Arc::new(self.memtable.values().copied().collect()));
@@ -134,17 +136,19 @@ impl Index {
             runs.truncate(runs.len() - 2);
             runs.push(merged);
         }
+
+        // With only one run left, there is nothing older for a tombstone to hide.
         if let [oldest] = &mut runs[..]
             && oldest.iter().any(IndexEntry::is_tombstone)
         {
-            // nothing older is left to hide
             *oldest =
                 Arc::new(oldest.iter().filter(|entry| !entry.is_tombstone()).copied().collect());
         }
         runs
     }
 
-    /// Replaces the tree by `runs` from [`merged_runs`](Self::merged_runs). Returns what to free.
+    /// Replaces the tree by `runs` from [`merged_runs`](Self::merged_runs). Returns the old
+    /// contents, so that the caller can free them after it has released the lock.
     pub(crate) fn seal(&mut self, runs: Vec<Run>) -> impl Sized + use<> {
         (std::mem::take(&mut self.memtable), std::mem::replace(&mut self.runs, runs))
     }
@@ -163,7 +167,8 @@ impl Index {
             Some(after) if after >= first => Bound::Excluded(after),
             _ => Bound::Included(first),
         };
-        // newest first, because the first source with a key decides
+
+        // The sources are ordered newest first, because the first one that has a key decides.
         let tail = self.memtable.range((start, Bound::Unbounded)).map(|(_, entry)| entry);
         let mut sources: Vec<Peekable<Box<dyn Iterator<Item = &IndexEntry> + '_>>> = Vec::new();
         sources.push((Box::new(tail) as Box<dyn Iterator<Item = &IndexEntry>>).peekable());
@@ -176,17 +181,22 @@ impl Index {
                 (Box::new(run[from..].iter()) as Box<dyn Iterator<Item = &IndexEntry>>).peekable(),
             );
         }
+
         let mut keys = Vec::new();
         while keys.len() < max
             && let Some(key) =
                 sources.iter_mut().filter_map(|source| source.peek().map(|entry| entry.key)).min()
             && key.hash.leading_u64() <= *leading.end()
         {
-            let mut having =
-                sources.iter_mut().filter_map(|source| source.next_if(|entry| entry.key == key));
-            let newest = having.next();
-            keys.extend(newest.filter(|entry| !entry.is_tombstone()).map(|entry| entry.key));
-            having.for_each(drop);
+            // Every source moves past this key, but only its newest entry counts.
+            let mut newest: Option<&IndexEntry> = None;
+            for source in &mut sources {
+                let entry = source.next_if(|entry| entry.key == key);
+                newest = newest.or(entry);
+            }
+            if newest.is_some_and(|entry| !entry.is_tombstone()) {
+                keys.push(key);
+            }
         }
         keys
     }
@@ -208,9 +218,11 @@ fn merge(older: &[IndexEntry], newer: &[IndexEntry]) -> Vec<IndexEntry> {
         while let Some(before) = older.next_if(|old| old.key < entry.key) {
             out.push(*before);
         }
+        // This skips the entry that the newer one replaces.
         older.next_if(|old| old.key == entry.key);
         out.push(*entry);
     }
+
     out.extend(older);
     out.shrink_to_fit();
     out

@@ -1,7 +1,7 @@
 //! Reads superblock files without writing, for `vsd inspect` and fsck.
 //!
-//! All data is checked by checksums, so any file can be inspected, also while a daemon writes to it. Then the end of
-//! the newest file may look damaged, and files may disappear.
+//! All data is checked by checksums, so any file can be inspected, also while a daemon writes to
+//! it. Then the end of the newest file may look damaged, and files may disappear.
 
 use crate::storage::format::FILE_HEADER_COPIES;
 use std::{io, ops::Range};
@@ -20,6 +20,7 @@ use super::{
     scan::{Footer, Scan, ScannedBlock, footer, walk_records},
 };
 
+/// Why a file cannot be opened as a superblock.
 #[derive(Debug, thiserror::Error)]
 pub enum InspectError {
     #[error("it is empty")]
@@ -45,13 +46,15 @@ pub struct OpenSuperblock<F> {
     pub(crate) salt: Salt,
     /// None if payloads are plain.
     pub key_id: Option<KeyId>,
-    /// Set by who checks encrypted payloads.
+    /// A caller that wants to check the hashes of encrypted payloads sets this.
     pub(crate) key: Option<StorageKey>,
 }
 
+/// The state of a superblock's footer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FooterState {
-    Sound {
+    /// The footer is intact.
+    Intact {
         records: usize,
         /// Bytes that were already damaged when the file was sealed.
         quarantined_bytes: u64,
@@ -63,6 +66,7 @@ pub enum FooterState {
     Unreadable,
 }
 
+/// Whether a record stores a chunk or deletes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecordKind {
     Chunk,
@@ -106,6 +110,7 @@ impl RecordInfo {
     }
 }
 
+/// Everything that was found by reading a whole superblock.
 #[derive(Debug)]
 pub struct SuperblockContents {
     pub footer: FooterState,
@@ -127,6 +132,8 @@ pub fn superblock_numbers<D: Disk>(disk: &D) -> io::Result<Vec<u32>> {
     Ok(numbers)
 }
 
+/// Opens the superblock with this number.
+///
 /// # Errors
 /// When it has no valid header.
 pub fn open_by_number<D: Disk>(
@@ -146,29 +153,32 @@ pub fn open_superblock<D: Disk>(
 ) -> Result<OpenSuperblock<D::File>, InspectError> {
     let file = disk.open(name)?;
     let file_bytes = disk.size(&file)?;
-    let mut sound = None;
+
+    let mut intact = None;
     let mut damaged_copy = None;
-    let mut unread = None;
+    let mut read_error = None;
     for copy in 0..FILE_HEADER_COPIES {
         let mut bytes = [0; FILE_HEADER_BYTES];
         let read = match disk.read_at(&file, &mut bytes, (copy * FILE_HEADER_BYTES) as u64) {
             Ok(()) => FileHeader::decode(&bytes),
             Err(error) => {
-                unread = Some(error)
-                    .filter(|error| error.kind() != io::ErrorKind::UnexpectedEof)
-                    .or(unread);
+                // A file that is too short is damaged, not unreadable.
+                if error.kind() != io::ErrorKind::UnexpectedEof {
+                    read_error = Some(error);
+                }
                 FileHeaderCheck::Damaged
             }
         };
         match read {
             FileHeaderCheck::Newer(version) => return Err(InspectError::Newer(version)),
-            FileHeaderCheck::Valid(header) if sound.is_none_or(|first| first == header) => {
-                sound = Some(header)
+            FileHeaderCheck::Valid(header) if intact.is_none_or(|first| first == header) => {
+                intact = Some(header)
             }
             FileHeaderCheck::Valid(_) | FileHeaderCheck::Damaged => damaged_copy = Some(copy),
         }
     }
-    match (sound, unread) {
+
+    match (intact, read_error) {
         (Some(FileHeader { number, dir, salt, key }), _) => Ok(OpenSuperblock {
             number,
             dir,
@@ -195,7 +205,7 @@ impl<F: Send + Sync> OpenSuperblock<F> {
     pub(crate) fn footer<D: Disk<File = F>>(&self, disk: &D) -> (Footer, u64) {
         let footer = footer(disk, &self.file, self.salt, self.readable_bytes());
         let records_end = match &footer {
-            Footer::Sound { entries, .. } => self.readable_bytes() - footer_bytes(entries.len()),
+            Footer::Intact { entries, .. } => self.readable_bytes() - footer_bytes(entries.len()),
             Footer::Damaged { records_end, .. } => *records_end,
             Footer::Missing | Footer::Unreadable => self.readable_bytes(),
         };
@@ -217,35 +227,40 @@ impl<F: Send + Sync> OpenSuperblock<F> {
     pub fn contents<D: Disk<File = F>>(&self, disk: &D) -> SuperblockContents {
         let (footer, end) = self.footer(disk);
         let footer = match footer {
-            Footer::Sound { entries, quarantined_bytes } => {
-                FooterState::Sound { records: entries.len(), quarantined_bytes }
+            Footer::Intact { entries, quarantined_bytes } => {
+                FooterState::Intact { records: entries.len(), quarantined_bytes }
             }
             Footer::Damaged { .. } => FooterState::Damaged,
             Footer::Missing if self.has_damaged_trailer(disk) => FooterState::Damaged,
             Footer::Missing => FooterState::Missing,
             Footer::Unreadable => FooterState::Unreadable,
         };
-        let (mut records, mut scan) = (Vec::new(), Scan::default());
+
+        let mut records = Vec::new();
+        let mut scan = Scan::default();
         let complete =
             walk_records(disk, &self.file, self.salt, RECORDS_START, end, |offset, seen| {
                 scan.add(offset, &seen);
                 records.extend(self.record(offset, &seen));
             });
+
         let bad =
             scan.bad.into_iter().filter(|bad| bad.record.is_none()).map(|bad| bad.range).collect();
         SuperblockContents { footer, records, bad, complete }
     }
 
-    /// The records of the `wanted` keys. Reads headers, and payloads only if the footer may not list all records.
+    /// The records of the `wanted` keys. Reads headers, and payloads only if the footer may not
+    /// list all records.
     pub(crate) fn find_entries<D: Disk<File = F>>(
         &self,
         disk: &D,
         wanted: impl Fn(&ChunkKey) -> bool,
     ) -> Vec<FooterEntry> {
-        if let (Footer::Sound { mut entries, quarantined_bytes: 0 }, _) = self.footer(disk) {
+        if let (Footer::Intact { mut entries, quarantined_bytes: 0 }, _) = self.footer(disk) {
             entries.retain(|entry| wanted(&entry.key));
             return entries;
         }
+
         let mut entries = Vec::new();
         let mut offset = RECORDS_START;
         while offset < self.readable_bytes() {
@@ -286,6 +301,7 @@ impl<F: Send + Sync> OpenSuperblock<F> {
         self.record(offset, &seen)
     }
 
+    /// Describes the record that starts at `offset`, if one does.
     fn record(&self, offset: u64, seen: &ScannedBlock<'_>) -> Option<RecordInfo> {
         let (header, payload) = match seen {
             ScannedBlock::Record(header, _)
@@ -304,6 +320,7 @@ impl<F: Send + Sync> OpenSuperblock<F> {
             ScannedBlock::BadPayload(header, None) => (header, PayloadStatus::Unreadable),
             ScannedBlock::NoRecord => return None,
         };
+
         let kind = match header.kind {
             StoredKind::Chunk => RecordKind::Chunk,
             StoredKind::Tombstone => RecordKind::Tombstone,
@@ -319,12 +336,14 @@ impl<F: Send + Sync> OpenSuperblock<F> {
         })
     }
 
+    /// The format version of the file.
     #[must_use]
     pub fn format(&self) -> u32 {
         format_version(self.key_id)
     }
 
-    /// Whether the payload is known not to be the chunk. Without its key, that is not known of an encrypted one.
+    /// Whether the payload is known to differ from the chunk that its header names. For an
+    /// encrypted payload, that can be known only with its key.
     pub(crate) fn has_wrong_hash(&self, header: &RecordHeader, payload: &[u8]) -> bool {
         match &self.key {
             _ if header.kind == StoredKind::Tombstone => false,
@@ -345,8 +364,8 @@ fn is_punched(payload: &[u8]) -> bool {
     payload.get(first..).is_some_and(|rest| !rest.is_empty() && rest.iter().all(|byte| *byte == 0))
 }
 
-/// Every record of the `wanted` chunks in a directory with its checked payload, by version. `skipped` receives files
-/// that cannot be opened.
+/// Every record of the `wanted` chunks in a directory with its checked payload, by version.
+/// `skipped` receives files that cannot be opened.
 ///
 /// # Errors
 /// When the directory cannot be read.
@@ -365,6 +384,7 @@ pub fn find_records<D: Disk>(
             Err(why) => skipped(number, why),
         }
     }
+
     found.sort_by(|a, b| a.key.cmp(&b.key).then(a.version().cmp(&b.version())));
     Ok(found)
 }
@@ -372,8 +392,8 @@ pub fn find_records<D: Disk>(
 /// Sequence, superblock and offset. The highest is the newest record.
 pub type RecordVersion = (u64, u32, u64);
 
-/// The versions of the newest records of the `wanted` chunks in the chunk directory `dir`, by key. Ignores what is
-/// unreadable.
+/// The versions of the newest records of the `wanted` chunks in the chunk directory `dir`, by key.
+/// Ignores what is unreadable.
 ///
 /// # Errors
 /// When the directory cannot be read.
@@ -393,6 +413,8 @@ pub fn newest_versions<D: Disk>(
             );
         }
     }
+
+    // In descending order, the entry that `dedup_by_key` keeps of each chunk is its newest.
     newest.sort_unstable_by(|a, b| b.cmp(a));
     newest.dedup_by_key(|(key, _)| *key);
     newest.reverse();

@@ -1,19 +1,21 @@
 //! The storage engine of a chunk directory, which stores chunks in append-only superblocks.
 //!
-//! [`Engine`](engine::Engine) is the single writer. [`EngineReader`](reader::EngineReader) is cloned for each reader
-//! and never waits for an fsync. Both access files through the trait [`Disk`](disk::Disk), so tests run the same engine
-//! as the daemon.
+//! [`Engine`](engine::Engine) is the single writer. [`EngineReader`](reader::EngineReader) is
+//! cloned for each reader and never waits for an fsync. Both access files through the trait
+//! [`Disk`](disk::Disk), so tests run the same engine as the daemon.
 //!
 //! Invariants:
 //! - A chunk is published in the index, and its PUT answered, only after the fsync that covers it.
-//! - Synced bytes are never overwritten: the writer appends, and recovery seals files and starts a new one.
-//! - All bytes returned to readers matched the record's header CRC, key and payload CRC in the same read.
-//! - A failed fsync ends all writes and is never retried, because the kernel may have dropped the pages and forgotten
-//!   the error.
+//! - Synced bytes are never overwritten: the writer appends, and recovery seals files and starts a
+//!   new one.
+//! - All bytes returned to readers matched the record's header CRC, key and payload CRC in the same
+//!   read.
+//! - A failed fsync ends all writes and is never retried, because the kernel may have dropped the
+//!   pages and forgotten the error.
 //! - Of two records of a chunk the higher sequence wins. Sequences are never reused in a directory.
 //! - A damaged block loses only what is stored in it.
-//! - A full, read-only or slow directory does not affect the node's other ones, and one valid replica in any of them is
-//!   enough.
+//! - A full, read-only or slow directory does not affect the node's other ones, and one valid
+//!   replica in any of them is enough.
 
 pub(crate) mod active_superblock;
 pub(crate) mod chunk;

@@ -10,7 +10,7 @@ use super::{
     index::IndexEntry,
 };
 
-/// A change. Several share an fsync.
+/// A change to a chunk directory. Changes that are written together share one fsync.
 #[derive(Clone, Debug)]
 pub enum WriteOp {
     Put(Put),
@@ -48,6 +48,7 @@ impl WriteOp {
         }
     }
 
+    /// The chunk that it changes.
     #[must_use]
     pub fn key(&self) -> ChunkKey {
         match self {
@@ -58,13 +59,26 @@ impl WriteOp {
     }
 }
 
+/// A request to store a chunk for an asset.
 #[derive(Clone, Debug)]
 pub struct Put {
     pub asset: AssetId,
     pub chunk: VerifiedChunk,
+    /// The chunk holds recipes, which replace far more than they take. So it is stored beyond the
+    /// configured limit, until the disk is 99 % full.
+    pub frees_space: bool,
 }
 
+/// How full a disk may be before it refuses even chunks that free space, in percent.
+pub(crate) const LAST_FULL_PERCENT: u8 = 99;
+
 impl Put {
+    /// The request for an ordinary chunk.
+    #[must_use]
+    pub fn new(asset: AssetId, chunk: VerifiedChunk) -> Self {
+        Self { asset, chunk, frees_space: false }
+    }
+
     #[must_use]
     pub fn key(&self) -> ChunkKey {
         ChunkKey { hash: self.chunk.hash(), asset: self.asset }
@@ -94,6 +108,7 @@ pub enum WriteOutcome {
     Outdated,
 }
 
+/// Why a change was not acknowledged.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum WriteError {
     /// Use another directory until there is space.
@@ -117,6 +132,7 @@ impl From<io::Error> for WriteError {
     }
 }
 
+/// Whether the error says that the disk is full or the quota is used up.
 pub(crate) fn is_full(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
 }

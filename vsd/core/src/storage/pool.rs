@@ -1,13 +1,15 @@
 //! A pool of read buffers.
 //!
-//! A new buffer of 2 MiB costs a page fault for every 4 KiB, about as much as reading it from the page cache.
+//! A new buffer of 2 MiB costs a page fault for every 4 KiB, about as much as reading it from the
+//! page cache.
 
 use std::{
     ops::Range,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex},
 };
 
 use bytes::Bytes;
+use vs_core::sync::lock;
 
 /// Shorter buffers are not pooled.
 const KEPT_BYTES_MIN: usize = 64 << 10;
@@ -20,7 +22,7 @@ const PAGE_BYTES: usize = 4096;
 #[derive(Debug, Default)]
 pub struct BufferPool(Mutex<Vec<Vec<u8>>>);
 
-/// Returned to the pool with its last reference.
+/// A buffer that returns to its pool when it is dropped.
 #[derive(Debug)]
 pub struct PooledBuffer {
     bytes: Vec<u8>,
@@ -29,16 +31,20 @@ pub struct PooledBuffer {
 }
 
 impl BufferPool {
-    /// A buffer of `length` bytes with old contents.
+    /// A buffer of `length` bytes. It may still hold the bytes of its last use.
     pub fn take(self: &Arc<Self>, length: usize) -> PooledBuffer {
-        // few sizes, so that buffers can be reused; pages past the length are never touched
+        // There are only a few sizes, so that buffers can be reused. Pages past the length are
+        // never touched.
         let size = (length + PAGE_BYTES).next_power_of_two();
-        let mut idle = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+
+        let mut idle = lock(&self.0);
         let fitting =
             idle.iter().rposition(|bytes| bytes.len() == size).map(|at| idle.swap_remove(at));
         drop(idle);
         let bytes = fitting.unwrap_or_else(|| vec![0; size]);
-        // malloc gives 16 bytes past a page boundary, to which AMD's Zen 3 and 4 copy from the page cache many times slower
+
+        // The buffer starts on a page boundary. malloc returns an address 16 bytes past one, and
+        // AMD's Zen 3 and 4 copy to that from the page cache many times more slowly.
         let start = bytes.as_ptr().align_offset(PAGE_BYTES) % PAGE_BYTES;
         PooledBuffer { bytes, used: start..start + length, pool: Arc::clone(self) }
     }
@@ -51,6 +57,7 @@ impl AsMut<[u8]> for PooledBuffer {
 }
 
 impl PooledBuffer {
+    /// Shares the buffer without a copy. It returns to the pool with the last reference.
     pub fn freeze(self) -> Bytes {
         Bytes::from_owner(self)
     }
@@ -68,7 +75,8 @@ impl Drop for PooledBuffer {
         if bytes.len() < KEPT_BYTES_MIN {
             return;
         }
-        let mut idle = self.pool.0.lock().unwrap_or_else(PoisonError::into_inner);
+
+        let mut idle = lock(&self.pool.0);
         if idle.iter().map(Vec::len).sum::<usize>() + bytes.len() <= IDLE_BYTES_MAX {
             idle.push(bytes);
         }

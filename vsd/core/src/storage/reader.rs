@@ -5,13 +5,16 @@ use std::{
     io,
     ops::{Bound, RangeInclusive},
     sync::{
-        Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard,
+        Arc, Mutex, MutexGuard, OnceLock, RwLock, RwLockReadGuard, RwLockWriteGuard,
         atomic::{AtomicU64, Ordering::Relaxed},
     },
 };
 
 use bytes::Bytes;
-use vs_core::hash::Hash;
+use vs_core::{
+    hash::Hash,
+    sync::{lock, read_lock, write_lock},
+};
 
 use super::{
     chunk::ChunkKey,
@@ -23,11 +26,11 @@ use super::{
     op::ReadOnlyReason,
     pool::BufferPool,
 };
-use crate::mutants::injected;
 
-/// Further ones are found again by the next scrub.
+/// The most damaged chunks that are remembered. The next scrub finds further ones again.
 const DAMAGED_MAX: usize = 100_000;
 
+/// What readers can see: the index, and the files that it points into.
 #[derive(Debug, Default)]
 pub(crate) struct EngineState<F> {
     pub(crate) index: Index,
@@ -48,18 +51,16 @@ impl<F> EngineState<F> {
         replaced
     }
 
+    /// Where the chunk is stored, with the file to read it from.
     fn place(&self, key: &ChunkKey) -> Option<(PackedLocation, Arc<Superblock<F>>)> {
         let place = self.index.get(key)?.location;
-        Some((
-            place,
-            Arc::clone(
-                self.files.get(place.number()).expect("what is indexed lies in an open file"),
-            ),
-        ))
+        let superblock =
+            self.files.get(place.number()).expect("what is indexed lies in an open file");
+        Some((place, Arc::clone(superblock)))
     }
 }
 
-/// Since the engine was opened.
+/// Counters that start at zero when the engine is opened.
 #[derive(Debug, Default)]
 pub(crate) struct EngineCounters {
     pub(crate) written_bytes: AtomicU64,
@@ -71,7 +72,8 @@ pub(crate) struct EngineCounters {
     corrupt_reads: AtomicU64,
 }
 
-/// Shared by the writer and all readers. The lock is held for lookups and changes, never during I/O.
+/// Shared by the writer and all readers. The lock is held for lookups and changes, never during
+/// I/O.
 #[derive(Debug)]
 pub(crate) struct EngineShared<D: Disk> {
     pub(crate) disk: D,
@@ -82,8 +84,8 @@ pub(crate) struct EngineShared<D: Disk> {
     pub(crate) reserve_bytes: AtomicU64,
     /// Chunks whose newest record is damaged.
     damaged: Mutex<BTreeSet<ChunkKey>>,
-    /// Chunks with a failed delete. Its tombstone may be on disk anyway, so they are safe only when they are written
-    /// again.
+    /// Chunks with a failed delete. Its tombstone may be on disk anyway, so they are safe only when
+    /// they are written again.
     suspect: Mutex<HashSet<ChunkKey>>,
     pub(crate) pool: Arc<BufferPool>,
     pub(crate) keys: KeyRing,
@@ -105,23 +107,25 @@ impl<D: Disk> EngineShared<D> {
         }
     }
 
-    /// Every change is one insertion or one swap, so a panic elsewhere cannot leave it inconsistent.
+    /// Locks the state for reading. A poisoned lock is used anyway: every change is one insertion
+    /// or one swap, so a panic elsewhere cannot leave the state inconsistent.
     pub(crate) fn state(&self) -> RwLockReadGuard<'_, EngineState<D::File>> {
-        self.state.read().unwrap_or_else(PoisonError::into_inner)
+        read_lock(&self.state)
     }
 
     pub(crate) fn state_mut(&self) -> RwLockWriteGuard<'_, EngineState<D::File>> {
-        self.state.write().unwrap_or_else(PoisonError::into_inner)
+        write_lock(&self.state)
     }
 
     pub(crate) fn damaged(&self) -> MutexGuard<'_, BTreeSet<ChunkKey>> {
-        self.damaged.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.damaged)
     }
 
     pub(crate) fn suspect_chunks(&self) -> MutexGuard<'_, HashSet<ChunkKey>> {
-        self.suspect.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.suspect)
     }
 
+    /// Lists the chunk as damaged, unless the list is full.
     pub(crate) fn mark_damaged(&self, key: ChunkKey) {
         let mut damaged = self.damaged();
         if damaged.len() < DAMAGED_MAX {
@@ -129,28 +133,28 @@ impl<D: Disk> EngineShared<D> {
         }
     }
 
-    /// Counts a damaged chunk, unless it was deleted meanwhile.
+    /// Counts a failed read and lists the chunk as damaged, unless it was deleted meanwhile.
     fn record_damaged_read(&self, key: ChunkKey) {
         self.counters.corrupt_reads.fetch_add(1, Relaxed);
         self.mark_damaged(key);
+
+        // This check comes after the mark. In the other order, a delete between the two would leave
+        // the mark behind.
         if self.state().index.get(&key).is_none() {
             self.damaged().remove(&key);
         }
     }
 
-    /// After a failed sync the directory is read-only.
+    /// Makes the file durable. A failure makes the directory read-only (DSK-1).
     pub(crate) fn sync(&self, file: &D::File) -> io::Result<()> {
         self.counters.fsyncs.fetch_add(1, Relaxed);
         let failed = |error: &io::Error| {
             self.set_read_only(ReadOnlyReason::FailedFsync(format!("fsync failed: {error}")))
         };
-        let synced = self.disk.sync(file);
-        let synced =
-            if injected!(FsyncRetried) { synced.or_else(|_| self.disk.sync(file)) } else { synced };
-        synced.inspect_err(failed)
+        self.disk.sync(file).inspect_err(failed)
     }
 
-    /// After a failed sync the directory is read-only.
+    /// Makes created and removed files durable. A failure makes the directory read-only (DSK-1).
     pub(crate) fn sync_dir(&self) -> io::Result<()> {
         self.counters.fsyncs.fetch_add(1, Relaxed);
         let why = |error: &io::Error| format!("fsync of the directory failed: {error}");
@@ -159,7 +163,7 @@ impl<D: Disk> EngineShared<D> {
             .inspect_err(|error| self.set_read_only(ReadOnlyReason::FailedFsync(why(error))))
     }
 
-    /// The first reason is kept.
+    /// Ends all writes. If they have ended already, the first reason is kept.
     pub(crate) fn set_read_only(&self, why: ReadOnlyReason) {
         self.read_only_reason.get_or_init(|| why);
     }
@@ -168,7 +172,8 @@ impl<D: Disk> EngineShared<D> {
         self.read_only_reason.get()
     }
 
-    /// The checked payload of `key`. If the chunk is moved during the read, it is read from its new location.
+    /// The checked payload of `key`. If the chunk is moved during the read, it is read from its new
+    /// location.
     pub(crate) fn get(&self, key: &ChunkKey) -> Result<Bytes, ChunkReadError> {
         let (mut place, mut superblock) =
             self.state().place(key).ok_or(ChunkReadError::NotFound)?;
@@ -178,6 +183,9 @@ impl<D: Disk> EngineShared<D> {
                 Ok((payload, _)) => return Ok(payload),
                 Err(error) => error,
             };
+
+            // No lock is held during the read, so the record may have been replaced and its blocks
+            // freed. It is damaged only if the index still points to it.
             let current = self.state().place(key);
             match current {
                 None => return Err(ChunkReadError::NotFound),
@@ -192,7 +200,8 @@ impl<D: Disk> EngineShared<D> {
         }
     }
 
-    /// The checked plain payload of a record, and its CRC unless it was encrypted. Header and payload are read at once.
+    /// The checked plain payload of a record, and its CRC unless it was encrypted. Header and
+    /// payload are read at once.
     pub(crate) fn read(
         &self,
         key: &ChunkKey,
@@ -203,23 +212,23 @@ impl<D: Disk> EngineShared<D> {
             || ChunkReadError::Corrupt { superblock: superblock.number, offset: place.offset() };
         let mut record = self.pool.take(RECORD_HEADER_BYTES + place.payload_bytes() as usize);
         match self.disk.read_at(&superblock.file, record.as_mut(), place.offset()) {
-            Ok(()) => {
-                let header = checked_header(record.as_ref(), key, place, superblock.salt)
-                    .ok_or_else(corrupt)?;
-                let payload = &mut record.as_mut()[RECORD_HEADER_BYTES..];
-                if superblock.key.as_ref().is_some_and(|cipher| {
-                    !cipher.decrypt(&superblock.salt.name_of(key), header.tag, payload)
-                }) {
-                    return Err(corrupt());
-                }
-                Ok((
-                    record.freeze().slice(RECORD_HEADER_BYTES..),
-                    superblock.key.is_none().then_some(header.payload_crc),
-                ))
-            }
-            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Err(corrupt()),
-            Err(error) => Err(ChunkReadError::Io(error)),
+            Ok(()) => {}
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Err(corrupt()),
+            Err(error) => return Err(ChunkReadError::Io(error)),
         }
+
+        // The bytes that are checked are the very bytes that are returned (INT-1).
+        let header =
+            checked_header(record.as_ref(), key, place, superblock.salt).ok_or_else(corrupt)?;
+        if let Some(cipher) = &superblock.key {
+            let payload = &mut record.as_mut()[RECORD_HEADER_BYTES..];
+            if !cipher.decrypt(&superblock.salt.name_of(key), header.tag, payload) {
+                return Err(corrupt());
+            }
+        }
+
+        let plain_crc = superblock.key.is_none().then_some(header.payload_crc);
+        Ok((record.freeze().slice(RECORD_HEADER_BYTES..), plain_crc))
     }
 }
 
@@ -234,7 +243,7 @@ fn checked_header(
     let header = RecordHeader::decode(header, salt, place.offset())?;
     let is_valid = header.key == *key
         && header.payload_bytes == place.payload_bytes()
-        && (header.payload_crc == crc32c::crc32c(payload) || injected!(ReadWithoutCrc));
+        && header.payload_crc == crc32c::crc32c(payload);
     is_valid.then_some(header)
 }
 
@@ -251,7 +260,8 @@ pub enum ChunkReadError {
     Io(#[source] io::Error),
 }
 
-/// `EINTR`, `ENOMEM`, `ENFILE`, `EMFILE` and `ETIMEDOUT`. A retry does not help after any other error.
+/// `EINTR`, `ENOMEM`, `ENFILE`, `EMFILE` and `ETIMEDOUT`. A retry does not help after any other
+/// error.
 const TRANSIENT_ERRNOS: [i32; 5] = [4, 12, 23, 24, 110];
 
 impl ChunkReadError {
@@ -285,7 +295,7 @@ pub struct Stats {
     /// Payload bytes of those chunks.
     pub chunk_bytes: u64,
     pub superblocks: u64,
-    /// Those that compaction has yet to write with the current key, or with none.
+    /// Superblocks that compaction still has to rewrite because the key for new data has changed.
     pub superblocks_to_reencrypt: u64,
     /// Length of all superblock files, with holes.
     pub file_bytes: u64,
@@ -313,7 +323,7 @@ pub struct Stats {
     pub space: Option<DiskSpace>,
 }
 
-/// Clones share the directory.
+/// Reads a chunk directory. All clones read the same one.
 #[derive(Debug)]
 pub struct EngineReader<D: Disk>(pub(crate) Arc<EngineShared<D>>);
 
@@ -332,8 +342,8 @@ impl<D: Disk> EngineReader<D> {
         self.0.get(key)
     }
 
-    /// Reads a chunk from the device instead of the page cache, and checks its hash. Returns its length. Used for
-    /// scrubbing.
+    /// Reads a chunk from the device instead of the page cache, and checks its hash. Returns its
+    /// length. Used for scrubbing.
     ///
     /// # Errors
     /// When the chunk is not stored here. When it is damaged, which is counted.
@@ -346,7 +356,8 @@ impl<D: Disk> EngineReader<D> {
                 offset: place.offset(),
             });
         }
-        // if that fails, the chunk is read from the page cache
+
+        // If this fails, the chunk is read from the page cache.
         let _ = self.0.disk.drop_cache(
             &superblock.file,
             place.offset(),
@@ -360,16 +371,18 @@ impl<D: Disk> EngineReader<D> {
                 offset: place.offset(),
             });
         }
-        // an earlier error may have been temporary, or the chunk was rewritten since
+
+        // An earlier error may have been temporary, or the chunk was rewritten since.
         self.0.damaged().remove(key);
         Ok(place.payload_bytes())
     }
 
-    /// Checks `chunks` chunks after `after`, wrapping around. Returns whether all were readable (or all unreadable, if
-    /// `readable` is false), and the last key read. `false` if there are fewer chunks. Stops at the first mismatch.
+    /// Checks `chunks` chunks after `after`, wrapping around. Returns whether all were readable (or
+    /// all unreadable, if `readable` is false), and the last key read. `false` if there are fewer
+    /// chunks. Stops at the first mismatch.
     ///
-    /// Neighbours in hash order are at random places on disk. Damaged chunks count as readable, because they can be
-    /// rewritten.
+    /// Neighbours in hash order are at random places on disk. Damaged chunks count as readable,
+    /// because they can be rewritten.
     #[must_use]
     pub fn probe_sample(
         &self,
@@ -382,6 +395,7 @@ impl<D: Disk> EngineReader<D> {
         sample.extend(
             self.list(&(0..=u64::MAX), None, missing).into_iter().filter(|key| Some(*key) <= after),
         );
+
         let mut last = after;
         let is_expected = |key: &ChunkKey| {
             last = Some(*key);
@@ -399,6 +413,7 @@ impl<D: Disk> EngineReader<D> {
         self.0.state().index.get(key).map(|entry| entry.location.payload_bytes())
     }
 
+    /// Where the chunk is stored, if it is stored here. Does not access the disk.
     #[must_use]
     pub fn locate(&self, key: &ChunkKey) -> Option<Location> {
         self.0.state().index.get(key).map(|IndexEntry { sequence, location: place, .. }| Location {
@@ -433,13 +448,14 @@ impl<D: Disk> EngineReader<D> {
         self.0.damaged().contains(key)
     }
 
-    /// Whether a readable chunk may be gone after the next open, because a delete of it failed or its file was
-    /// removed.
+    /// Whether a readable chunk may be gone after the next open, because a delete of it failed or
+    /// its file was removed.
     #[must_use]
     pub fn is_suspect(&self, key: &ChunkKey) -> bool {
         self.is_unlinked(key) || self.0.suspect_chunks().contains(key)
     }
 
+    /// Whether the chunk is in a file that was removed and could not be rescued.
     pub(super) fn is_unlinked(&self, key: &ChunkKey) -> bool {
         let state = self.0.state();
         let held =
@@ -448,7 +464,8 @@ impl<D: Disk> EngineReader<D> {
     }
 
     /// An open superblock whose file is no longer in the directory, for
-    /// [`Engine::rescue_removed_file`](super::engine::Engine::rescue_removed_file). Lists the directory.
+    /// [`Engine::rescue_removed_file`](super::engine::Engine::rescue_removed_file). Lists the
+    /// directory.
     #[must_use]
     pub fn removed_file(&self) -> Option<u32> {
         let state = self.0.state();
@@ -459,8 +476,11 @@ impl<D: Disk> EngineReader<D> {
             .map(|held| held.superblock.number)
             .collect();
         drop(state);
+
+        // A directory that cannot be listed says nothing about any one file.
         let names: HashSet<_> = self.0.disk.list().ok()?.into_iter().collect();
-        // the newest first: it may be the one that is written to
+
+        // The newest comes first, because it may be the one that is being written to.
         open.into_iter().rfind(|number| !names.contains(&file_name(*number)))
     }
 
@@ -471,19 +491,20 @@ impl<D: Disk> EngineReader<D> {
         held.iter().map(|held| held.info(&self.0.disk)).collect()
     }
 
-    /// Asks the disk for its free space.
+    /// The directory's statistics. Asks the disk for its free space.
     #[must_use]
     pub fn stats(&self) -> Stats {
         self.stats_with_space(self.0.disk.space().ok())
     }
 
-    /// With the disk's last known free space. Does not access the disk.
+    /// The directory's statistics, with the disk's last known free space. Does not access the disk.
     #[must_use]
     pub fn stats_with_space(&self, space: Option<DiskSpace>) -> Stats {
         let damaged = self.0.damaged().len() as u64;
         let state = self.0.state();
         let count = |counter: &AtomicU64| counter.load(Relaxed);
         let counters = &self.0.counters;
+
         Stats {
             chunks: state.index.chunks(),
             chunk_bytes: state.index.payload_bytes(),

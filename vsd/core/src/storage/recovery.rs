@@ -1,8 +1,8 @@
 //! Opens a chunk directory after a crash or a shutdown.
 //!
-//! Unsealed files are synced before they are served, because what is only in the page cache may be lost in the next
-//! power cut. They are then sealed at their end, and writes continue in a new superblock, so nothing is overwritten.
-//! Opening twice gives the same chunks.
+//! Unsealed files are synced before they are served, because what is only in the page cache may be
+//! lost in the next power cut. They are then sealed at their end, and writes continue in a new
+//! superblock, so nothing is overwritten. Opening twice gives the same chunks.
 
 use std::{fmt, io, sync::Arc};
 
@@ -22,10 +22,10 @@ use super::{
     inspect::superblock_numbers,
     op::{ReadOnlyReason, is_full},
     reader::EngineShared,
-    scan::{BadRange, Footer, are_header_copies_sound, file_header, footer, scan as scan_file},
+    scan::{BadRange, Footer, are_header_copies_intact, file_header, footer, scan as scan_file},
 };
-use crate::mutants::injected;
 
+/// Why a chunk directory cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
     /// Start the release that wrote it, or a later one.
@@ -34,7 +34,7 @@ pub enum OpenError {
     )]
     Newer { file: String, version: u32 },
     /// The configuration points to the wrong disk.
-    #[error("{file} belongs to data directory {found}, not to {expected}")]
+    #[error("{file} belongs to chunk directory {found}, not to {expected}")]
     OtherDirectory { file: String, found: DirId, expected: DirId },
     #[error("{file}: {source}")]
     Key { file: String, source: MissingKey },
@@ -42,6 +42,7 @@ pub enum OpenError {
     Io { file: String, source: io::Error },
 }
 
+/// What recovery found wrong while it opened a chunk directory.
 #[derive(Debug, Default)]
 pub struct RecoveryReport {
     pub findings: Vec<RecoveryFinding>,
@@ -50,8 +51,8 @@ pub struct RecoveryReport {
 /// A problem with a superblock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RecoveryFinding {
-    /// Durable bytes are damaged. `chunk` is known if the record's header is valid. It must be repaired from other
-    /// replicas.
+    /// Durable bytes are damaged. `chunk` is known if the record's header is valid. It must be
+    /// repaired from other replicas.
     Quarantined { superblock: u32, offset: u64, bytes: u64, chunk: Option<ChunkKey> },
     /// The file cannot be opened, so its chunks are not served.
     Unreadable { superblock: u32, why: String },
@@ -89,7 +90,8 @@ impl fmt::Display for RecoveryFinding {
             Self::Quarantined { superblock, offset, bytes, chunk: Some(key) } => {
                 write!(
                     f,
-                    "superblock {superblock}: chunk {} of {} at {offset}, {bytes} bytes, is damaged",
+                    "superblock {superblock}: chunk {} of {} at {offset}, {bytes} bytes, is \
+                     damaged",
                     key.hash, key.asset
                 )
             }
@@ -136,6 +138,7 @@ struct UnsealedFile<F> {
     obstacle: Option<&'static str>,
 }
 
+/// What has been collected from the files that were read so far.
 struct ScannedFiles<F> {
     entries: Vec<IndexEntry>,
     unsealed: Vec<UnsealedFile<F>>,
@@ -163,6 +166,7 @@ pub(crate) fn recover<D: Disk>(
         let why = "an fsync failed before the restart, and the directory was not checked since";
         shared.set_read_only(ReadOnlyReason::FailedFsync(why.to_owned()));
     }
+
     let numbers = superblock_numbers(&shared.disk)
         .map_err(|source| OpenError::Io { file: ".".to_owned(), source })?;
     let mut found =
@@ -178,8 +182,9 @@ pub(crate) fn recover<D: Disk>(
             found.read(shared, superblock, file_bytes);
         } else if Some(&number) == numbers.last()
             && config.keys.is_current(superblock.key.as_ref())
-            && are_header_copies_sound(&shared.disk, &superblock.file)
+            && are_header_copies_intact(&shared.disk, &superblock.file)
         {
+            // The last file holds no records, so it can be the spare superblock again.
             empty = Some(superblock);
         } else {
             if !may_be_empty(&numbers, number) {
@@ -188,16 +193,22 @@ pub(crate) fn recover<D: Disk>(
             remove_empty(shared, number);
         }
     }
-    // otherwise a file that was removed just before a crash may reappear later
+
+    // Without this sync, a file that was removed just before a crash may reappear later.
     let is_dir_synced =
-        numbers.is_empty() || shared.read_only_reason().is_none() && shared.sync_dir().is_ok();
+        numbers.is_empty() || (shared.read_only_reason().is_none() && shared.sync_dir().is_ok());
+
+    // Files are sealed only after all have been read, because a bad record is no damage if a newer
+    // one in any file replaces it.
     let ScannedFiles { mut entries, unsealed, mut findings } = found;
     newest_of_each(&mut entries);
     let unsealed = unsealed
         .into_iter()
         .filter_map(|file| seal_recovered(shared, file, &entries, &mut findings))
         .collect();
-    // everything that they hide is gone
+
+    // `newest_of_each` has dropped every record that a tombstone hides, so the index needs no
+    // tombstones.
     entries.retain(|entry| !entry.is_tombstone());
     let mut state = shared.state_mut();
     for entry in &entries {
@@ -205,6 +216,7 @@ pub(crate) fn recover<D: Disk>(
     }
     state.index = Index::new(entries);
     drop(state);
+
     let empty = empty.filter(|_| shared.read_only_reason().is_none());
     let next_number = numbers.last().map_or(1, |last| last + 1);
     Ok(RecoveredState {
@@ -216,7 +228,8 @@ pub(crate) fn recover<D: Disk>(
     })
 }
 
-/// Whether a crash may have left this superblock without records. That can be the last one and the one before.
+/// Whether a crash may have left this superblock without records. That can be the last one and the
+/// one before.
 pub(crate) fn may_be_empty(numbers: &[u32], number: u32) -> bool {
     numbers.iter().rev().take(2).any(|newest| *newest == number)
 }
@@ -224,6 +237,7 @@ pub(crate) fn may_be_empty(numbers: &[u32], number: u32) -> bool {
 /// Removes an unused file, if the directory is writable.
 fn remove_empty<D: Disk>(shared: &EngineShared<D>, number: u32) {
     if shared.read_only_reason().is_none() {
+        // The file holds no records. If it stays, the next open tries again.
         let _ = shared.disk.remove(&file_name(number));
     }
 }
@@ -231,7 +245,8 @@ fn remove_empty<D: Disk>(shared: &EngineShared<D>, number: u32) {
 /// A superblock, and the length of its file.
 type OpenedFile<F> = (Arc<Superblock<F>>, u64);
 
-/// `None` if the file has no valid header.
+/// Opens a superblock and checks its header. Returns `None` if the file cannot be opened or has no
+/// valid header.
 fn open_file<D: Disk>(
     shared: &EngineShared<D>,
     config: &EngineConfig,
@@ -243,7 +258,7 @@ fn open_file<D: Disk>(
     let opened = shared.disk.open(&name).and_then(|file| Ok((shared.disk.size(&file)?, file)));
     let (file_bytes, file) = match opened {
         Ok(opened) => opened,
-        // this is a problem of the process, not of the file
+        // This is a problem of the process, so the file must not be reported as lost.
         Err(source) if is_too_many_open_files(&source) => {
             return Err(OpenError::Io { file: name, source });
         }
@@ -254,6 +269,7 @@ fn open_file<D: Disk>(
             return Ok(None);
         }
     };
+
     match file_header(&shared.disk, &file) {
         FileHeaderCheck::Newer(version) => Err(OpenError::Newer { file: name, version }),
         FileHeaderCheck::Valid(header) if header.dir != config.dir => {
@@ -267,7 +283,8 @@ fn open_file<D: Disk>(
                 .map_err(|source| OpenError::Key { file: name, source })?;
             Ok(Some((Arc::new(Superblock { number, file, salt: header.salt, key }), file_bytes)))
         }
-        // a crash during its creation, because the header is synced before the first record is written
+        // A crash interrupted its creation. Nothing is lost, because the header is synced before
+        // the first record is written.
         FileHeaderCheck::Damaged if file_bytes <= RECORDS_START => {
             if !may_be_empty {
                 findings.push(RecoveryFinding::Truncated { superblock: number });
@@ -289,7 +306,7 @@ fn is_too_many_open_files(error: &io::Error) -> bool {
 }
 
 impl<F: Send + Sync> ScannedFiles<F> {
-    /// Adds the records of one file.
+    /// Adds the records of one file: from its footer if that is intact, and otherwise from a scan.
     fn read<D: Disk<File = F>>(
         &mut self,
         shared: &EngineShared<D>,
@@ -300,16 +317,20 @@ impl<F: Send + Sync> ScannedFiles<F> {
         let mut stats =
             SuperblockStats { file_bytes, is_abandoned: true, ..SuperblockStats::default() };
         let readable = file_bytes.min(SUPERBLOCK_BYTES_MAX);
+
         let footer = footer(&shared.disk, &superblock.file, superblock.salt, readable);
-        if let Footer::Sound { entries, quarantined_bytes } = footer {
-            (stats.sealed, stats.quarantined_bytes) = (true, quarantined_bytes);
+        if let Footer::Intact { entries, quarantined_bytes } = footer {
+            stats.sealed = true;
+            stats.quarantined_bytes = quarantined_bytes;
             self.add(&entries, number, &mut stats);
             shared.state_mut().files.add(superblock, stats);
             return;
         }
-        let unsynced = injected!(TailNotSynced);
-        let synced = shared.read_only_reason().is_none()
-            && (unsynced || shared.sync(&superblock.file).is_ok());
+
+        // The file is synced before its records are served. After a crash of the process they may
+        // be only in the page cache, where a power cut would take them back (DUR-1).
+        let synced = shared.read_only_reason().is_none() && shared.sync(&superblock.file).is_ok();
+
         let Superblock { file, salt, .. } = &*superblock;
         let mut scan = scan_file(&shared.disk, file, *salt, RECORDS_START, readable);
         let durable_to = match footer {
@@ -319,24 +340,29 @@ impl<F: Send + Sync> ScannedFiles<F> {
             }
             _ => scan.durable_to,
         };
+
+        // An fsync may have failed before the crash. The kernel does not report that again, and the
+        // data is then only in the page cache. So whatever is not known to be durable is read again
+        // from the device.
         let suspect_from = durable_to.max(RECORDS_START);
         if synced
-            && !unsynced
             && shared
                 .disk
                 .drop_cache(file, suspect_from, readable.saturating_sub(suspect_from))
                 .is_ok()
         {
-            // the kernel does not report a failed sync again after a crash, but its data is only in the page cache
             scan.replace_from(
                 suspect_from,
                 scan_file(&shared.disk, file, *salt, suspect_from, readable),
             );
         }
+
         let torn = scan.torn_above(durable_to);
         if torn > 0 && footer == Footer::Missing {
             self.findings.push(RecoveryFinding::TornTail { superblock: number, bytes: torn });
         }
+
+        // Without a sync, only the records that are known to be durable are served.
         if !synced {
             let all = scan.entries.len();
             scan.keep_below(durable_to);
@@ -347,20 +373,22 @@ impl<F: Send + Sync> ScannedFiles<F> {
                 });
             }
         }
+
         self.add(&scan.entries, number, &mut stats);
         shared.state_mut().files.add(Arc::clone(&superblock), stats);
+
         let corrupt = scan.corrupt_below(durable_to).collect();
-        let obstacle = match () {
-            () if !synced => Some("an fsync failed"),
-            () if scan.incomplete || footer == Footer::Unreadable => {
-                Some("the disk failed to read some of it")
-            }
-            () => None,
+        let obstacle = if !synced {
+            Some("an fsync failed")
+        } else if scan.incomplete || footer == Footer::Unreadable {
+            Some("the disk failed to read some of it")
+        } else {
+            None
         };
-        let records_end = || scan.entries.iter().map(FooterEntry::end).max().unwrap_or(0);
-        let end =
-            if injected!(TailWrittenOver) { records_end() } else { round_up_to_block(file_bytes) };
-        let end = end.max(RECORDS_START);
+
+        // The footer goes after all that is in the file, even a torn tail, so that nothing is
+        // overwritten.
+        let end = round_up_to_block(file_bytes).max(RECORDS_START);
         self.unsealed.push(UnsealedFile {
             superblock,
             entries: scan.entries,
@@ -372,8 +400,11 @@ impl<F: Send + Sync> ScannedFiles<F> {
     }
 
     fn add(&mut self, entries: &[FooterEntry], number: u32, stats: &mut SuperblockStats) {
-        let entries = entries.iter().map(|entry| IndexEntry::new(number, entry));
-        self.entries.extend(entries.inspect(|entry| stats.add(entry)));
+        for entry in entries {
+            let entry = IndexEntry::new(number, entry);
+            stats.add(&entry);
+            self.entries.push(entry);
+        }
     }
 }
 
@@ -392,19 +423,24 @@ fn seal_recovered<D: Disk>(
 ) -> Option<ActiveSuperblock<D::File>> {
     let UnsealedFile { superblock, mut entries, corrupt, durable_to, end, obstacle } = file;
     let number = superblock.number;
-    let (mut quarantined_bytes, mut sequence_min) = (0, u64::MAX);
+
+    let mut quarantined_bytes = 0;
+    let mut sequence_min = u64::MAX;
     for BadRange { range, record } in corrupt {
+        // The blocks of a replaced record are freed on purpose, so that is not damage.
         if let Some(record) =
             record.filter(|record| is_superseded(newest, &IndexEntry::new(number, record)))
         {
-            // it counts, so that the tombstone that hides it is kept
+            // The record still counts, so that compaction keeps the tombstone that hides it.
             sequence_min = sequence_min.min(record.sequence);
-            // a footer cannot list a record that the end of the file cuts off, and that one cannot come back
+            // A footer cannot list a record that the end of the file cuts off. Such a record cannot
+            // come back either.
             if record.end() <= end {
                 entries.push(record);
             }
             continue;
         }
+
         let bytes = range.end - range.start;
         quarantined_bytes += bytes;
         let chunk = record.map(|record| record.key);
@@ -418,6 +454,7 @@ fn seal_recovered<D: Disk>(
             chunk,
         });
     }
+
     let mut tail = ActiveSuperblock::recovered(
         superblock,
         entries,
@@ -428,6 +465,7 @@ fn seal_recovered<D: Disk>(
         Some(why) => Err((why.to_owned(), false)),
         None => tail.seal(shared).map_err(|error| (error.to_string(), is_full(&error))),
     };
+
     let mut state = shared.state_mut();
     let stats = state.files.stats_of(number);
     stats.quarantined_bytes = quarantined_bytes;
@@ -435,12 +473,13 @@ fn seal_recovered<D: Disk>(
     stats.has_unread_records = obstacle.is_some();
     match sealed {
         Ok(footer_bytes) => {
-            (stats.sealed, stats.file_bytes) = (true, end + footer_bytes);
+            stats.sealed = true;
+            stats.file_bytes = end + footer_bytes;
             None
         }
-        Err((why, later)) => {
+        Err((why, is_disk_full)) => {
             findings.push(RecoveryFinding::NotSealed { superblock: number, why });
-            later.then_some(tail)
+            is_disk_full.then_some(tail)
         }
     }
 }

@@ -1,9 +1,11 @@
-//! Reads the contents of a superblock file: from its footer if that is valid, otherwise by scanning every block.
+//! Reads the contents of a superblock file: from its footer if that is valid, otherwise by scanning
+//! every block.
 //!
-//! A scan relies on checksums only. A record with valid header and payload counts wherever it is. After anything else
-//! the scan continues at the next block. `durable_to` decides whether a bad block was acknowledged: every record stores
-//! how far the file was synced before it. So what is bad below the highest `durable_to` is damage, and what is bad
-//! above it is a batch that a crash interrupted.
+//! A scan relies on checksums only. A record with valid header and payload counts wherever it is.
+//! After anything else the scan continues at the next block. `durable_to` decides whether a bad
+//! block was acknowledged: every record stores how far the file was synced before it. So what is
+//! bad below the highest `durable_to` is damage, and what is bad above it is a batch that a crash
+//! interrupted.
 
 use crate::storage::format::FILE_HEADER_COPIES;
 use std::{io, ops::Range};
@@ -16,7 +18,6 @@ use super::{
         decode_entries, record_bytes, round_up_to_block,
     },
 };
-use crate::mutants::injected;
 
 /// The file header from its first valid copy. An unreadable copy counts as damaged.
 pub(crate) fn file_header<D: Disk>(disk: &D, file: &D::File) -> FileHeaderCheck {
@@ -32,8 +33,10 @@ pub(crate) fn file_header<D: Disk>(disk: &D, file: &D::File) -> FileHeaderCheck 
     FileHeaderCheck::Damaged
 }
 
-pub(crate) fn are_header_copies_sound<D: Disk>(disk: &D, file: &D::File) -> bool {
-    // the kernel does not report a failed sync again after a crash
+/// Whether both copies of the file header are valid on the device.
+pub(crate) fn are_header_copies_intact<D: Disk>(disk: &D, file: &D::File) -> bool {
+    // The kernel does not report a failed sync again after a crash, so the page cache may hold
+    // headers that the device does not. If it cannot be dropped, they are read from the cache.
     let _ = disk.drop_cache(file, 0, RECORDS_START);
     let is_valid = |copy: usize| {
         let mut bytes = [0; FILE_HEADER_BYTES];
@@ -43,9 +46,10 @@ pub(crate) fn are_header_copies_sound<D: Disk>(disk: &D, file: &D::File) -> bool
     (0..FILE_HEADER_COPIES).all(is_valid)
 }
 
+/// The result of reading a superblock's footer.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Footer {
-    Sound {
+    Intact {
         entries: Vec<FooterEntry>,
         quarantined_bytes: u64,
     },
@@ -54,11 +58,13 @@ pub(crate) enum Footer {
         records_end: u64,
         durable_to: u64,
     },
+    /// The file does not end in a valid trailer.
     Missing,
     /// A read error, which may be temporary.
     Unreadable,
 }
 
+/// Reads the footer of a file that is `file_bytes` long.
 pub(crate) fn footer<D: Disk>(disk: &D, file: &D::File, salt: Salt, file_bytes: u64) -> Footer {
     let mut bytes = [0; TRAILER_BYTES];
     let Some(offset) = file_bytes.checked_sub(TRAILER_BYTES as u64) else { return Footer::Missing };
@@ -66,12 +72,14 @@ pub(crate) fn footer<D: Disk>(disk: &D, file: &D::File, salt: Salt, file_bytes: 
         return Footer::Unreadable;
     }
     let Some(trailer) = Trailer::decode(&bytes, salt, file_bytes) else { return Footer::Missing };
+
     let mut entries = vec![0; trailer.entries as usize * ENTRY_BYTES];
     if disk.read_at(file, &mut entries, trailer.records_end).is_err() {
         return Footer::Unreadable;
     }
+
     match decode_entries(&entries, &trailer) {
-        Some(entries) => Footer::Sound { entries, quarantined_bytes: trailer.quarantined_bytes },
+        Some(entries) => Footer::Intact { entries, quarantined_bytes: trailer.quarantined_bytes },
         None => {
             let Trailer { records_end, durable_to, .. } = trailer;
             let durable_to =
@@ -89,6 +97,7 @@ pub(crate) struct BadRange {
     pub(crate) record: Option<FooterEntry>,
 }
 
+/// The valid records and the bad ranges of a file.
 #[derive(Debug, Default)]
 pub(crate) struct Scan {
     pub(crate) entries: Vec<FooterEntry>,
@@ -111,8 +120,8 @@ pub(crate) enum ScannedBlock<'a> {
     NoRecord,
 }
 
-/// Reads every block of the file from `from` on, calls `visit` with each offset and its contents, and skips the rest of
-/// valid records. Returns whether everything was readable.
+/// Reads every block of the file from `from` on, calls `visit` with each offset and its contents,
+/// and skips the rest of valid records. Returns whether everything was readable.
 pub(crate) fn walk_records<D: Disk>(
     disk: &D,
     file: &D::File,
@@ -122,27 +131,28 @@ pub(crate) fn walk_records<D: Disk>(
     mut visit: impl FnMut(u64, ScannedBlock<'_>),
 ) -> bool {
     let mut complete = true;
-    let mut answered = |read: io::Result<()>| {
-        complete &= read.as_ref().is_ok()
-            || read.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::UnexpectedEof);
+    // Reading past the end of the file fails too, but no record can be hidden there.
+    let mut was_read = |read: io::Result<()>| {
+        if read.as_ref().is_err_and(|error| error.kind() != io::ErrorKind::UnexpectedEof) {
+            complete = false;
+        }
         read.is_ok()
     };
+
     let mut payload = Vec::new();
     let mut offset = from;
     while offset < file_bytes {
         let mut bytes = [0; RECORD_HEADER_BYTES];
-        let read = answered(disk.read_at(file, &mut bytes, offset));
-        let Some(header) = read.then(|| RecordHeader::decode(&bytes, salt, offset)).flatten()
-        else {
+        let read = was_read(disk.read_at(file, &mut bytes, offset));
+        let header = if read { RecordHeader::decode(&bytes, salt, offset) } else { None };
+        let Some(header) = header else {
             visit(offset, ScannedBlock::NoRecord);
-            if injected!(ScanStopsAtBad) {
-                break;
-            }
             offset += BLOCK_BYTES;
             continue;
         };
+
         payload.resize(header.payload_bytes as usize, 0);
-        let read = answered(disk.read_at(file, &mut payload, offset + RECORD_HEADER_BYTES as u64));
+        let read = was_read(disk.read_at(file, &mut payload, offset + RECORD_HEADER_BYTES as u64));
         if read && crc32c::crc32c(&payload) == header.payload_crc {
             visit(offset, ScannedBlock::Record(&header, &payload));
             offset += record_bytes(header.payload_bytes);
@@ -170,6 +180,7 @@ pub(crate) fn scan<D: Disk>(
 }
 
 impl Scan {
+    /// Adds what was found at `offset`. Offsets must come in ascending order.
     pub(crate) fn add(&mut self, offset: u64, seen: &ScannedBlock<'_>) {
         match seen {
             ScannedBlock::Record(header, _) => {
@@ -212,7 +223,8 @@ impl Scan {
         self.entries.retain(|entry| entry.end() <= limit);
     }
 
-    /// Bad ranges below `limit`, which were durable once. Tombstones have no payload, so they are never in them.
+    /// Bad ranges below `limit`, which were durable once. Tombstones have no payload, so they are
+    /// never in them.
     pub(crate) fn corrupt_below(&self, limit: u64) -> impl Iterator<Item = BadRange> {
         let cut = move |bad: &BadRange| BadRange {
             range: bad.range.start..bad.range.end.min(limit),

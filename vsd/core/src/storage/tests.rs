@@ -351,8 +351,9 @@ fn superblock_inside_a_chunk_is_not_scanned_as_records() {
     assert!(holds(&engine, 1) && !holds(&engine, 9));
 }
 
-/// Written by the first release: superblock 1 is sealed and holds chunks 1 and 2. Superblock 2 is not sealed and holds
-/// a tombstone of 2, chunk 3 and an incomplete chunk 4. If this fails, no user's data can be read any more.
+/// Written by the first release: superblock 1 is sealed and holds chunks 1 and 2. Superblock 2 is
+/// not sealed and holds a tombstone of 2, chunk 3 and an incomplete chunk 4. If this fails, no
+/// user's data can be read any more.
 #[test]
 fn format_version_1_still_opens() {
     let disk = SimDisk::new();
@@ -470,7 +471,8 @@ fn open_small(disk: &SimDisk) -> Engine<SimDisk> {
     Engine::open(disk.clone(), config).expect("opens").0
 }
 
-/// Superblocks of 64 KiB with four chunks each, of which three are deleted, and a sealed one with the tombstones.
+/// Superblocks of 64 KiB with four chunks each, of which three are deleted, and a sealed one with
+/// the tombstones.
 fn with_garbage() -> (SimDisk, Vec<u8>) {
     let disk = SimDisk::new();
     let mut engine = open_small(&disk);
@@ -592,7 +594,7 @@ fn compaction_survives_a_crash_at_every_disk_call() {
             drop(engine);
             disk.clear_faults();
             if power_cut {
-                disk.power_cycle(&mut SimRng(calls as u64));
+                disk.power_cycle(&mut SimRng::new(calls as u64));
             }
             let mut engine = open_small(&disk);
             compact(&mut engine);

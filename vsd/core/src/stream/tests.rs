@@ -110,7 +110,8 @@ fn number_after(text: &str, label: &str) -> u64 {
     rest.chars().take_while(char::is_ascii_digit).collect::<String>().parse().expect("a number")
 }
 
-/// RFC 8216, 4.1, by trying all runs. The whole track counts too, since it may be too short for any.
+/// RFC 8216, 4.1, by trying all runs. The whole track counts too, since it may be too short for
+/// any.
 fn measured_peak_bps(pieces: &[Piece], target_s: u64) -> u64 {
     let rate = |run: &[Piece]| {
         let us: u64 = run.iter().map(|piece| piece.duration_us).sum();
@@ -174,7 +175,7 @@ proptest! {
         let peaks = [0, 1].map(|at| measured_peak_bps(&all.streams[at].pieces, target_s));
         let master = hls::master_playlist(&all, Audience::Source);
         assert_eq!(number_after(&master, ":BANDWIDTH="), peaks[0] + peaks[1]);
-        assert!(master.contains("CODECS=\"avc1.64001f,opus\""), "{master}");
+        assert!(master.contains("CODECS=\"avc1.64001f,Opus\""), "{master}");
         assert_eq!(number_after(&dash::manifest(&all, Audience::Source), "bandwidth=\""), peaks[0]);
     }
 

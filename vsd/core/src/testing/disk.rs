@@ -1,14 +1,17 @@
 //! `SimDisk`, a simulated disk in memory that loses unsynced data in every permitted way.
 //!
-//! - A power cut keeps any subset of the 512-byte sectors written or freed since the last sync, of the names created or
-//!   removed since the last sync of the directory, and of the allocated blocks.
-//! - After a failed sync of a file, any part of its data is durable, and the next sync does not write the rest, as on
-//!   Linux. All of it is readable until the cache is dropped. A failed sync of a directory loses nothing.
+//! - A power cut keeps any subset of the 512-byte sectors written or freed since the last sync, of
+//!   the names created or removed since the last sync of the directory, and of the allocated
+//!   blocks.
+//! - After a failed sync of a file, any part of its data is durable, and the next sync does not
+//!   write the rest, as on Linux. All of it is readable until the cache is dropped. A failed sync
+//!   of a directory loses nothing.
 //! - A failed write has written a part.
-//! - Space is counted in blocks of 4 KiB, without holes. A removed file frees its blocks at once. Writing to allocated
-//!   blocks never fails for lack of space.
+//! - Space is counted in blocks of 4 KiB, without holes. A removed file frees its blocks at once.
+//!   Writing to allocated blocks never fails for lack of space.
 //!
-//! Overwriting synced bytes with other bytes is a panic, unless they are zeros or were given up by a failed punch.
+//! Overwriting synced bytes with other bytes is a panic, unless they are zeros or were given up by
+//! a failed punch.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -18,7 +21,7 @@ use std::{
 };
 
 use bytes::Bytes;
-use vs_core::{hash::Hash, id::AssetId};
+use vs_core::{hash::Hash, id::AssetId, sync::lock};
 
 use super::platter::{
     BLOCK_BYTES, Inode, SimDiskState, blocks_of, blocks_within, fault_fires, injected, patch,
@@ -42,10 +45,7 @@ const EIO: i32 = 5;
 #[must_use]
 pub fn put(asset: u64, bytes: Bytes) -> Put {
     let hash = Hash::of(&bytes);
-    Put {
-        asset: AssetId(asset),
-        chunk: VerifiedChunk::verify(bytes, hash).expect("named by its hash"),
-    }
+    Put::new(AssetId(asset), VerifiedChunk::verify(bytes, hash).expect("named by its hash"))
 }
 
 /// Writes all puts in one batch.
@@ -77,7 +77,7 @@ impl SimDisk {
             dirty_names: BTreeSet::new(),
             next_inode: 0,
             faults: Faults::default(),
-            rng: SimRng(0),
+            rng: SimRng::new(0),
             total_bytes: 1 << 40,
             foreign_bytes: 0,
             read_only: false,
@@ -90,7 +90,7 @@ impl SimDisk {
     }
 
     fn state(&self) -> MutexGuard<'_, SimDiskState> {
-        self.0.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0.0)
     }
 
     fn wait<'a>(&self, state: MutexGuard<'a, SimDiskState>) -> MutexGuard<'a, SimDiskState> {
@@ -240,7 +240,8 @@ impl SimDisk {
         }
     }
 
-    /// Flips a bit of the file on the device, if it was written there. Visible once the cache is dropped.
+    /// Flips a bit of the file on the device, if it was written there. Visible once the cache is
+    /// dropped.
     pub fn flip_on_platter(&self, name: &str, offset: usize, bit: u8) {
         let mut state = self.state();
         let inode = state.named(name);

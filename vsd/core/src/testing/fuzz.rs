@@ -1,7 +1,7 @@
 //! Fuzz targets for the decoders of superblocks. All accepted input must be consistent.
 //!
-//! Nearly every mutation breaks a checksum, so [`fix_checksums`](Decoder::fix_checksums) corrects them to reach the
-//! code behind.
+//! Nearly every mutation breaks a checksum, so [`fix_checksums`](Decoder::fix_checksums) corrects
+//! them to reach the code behind.
 
 use std::collections::BTreeMap;
 
@@ -36,7 +36,8 @@ pub enum Decoder {
     Record,
     /// Salt (16 bytes), length of the file (8), entries and trailer.
     Footer,
-    /// A whole file in a directory with a valid neighbour, which is opened, read, written and opened again.
+    /// A whole file in a directory with a valid neighbour, which is opened, read, written and
+    /// opened again.
     Superblock,
 }
 
@@ -335,8 +336,8 @@ fn served(reader: &EngineReader<SimDisk>) -> Served {
     keys.into_iter().map(read).collect()
 }
 
-/// Whether a directory with this file can be opened. If so, its neighbour's chunks must be readable, new chunks can be
-/// stored, and a restart changes nothing.
+/// Whether a directory with this file can be opened. If so, its neighbour's chunks must be
+/// readable, new chunks can be stored, and a restart changes nothing.
 fn survives_open(bytes: &[u8]) -> bool {
     let disk = SimDisk::new();
     disk.insert_file(&file_name(NUMBER), bytes);
@@ -369,7 +370,7 @@ fn survives_open(bytes: &[u8]) -> bool {
     assert_eq!(second.findings.iter().find(is_fresh), None);
     // everything was durable, so a power cut changes nothing either
     drop(again);
-    disk.power_cycle(&mut SimRng(1));
+    disk.power_cycle(&mut SimRng::new(1));
     let (last, third) = Engine::open(disk, config()).expect("it opened before");
     assert!(served(&last.reader()) == before, "a power cut: {:?}", third.findings);
     true

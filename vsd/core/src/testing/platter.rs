@@ -1,4 +1,5 @@
-//! The contents of the simulated disk: files with their cached and durable bytes, names, and faults.
+//! The contents of the simulated disk: files with their cached and durable bytes, names, and
+//! faults.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -6,20 +7,23 @@ use std::{
     ops::Range,
 };
 
+use vs_core::random::SplitMix64;
+
 const SECTOR_BYTES: usize = 512;
 pub(super) const BLOCK_BYTES: usize = 4096;
 
-/// Random numbers (SplitMix64) from a seed, so that a test can be repeated.
+/// Random numbers from a seed, so that a test can be repeated.
 #[derive(Debug)]
-pub struct SimRng(pub u64);
+pub struct SimRng(SplitMix64);
 
 impl SimRng {
+    #[must_use]
+    pub fn new(seed: u64) -> Self {
+        Self(SplitMix64::new(seed))
+    }
+
     pub fn next_u64(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        z ^ (z >> 31)
+        self.0.next_u64()
     }
 
     /// A number below `limit`, which must not be 0.
@@ -74,7 +78,8 @@ pub struct Faults {
     pub write_fails_after: Option<u32>,
     /// This many punches succeed before one fails.
     pub punch_fails_after: Option<u32>,
-    /// After this many calls the process is killed: the last one may be partly done, and later ones do nothing.
+    /// After this many calls the process is killed: the last one may be partly done, and later ones
+    /// do nothing.
     pub killed_after: Option<usize>,
 }
 

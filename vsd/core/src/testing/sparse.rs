@@ -1,5 +1,5 @@
-//! Sealed superblocks whose records are holes. A store of any size takes little disk space, which measures how long
-//! opening takes. Its chunks are unreadable.
+//! Sealed superblocks whose records are holes. A store of any size takes little disk space, which
+//! measures how long opening takes. Its chunks are unreadable.
 
 use vs_core::{hash::Hash, id::AssetId};
 

@@ -1,9 +1,10 @@
-//! An in-memory cluster for tests of the leader: the real state machine, fake nodes and a fake clock.
+//! An in-memory cluster for tests of the leader: the real state machine, fake nodes and a fake
+//! clock.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
     future::pending,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard},
     time::Duration,
 };
 
@@ -15,11 +16,12 @@ use vs_core::{
     manifest::{ChunkRef, ORIGINAL_TRACK},
     read::gather::{ChunkSource, FetchError},
     state::{NodeState, ReplicaState},
+    sync::lock,
 };
 
 use crate::{
     cluster::{
-        io::{ChunkQuery, MetaState, NodeHost, PutError, RepairEvent, Unavailable},
+        io::{ChunkQuery, MetaState, NodeHost, PutError, PutTerms, RepairEvent, Unavailable},
         view::{ClusterNode, ClusterView, FullNodeReport},
     },
     meta::{
@@ -86,7 +88,7 @@ impl TestCluster {
     }
 
     fn inner(&self) -> MutexGuard<'_, TestClusterInner> {
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.inner)
     }
 
     /// Applies a command of another node.
@@ -299,11 +301,15 @@ impl NodeHost for TestCluster {
         _: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        _: u64,
+        _: PutTerms,
         _: Duration,
     ) -> Result<(), PutError> {
         self.inner().held.entry(chunk).or_insert_with(|| (bytes, BTreeSet::new())).1.insert(node);
         Ok(())
+    }
+
+    async fn read_own_copy(&self, _: AssetId, _: ChunkHash) -> Option<Bytes> {
+        None
     }
 
     fn report_full_nodes(&self, _: FullNodeReport) {}

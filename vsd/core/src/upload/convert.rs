@@ -1,31 +1,45 @@
 //! Makes all tracks of a file: in one pass, and in further ones for those that fail.
 //!
-//! A track that cannot be copied is trimmed or transcoded in the next pass. If ffmpeg itself fails, the tracks of its pass
-//! are halved until the one that causes it is alone.
+//! A track that cannot be copied is trimmed or transcoded in the next pass. If ffmpeg itself fails,
+//! the tracks of its pass are halved until the one that causes it is alone.
 
 use std::time::Duration;
 
-use vs_core::{error::Failure, manifest::TrackKind};
+use vs_core::{
+    error::Failure,
+    manifest::{Track, TrackKind},
+};
 
 use super::{
     cutter::TrackError,
-    host::{ProcessError, UploadEvent, UploadHost, unless_cancelled},
+    host::{MediaHost, ProcessError, UploadEvent, unless_cancelled},
     pass::{MadeTrack, PassError, run_pass},
     track_plan::{MediaPlan, TrackPlan},
     writer::TrackWriter,
 };
-use crate::cluster::io::NodeHost;
+use crate::{cluster::io::NodeHost, meta::table::assets::SourceInfo};
 
-/// How often a killed ffmpeg is started again, and after which pause. After that the file counts as the reason.
+/// How often a killed ffmpeg is started again, and after which pause. After that the file counts as
+/// the reason.
 const RESTARTS_MAX: u32 = 2;
 const RESTART_DELAY: Duration = Duration::from_secs(1);
 
+/// Why a conversion stopped before all its passes had run.
 #[derive(Debug)]
 pub(crate) enum Interruption {
     /// Storing failed or processing stops. The file may be fine.
     Failed(Failure),
     /// A track that is made again has committed parts under this ballot.
     NewBallot,
+}
+
+/// How far a conversion runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Until {
+    End,
+    /// It stops before a pass that transcodes video. That may take hours, in which the file should
+    /// not be in one spool only.
+    VideoIsTranscoded,
 }
 
 /// The progress of a file. It lasts over all attempts of this node.
@@ -43,8 +57,13 @@ pub(crate) struct Conversion {
 
 impl Conversion {
     pub(crate) fn new(media: MediaPlan) -> Self {
+        Self::of_some(media.tracks.clone(), media)
+    }
+
+    /// A conversion that makes only these tracks of the file.
+    pub(crate) fn of_some(tracks: Vec<TrackPlan>, media: MediaPlan) -> Self {
         Self {
-            passes: vec![media.tracks.clone()],
+            passes: if tracks.is_empty() { Vec::new() } else { vec![tracks] },
             media,
             restarts: 0,
             made: Vec::new(),
@@ -54,18 +73,24 @@ impl Conversion {
     }
 
     /// Runs the passes that are left, until each track is made or lost.
-    pub(crate) async fn run<W: UploadHost>(
+    pub(crate) async fn run<W: MediaHost>(
         &mut self,
         writer: &TrackWriter<'_, W>,
         file_bytes: u64,
+        until: Until,
     ) -> Result<(), Interruption> {
         let host = writer.host;
         while let Some(mut tracks) =
-            self.passes.last().filter(|_| !self.has_lost_picture()).cloned()
+            self.passes.last().filter(|_| !self.has_lost_all_video()).cloned()
         {
+            if until == Until::VideoIsTranscoded && self.transcodes_video() {
+                return Ok(());
+            }
             if tracks.iter().any(|plan| writer.has_committed(&plan.track.name)) {
                 return Err(Interruption::NewBallot);
             }
+
+            // `next` are the passes that take the place of this one.
             let next = match run_pass(writer, &self.media, &tracks, file_bytes).await {
                 Ok(pass) => {
                     self.made.extend(pass.made);
@@ -90,7 +115,8 @@ impl Conversion {
                     continue;
                 }
                 Err(PassError::Process(ProcessError::TimedOut(why))) => {
-                    // only a transcoded picture takes that long
+                    // Only transcoding video takes that long, so the last such track is given up.
+                    // Without one, all tracks of the pass are.
                     let slowest = tracks
                         .iter()
                         .rposition(TrackPlan::decodes_video)
@@ -109,38 +135,79 @@ impl Conversion {
                     vec![tracks.split_off(tracks.len() / 2), tracks]
                 }
                 Err(PassError::Process(ProcessError::Failed(why) | ProcessError::Killed(why))) => {
-                    vec![
-                        self.fall_back(
-                            host,
-                            tracks.pop().map(|plan| (plan, TrackError::Failed(why))),
-                        ),
-                    ]
+                    let failed = tracks.pop().map(|plan| (plan, TrackError::Failed(why)));
+                    vec![self.fall_back(host, failed)]
                 }
             };
+
             self.passes.pop();
             self.passes.extend(next.into_iter().filter(|tracks| !tracks.is_empty()));
             host.on_event(UploadEvent::TracksFinished(self.made.len() + self.lost.len()));
         }
+
         self.made.sort_by_key(|made| (made.track.kind == TrackKind::Poster, made.stream));
         Ok(())
     }
 
-    /// Whether the upload fails, whatever becomes of the other tracks.
-    fn has_lost_picture(&self) -> bool {
+    /// Whether a pass that is left transcodes video.
+    pub(crate) fn transcodes_video(&self) -> bool {
+        self.passes.iter().flatten().any(TrackPlan::decodes_video)
+    }
+
+    /// Whether what was made can be played: a video needs a video track, and an audio file an audio
+    /// track.
+    pub(crate) fn has_main_track(&self) -> bool {
+        let has_video = self.media.tracks.iter().any(|plan| plan.track.kind == TrackKind::Video);
+        let main = if has_video { TrackKind::Video } else { TrackKind::Audio };
+        self.made.iter().any(|made| made.track.kind == main)
+    }
+
+    /// The tracks that were made, and then these.
+    pub(crate) fn tracks_with(&self, sidecars: &[Track]) -> Vec<Track> {
+        self.made.iter().map(|made| &made.track).chain(sidecars).cloned().collect()
+    }
+
+    /// Why the lost tracks are lost, in one line.
+    pub(crate) fn why_lost(&self) -> String {
+        let why = |(plan, why): &(TrackPlan, String)| {
+            format!("{} {}: {why}", plan.track.kind.as_str(), plan.codec)
+        };
+        self.lost.iter().map(why).collect::<Vec<_>>().join("; ")
+    }
+
+    /// What the probe has found, with what making the tracks has revealed. `has_media_details` is
+    /// that of the cluster's command version.
+    pub(crate) fn describe_source(&self, has_media_details: bool) -> SourceInfo {
+        let mut plan = self.media.clone();
+        for (track, why) in &self.lost {
+            plan.leave_out(track.stream, why);
+        }
+
+        if self.has_main_track() {
+            let end_us = self.made.iter().map(|made| made.track.duration_us).max();
+            plan.note_damage(end_us.unwrap_or(0), self.had_read_errors, has_media_details);
+        }
+        plan.source
+    }
+
+    /// Whether every video track is lost. Then the upload fails, whatever becomes of the others.
+    fn has_lost_all_video(&self) -> bool {
         let is_video = |plan: &&TrackPlan| plan.track.kind == TrackKind::Video;
-        self.lost.iter().map(|(plan, _)| plan).filter(is_video).count()
-            >= self.media.tracks.iter().filter(is_video).count().max(1)
+        let planned = self.media.tracks.iter().filter(is_video).count();
+        let lost = self.lost.iter().map(|(plan, _)| plan).filter(is_video).count();
+        lost > 0 && lost >= planned
     }
 
     /// The next way to make each of these tracks. Those without one are lost.
     fn fall_back(
         &mut self,
-        host: &impl UploadHost,
+        host: &impl MediaHost,
         failed: impl IntoIterator<Item = (TrackPlan, TrackError)>,
     ) -> Vec<TrackPlan> {
         let mut again = Vec::new();
         for (plan, error) in failed {
-            let (track, why) = (&plan.track.name, error.to_string());
+            let track = &plan.track.name;
+            let why = error.to_string();
             let next = plan.clone().fallback(error == TrackError::HiddenStart);
             if let Some(next) = next.filter(|_| !matches!(error, TrackError::Unusable(_))) {
                 host.on_event(UploadEvent::Fallback { track, why: &why, means: next.mode });

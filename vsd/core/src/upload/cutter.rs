@@ -9,6 +9,7 @@ use vs_core::{
         boxes::find,
         mp4::{Fragment, Mp4Piece, Splitter},
     },
+    subtitles,
 };
 
 use super::{
@@ -20,7 +21,8 @@ use super::{
 const TRACK_GROWTH_BYTES: u64 = 256 << 20;
 const TRACK_GROWTH_FACTOR: u64 = 4;
 
-/// A frame may stand as long as the whole file lasts, with a margin and a limit. A longer one has a damaged time.
+/// A still frame may last as long as the whole file, with a margin and a limit. A longer one has a
+/// damaged timestamp.
 const STILL_MARGIN_US: u64 = 40_000_000;
 const STILL_US_MAX: u64 = 12 * 3_600_000_000;
 
@@ -46,6 +48,7 @@ fn failed(why: impl ToString) -> TrackError {
     TrackError::Failed(why.to_string())
 }
 
+/// Turns the output of ffmpeg for one track into segments.
 #[derive(Debug)]
 pub(crate) struct Cutter<'a> {
     pub(crate) plan: &'a TrackPlan,
@@ -69,21 +72,20 @@ impl<'a> Cutter<'a> {
         let is_adts = plan.codec == "aac"
             && plan.mode != ConversionMode::Transcode
             && media.is_container(ADTS);
-        let bytes_left = match plan.track.kind.is_audio_or_video() {
-            true => {
-                file_bytes.saturating_mul(TRACK_GROWTH_FACTOR).saturating_add(TRACK_GROWTH_BYTES)
-            }
-            false => SEGMENT_BYTES_MAX as u64,
+        let bytes_left = if plan.track.kind.is_audio_or_video() {
+            file_bytes.saturating_mul(TRACK_GROWTH_FACTOR).saturating_add(TRACK_GROWTH_BYTES)
+        } else {
+            SEGMENT_BYTES_MAX as u64
         };
-        let (init, splitter, segmenter, whole) = Default::default();
         let still_us_max =
             if file_us == 0 { STILL_US_MAX } else { (file_us + STILL_MARGIN_US).min(STILL_US_MAX) };
+
         Self {
             plan,
-            init,
-            splitter,
-            segmenter,
-            whole,
+            init: Bytes::new(),
+            splitter: Splitter::default(),
+            segmenter: Segmenter::default(),
+            whole: BytesMut::new(),
             bytes_left,
             still_us_max,
             last_gap: 0..0,
@@ -94,13 +96,22 @@ impl<'a> Cutter<'a> {
     /// Returns the segments that these bytes complete.
     pub(crate) fn push(&mut self, bytes: &[u8]) -> Result<Vec<MediaSegment>, TrackError> {
         let left = self.bytes_left.checked_sub(bytes.len() as u64);
-        self.bytes_left =
-            left.ok_or_else(|| TrackError::Unusable("the track became far too large".to_owned()))?;
+        self.bytes_left = left.ok_or_else(|| {
+            let why = "the track became far too large".to_owned();
+            // ffmpeg's own converter needs no room for all drawings of a script.
+            if self.plan.is_substation() {
+                TrackError::Failed(why)
+            } else {
+                TrackError::Unusable(why)
+            }
+        })?;
+
         let mut segments = Vec::new();
         if !self.plan.track.kind.is_audio_or_video() {
             self.whole.extend_from_slice(bytes);
             return Ok(segments);
         }
+
         for piece in self.splitter.push(bytes).map_err(failed)? {
             match piece {
                 Mp4Piece::Init(init) if self.init.is_empty() => self.init = init,
@@ -116,6 +127,10 @@ impl<'a> Cutter<'a> {
 
     /// Returns the last segment.
     pub(crate) fn finish(&mut self) -> Result<MediaSegment, TrackError> {
+        if self.plan.is_substation() {
+            let webvtt = subtitles::to_webvtt(&String::from_utf8_lossy(&self.whole));
+            self.whole = webvtt.as_deref().unwrap_or(subtitles::EMPTY_WEBVTT).into();
+        }
         if !self.whole.is_empty() {
             return Ok(MediaSegment {
                 start_us: 0,
@@ -132,6 +147,7 @@ impl<'a> Cutter<'a> {
         self.splitter.buffered_bytes() + self.segmenter.buffered_bytes() + self.whole.len()
     }
 
+    /// Fails if a fragment shows that the track would not play correctly.
     fn check(&mut self, fragment: &Fragment) -> Result<(), TrackError> {
         if self.hides_frames(fragment) {
             return Err(TrackError::HiddenStart);
@@ -143,7 +159,9 @@ impl<'a> Cutter<'a> {
             self.last_gap =
                 fragment.start_us..fragment.start_us.saturating_add(fragment.duration_us);
         }
-        // broadcasts change between stereo and 5.1, but MP4 has one header for all frames
+
+        // Broadcasts change between stereo and 5.1, but MP4 has one header for all frames. The top
+        // three bits of an AAC frame name its first element: 0 is a single channel, 1 a pair.
         if let (Some(seen), Some([first @ 0..0x40, ..])) =
             (&mut self.first_elements, find(&fragment.bytes, b"mdat"))
         {
@@ -156,8 +174,8 @@ impl<'a> Cutter<'a> {
         }
     }
 
-    /// Players of fragmented files show frames that an edit list hides. So there may be none, except the one frame of
-    /// priming that every audio codec has.
+    /// Players of fragmented files show frames that an edit list hides. So there may be none,
+    /// except the one frame of priming that every audio codec has.
     fn hides_frames(&self, fragment: &Fragment) -> bool {
         let allowed_us = if self.plan.track.kind == TrackKind::Audio {
             fragment.frame_us

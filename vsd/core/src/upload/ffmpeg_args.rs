@@ -5,18 +5,24 @@ use vs_core::{
     media::picture::{Hdr, deinterlace_filter},
 };
 
-use super::track_plan::{ADTS, ConversionMode, DISCONTINUOUS, MediaPlan, TrackPlan};
+use super::{
+    audio_mix::AudioMix,
+    track_plan::{ADTS, ConversionMode, DISCONTINUOUS, MediaPlan, TrackPlan},
+};
 
 /// The file descriptor of the first track. The others follow.
 pub const FIRST_OUTPUT_FD: i32 = 3;
 
-/// A keyframe every 2 s, where segments may be cut. The default time base would move frames to a constant rate.
-const VIDEO_ENCODER: &str = "-c:v libx264 -preset veryfast -crf 20 -pix_fmt yuv420p -threads 2 -enc_time_base 1/90000 \
-    -sc_threshold 0 -force_key_frames expr:eq(n_forced,0)+gt(floor(t/2),floor(prev_forced_t/2))";
-/// Fragments start on keyframes and are shorter than 2 s. AC-3 needs the delayed `moov`, which also keeps edit lists
-/// correct.
-pub(crate) const MUXER: &str = "-strict experimental -movflags +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
-    -frag_duration 1900000 -max_muxing_queue_size 4096 -f mp4";
+/// A keyframe every 2 s, where segments may be cut. The default time base would move frames to a
+/// constant rate.
+const VIDEO_ENCODER: &str = "-c:v libx264 -preset veryfast -crf 20 -pix_fmt yuv420p -threads 2 \
+                             -enc_time_base 1/90000 -sc_threshold 0 -force_key_frames \
+                             expr:eq(n_forced,0)+gt(floor(t/2),floor(prev_forced_t/2))";
+/// Fragments start on keyframes and are shorter than 2 s. AC-3 needs the delayed `moov`, which also
+/// keeps edit lists correct.
+pub(crate) const MUXER: &str = "-strict experimental -movflags \
+                                +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
+                                -frag_duration 1900000 -max_muxing_queue_size 4096 -f mp4";
 
 /// Major and minor version of libavformat, which builds from git have too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,11 +45,13 @@ impl FfmpegVersion {
         output.lines().find_map(parse_line).unwrap_or(Self::RELEASE_6_1)
     }
 
+    /// The arguments that make ffmpeg keep the timestamps of frames.
     pub(crate) fn keep_frame_times(self) -> &'static str {
         if self < Self::RELEASE_5_1 { "-vsync passthrough" } else { "-fps_mode passthrough" }
     }
 
-    /// Whether the exit status 255 means a signal. Since 6.1 it may be an error too, which leaves a message.
+    /// Whether the exit status 255 means a signal. Since 6.1 it may be an error too, which leaves a
+    /// message.
     #[must_use]
     pub fn is_255_a_signal(self, messages: &str) -> bool {
         self < Self::RELEASE_6_1 || messages.is_empty()
@@ -58,26 +66,30 @@ pub fn pass_args(
     tracks: &[TrackPlan],
     version: FfmpegVersion,
 ) -> Vec<String> {
-    // a copy needs the times that AVI and DVDs leave out; a decoder knows them better
-
+    // A copy needs the timestamps that AVI and DVDs leave out, so ffmpeg generates them. If the
+    // video is decoded, the decoder knows them better.
     let flags: &[&str] =
         if tracks.iter().any(TrackPlan::decodes_video) { &[] } else { &["-fflags", "+genpts"] };
     let gaps: &[&str] = if media.keeps_gaps { &["-dts_delta_threshold", "3600"] } else { &[] };
+
     let mut outputs = String::new();
     for (fd, plan) in (FIRST_OUTPUT_FD..).zip(tracks) {
         let codec = codec_args(media, plan, version);
         let muxer = match plan.track.kind {
+            TrackKind::Subtitle if plan.is_substation() => "-f ass",
             TrackKind::Subtitle => "-f webvtt",
             TrackKind::Poster => "-frames:v 1 -f image2pipe",
             _ => MUXER,
         };
         outputs += &format!(
-            "-map 0:{} -map_metadata -1 -map_chapters -1 {codec} {muxer} pipe:{fd} ",
-            plan.stream
+            "{} -map_metadata -1 -map_chapters -1 {codec} {muxer} pipe:{fd} ",
+            map_args(plan)
         );
     }
+
     if media.is_container(DISCONTINUOUS) {
-        // every pass reads the same streams, and so has the same clock
+        // ffmpeg sets the clock by the streams that it reads. So every pass also reads the streams
+        // that it does not write, and all passes have the same clock.
         let others = media
             .tracks
             .iter()
@@ -86,6 +98,7 @@ pub fn pass_args(
             others.map(|plan| format!("-map 0:{} -c copy -f null /dev/null ", plan.stream)),
         );
     }
+
     flags
         .iter()
         .chain(gaps)
@@ -104,6 +117,21 @@ pub(crate) fn sdr_args(hdr: Option<Hdr>) -> String {
     })
 }
 
+/// The arguments that select the stream of a track, and mix its channels.
+fn map_args(TrackPlan { stream, mode, track, mix, .. }: &TrackPlan) -> String {
+    match mix {
+        _ if track.kind != TrackKind::Audio || *mode != ConversionMode::Transcode => {
+            format!("-map 0:{stream}")
+        }
+        AudioMix::Pair { right_stream } => format!(
+            "-filter_complex [0:{stream}][0:{right_stream}]{}[pair{stream}] -map [pair{stream}]",
+            mix.filter()
+        ),
+        _ => format!("-map 0:{stream} -af {}", mix.filter()),
+    }
+}
+
+/// The arguments that copy or transcode one stream.
 fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> String {
     let track = &plan.track;
     let copy = match track.codec.as_str() {
@@ -111,6 +139,7 @@ fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> St
         "aac" if media.is_container(ADTS) => "-c copy -bsf:a aac_adtstoasc",
         _ => "-c copy",
     };
+
     match (plan.mode, track.kind) {
         (ConversionMode::Copy, _) => copy.to_owned(),
         (ConversionMode::CopyTrimmed, _) => format!("{copy} -copypriorss 0"),
@@ -124,10 +153,13 @@ fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> St
         }
         (_, TrackKind::Audio) => {
             let rate = if track.sample_rate > 96_000 { "-ar 48000" } else { "" };
-            format!("-c:a aac -b:a {}k {rate}", 96.max(64 * track.channels.min(8)))
+            format!("-c:a aac -b:a {}k {rate}", 96.max(64 * track.channels))
         }
         (_, TrackKind::Poster) => "-c:v mjpeg -q:v 2 -pix_fmt yuvj420p".to_owned(),
-        (_, TrackKind::Subtitle | TrackKind::Original) => "-c:s webvtt".to_owned(),
+
+        (_, TrackKind::Subtitle | TrackKind::Original | TrackKind::Hidden) => {
+            "-c:s webvtt".to_owned()
+        }
     }
 }
 

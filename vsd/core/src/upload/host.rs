@@ -1,4 +1,5 @@
-//! `UploadHost`: what upload processing needs from its node besides the cluster: spool, ffmpeg, memory and events.
+//! `UploadHost`: what upload processing needs from its node besides the cluster: spool, ffmpeg,
+//! memory and events.
 //!
 //! Implementations make no decisions, and every future may be dropped at any time.
 
@@ -16,7 +17,7 @@ use super::{
     sidecar::Sidecar,
     track_plan::{ConversionMode, MediaPlan, TrackPlan},
 };
-use crate::cluster::io::NodeHost;
+use crate::{cluster::io::NodeHost, derive::error::NotDerived};
 
 /// What the writer of a track needs.
 pub trait TrackHost: Send + Sync {
@@ -24,6 +25,7 @@ pub trait TrackHost: Send + Sync {
     /// Held while this part of a track is in memory.
     type MemoryPermit: Send + Sync;
 
+    /// The cluster, as this node reaches it.
     fn node(&self) -> &Self::Node;
 
     /// Waits until this much memory may be used.
@@ -38,21 +40,52 @@ pub trait TrackHost: Send + Sync {
     fn on_event(&self, event: UploadEvent<'_>);
 }
 
-pub trait UploadHost: TrackHost {
-    /// Held while an upload is processed. A node processes few at a time.
-    type UploadSlot: Send;
-    /// Writes the file to the spool again.
-    type SpoolWriter: Send;
+/// What making tracks needs: one file, ffprobe and ffmpeg.
+pub trait MediaHost: TrackHost {
     type MediaProcess: Program;
-
-    fn acquire_slot(&self) -> impl Future<Output = Self::UploadSlot> + Send;
 
     /// Completes when processing is to stop. The upload itself continues later.
     fn cancelled(&self) -> impl Future<Output = ()> + Send;
 
+    /// Exactly this many bytes of the file.
+    fn read_file(
+        &self,
+        at: u64,
+        bytes: usize,
+    ) -> impl Future<Output = Result<Bytes, Failure>> + Send;
+
+    /// Runs ffprobe on the file and plans its tracks.
+    ///
+    /// # Errors
+    /// When ffprobe fails or finds nothing playable.
+    fn probe(&self) -> impl Future<Output = Result<MediaPlan, ProcessError>> + Send;
+
+    /// Starts ffmpeg, which converts the file to these tracks of its plan.
+    ///
+    /// # Errors
+    /// When it cannot be started. The file is not the reason.
+    fn start_process(
+        &self,
+        media: &MediaPlan,
+        tracks: &[TrackPlan],
+    ) -> impl Future<Output = Result<Self::MediaProcess, Failure>> + Send;
+}
+
+/// What the processing of one upload needs. Its file is in the spool.
+pub trait UploadHost: MediaHost {
+    /// Held while an upload is processed. A node processes few at a time.
+    type UploadSlot: Send;
+    /// Writes the file to the spool again.
+    type SpoolWriter: Send;
+
+    /// Waits until the node may process one more upload.
+    fn acquire_slot(&self) -> impl Future<Output = Self::UploadSlot> + Send;
+
+    /// Makes [`cancelled`](MediaHost::cancelled) complete.
     fn cancel(&self);
 
-    /// Whether the whole file of this length is durable in the spool. Anything behind its end is cut off.
+    /// Whether the whole file of this length is durable in the spool. Anything behind its end is
+    /// cut off.
     ///
     /// # Errors
     /// When the spool cannot be used.
@@ -63,12 +96,6 @@ pub trait UploadHost: TrackHost {
     /// # Errors
     /// `NoSpace` if it has not.
     fn check_spool_space(&self, more: u64) -> Result<(), Failure>;
-
-    fn read_spool(
-        &self,
-        at: u64,
-        bytes: usize,
-    ) -> impl Future<Output = Result<Bytes, Failure>> + Send;
 
     /// What the client sent with the file.
     fn read_sidecars(&self) -> impl Future<Output = Result<Vec<Sidecar>, Failure>> + Send;
@@ -87,27 +114,11 @@ pub trait UploadHost: TrackHost {
         &self,
         file: Self::SpoolWriter,
     ) -> impl Future<Output = Result<(), Failure>> + Send;
-
-    /// Runs ffprobe on the spooled file and plans its tracks.
-    ///
-    /// # Errors
-    /// When ffprobe fails or finds nothing playable.
-    fn probe(&self) -> impl Future<Output = Result<MediaPlan, ProcessError>> + Send;
-
-    /// Starts ffmpeg, which converts the spooled file to these tracks of its plan.
-    ///
-    /// # Errors
-    /// When it cannot be started. The file is not the reason.
-    fn start_process(
-        &self,
-        media: &MediaPlan,
-        tracks: &[TrackPlan],
-    ) -> impl Future<Output = Result<Self::MediaProcess, Failure>> + Send;
 }
 
 /// The result of `work`, unless processing stops first.
 pub(crate) async fn unless_cancelled<T>(
-    host: &impl UploadHost,
+    host: &impl MediaHost,
     work: impl Future<Output = T>,
 ) -> Result<T, Failure> {
     match select(pin!(host.cancelled()), pin!(work)).await {
@@ -127,7 +138,8 @@ pub trait Program: Send {
     fn read(&mut self)
     -> impl Future<Output = Result<Option<(usize, Bytes)>, ProcessError>> + Send;
 
-    /// Waits for the exit after the end of the output. Returns whether it reported errors that it went past.
+    /// Waits for the exit after the end of the output. Returns whether it reported errors and
+    /// continued after them.
     ///
     /// # Errors
     /// When the output is incomplete.
@@ -162,10 +174,11 @@ impl From<ProcessError> for Failure {
     }
 }
 
+/// What a node is doing with an upload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProcessingStage {
     Probing,
-    /// The original, with its length.
+    /// The original is stored or derived. This is its length.
     Storing {
         bytes: u64,
     },
@@ -176,9 +189,11 @@ pub enum ProcessingStage {
     },
 }
 
+/// What upload processing reports to its host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UploadEvent<'a> {
-    /// A stage begins. Its data is stored as this many replicas or members, of which a quorum is enough.
+    /// A stage begins. Its data is stored as this many replicas or members, of which a quorum is
+    /// enough.
     StageStarted {
         stage: ProcessingStage,
         copies: usize,
@@ -211,6 +226,8 @@ pub enum UploadEvent<'a> {
         why: &'a str,
         means: ConversionMode,
     },
+    /// The original is stored as it is, and this is why.
+    OriginalNotDerived(&'a NotDerived),
     /// A stream did not become a track.
     TrackSkipped {
         track: &'a str,

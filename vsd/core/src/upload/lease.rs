@@ -1,7 +1,8 @@
 //! Which node owns an upload, and when another node may take it over.
 //!
-//! A takeover copies the whole original over the network, so it happens only after a silence that is longer than any
-//! restart. The owner renews its lease while it processes the upload and while the upload waits for a retry.
+//! A takeover copies the whole original over the network, so it happens only after a silence that
+//! is longer than any restart. The owner renews its lease while it processes the upload and while
+//! the upload waits for a retry.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -41,6 +42,7 @@ pub(crate) async fn keep_lease<W: UploadHost>(host: &W, upload: UploadId) {
             host.on_event(UploadEvent::LeaseNotRenewed(&failure));
             (LeaseAction::Wait, RETRY_DELAY)
         });
+
         match renewal {
             LeaseAction::Renew(ballot) => {
                 was_held = true;
@@ -49,7 +51,7 @@ pub(crate) async fn keep_lease<W: UploadHost>(host: &W, upload: UploadId) {
                     .propose(Command::LeaseRenew { upload, ballot })
                     .await
                     .map_err(Failure::from);
-                // another attempt may have taken it over meanwhile, which the next check shows
+                // Another attempt may have taken it over meanwhile, which the next check shows.
                 if let Err(failure) = renewed.and_then(|renewed| Ok(renewed.into_result()?)) {
                     host.on_event(UploadEvent::LeaseNotRenewed(&failure));
                 }
@@ -61,22 +63,19 @@ pub(crate) async fn keep_lease<W: UploadHost>(host: &W, upload: UploadId) {
     }
 }
 
+/// What to do about the lease now, and the pause until the next check.
 async fn check_lease<W: UploadHost>(
     host: &W,
     upload: UploadId,
     was_held: bool,
 ) -> Result<(LeaseAction, Duration), Failure> {
     let state = host.node().linearizable_state().await?;
-    let found = state
-        .view()
-        .setting(SettingName::UploadLease)
-        .and_then(|ms| Ok((ms, state.view().upload(upload)?)));
-    let (lease_ms, record) =
-        found.map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))?;
-    Ok((
-        lease_action(record.as_ref(), host.node().node_id(), was_held),
-        Duration::from_millis(lease_ms) / RENEWALS_PER_LEASE,
-    ))
+    let internal = |error: TableError| Failure::new(ErrorCode::Internal, error.to_string());
+    let lease_ms = state.view().setting(SettingName::UploadLease).map_err(internal)?;
+    let record = state.view().upload(upload).map_err(internal)?;
+
+    let action = lease_action(record.as_ref(), host.node().node_id(), was_held);
+    Ok((action, Duration::from_millis(lease_ms) / RENEWALS_PER_LEASE))
 }
 
 /// An upload may be taken over after its lease was not renewed for this many lease durations.
@@ -93,18 +92,22 @@ pub(crate) enum UploadRole {
     NotInvolved,
 }
 
+/// Whether nothing was heard of an upload for longer than any restart takes.
+pub(crate) fn is_silent(record: &UploadRecord, now: ClusterTime, lease_ms: u64) -> bool {
+    record.lease_until.plus_ms(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES - 1)) < now
+}
+
+/// Whether a node may process an upload, and in which role.
 pub(crate) fn upload_role(
     record: &UploadRecord,
     node: NodeId,
     now: ClusterTime,
     lease_ms: u64,
 ) -> UploadRole {
-    let silent_from =
-        record.lease_until.plus_ms(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES - 1));
     match record.phase {
         UploadPhase::Receiving | UploadPhase::Ended(_) => UploadRole::NotInvolved,
         _ if record.node == node => UploadRole::Owner,
-        UploadPhase::Stored { .. } if silent_from < now => UploadRole::Successor,
+        UploadPhase::Stored { .. } if is_silent(record, now, lease_ms) => UploadRole::Successor,
         UploadPhase::Received { .. } | UploadPhase::Stored { .. } => UploadRole::NotInvolved,
     }
 }
@@ -120,13 +123,17 @@ pub struct UploadScan {
     pub takeover_after: Duration,
 }
 
+/// Finds the uploads that a node owns or may take over.
+///
 /// # Errors
 /// When the tables cannot be read.
 pub fn scan_uploads(view: &View<'_>, node: NodeId) -> Result<UploadScan, TableError> {
-    let (now, lease_ms) = (view.cluster_time()?, view.setting(SettingName::UploadLease)?);
-    let silence = Duration::from_millis(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES));
-    let (mut found, mut after) =
-        (UploadScan { takeover_after: silence, ..UploadScan::default() }, None);
+    let now = view.cluster_time()?;
+    let lease_ms = view.setting(SettingName::UploadLease)?;
+    let takeover_after = Duration::from_millis(lease_ms.saturating_mul(TAKEOVER_AFTER_LEASES));
+
+    let mut found = UploadScan { takeover_after, ..UploadScan::default() };
+    let mut after = None;
     loop {
         let page = view.uploads(after, PAGE_ITEMS_MAX)?;
         let Some(last) = page.last() else { return Ok(found) };
@@ -152,18 +159,25 @@ const DECLINED_FOR_TAKEOVERS: u32 = 2;
 pub struct DeclinedUploads(BTreeMap<UploadId, Duration>);
 
 impl DeclinedUploads {
+    /// Records that this node has declined an upload.
     pub fn add(&mut self, upload: UploadId, now: Duration) {
         self.0.insert(upload, now);
     }
 
     /// Whether the upload is still left to others, who take it over after `takeover_after`.
-    pub fn is_declined(&mut self, upload: UploadId, now: Duration, silence: Duration) -> bool {
-        let lasts = DECLINED_FOR_MIN.max(silence * DECLINED_FOR_TAKEOVERS);
+    pub fn is_declined(
+        &mut self,
+        upload: UploadId,
+        now: Duration,
+        takeover_after: Duration,
+    ) -> bool {
+        let lasts = DECLINED_FOR_MIN.max(takeover_after * DECLINED_FOR_TAKEOVERS);
         self.0.retain(|_, since| now.saturating_sub(*since) < lasts);
         self.0.contains_key(&upload)
     }
 }
 
+/// What a node does about the lease of an upload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LeaseAction {
     Renew(Ballot),
@@ -173,6 +187,7 @@ pub(crate) enum LeaseAction {
     Stop,
 }
 
+/// Decides by the upload's record. `was_held` says whether this node has owned the upload before.
 pub(crate) fn lease_action(
     record: Option<&UploadRecord>,
     node: NodeId,
@@ -202,6 +217,7 @@ mod tests {
 
     fn upload(phase: UploadPhase) -> UploadRecord {
         UploadRecord {
+            tus_metadata: String::new(),
             access: Default::default(),
             id: UploadId::from_random([1; 16]),
             video: VideoId::from_random([2; 16]),

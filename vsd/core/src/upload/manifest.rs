@@ -1,12 +1,14 @@
-//! Gathers a track's segments into manifest parts during the upload, and describes the finished track.
+//! Gathers a track's segments into manifest parts during the upload, and describes the finished
+//! track.
 //!
-//! Chunks come in play order and leave as groups to write: one replicated chunk, or the data of a stripe. Groups may be
-//! written in any order. Parts are complete in order.
+//! Chunks come in play order and leave as groups to write: one replicated chunk, or the data of a
+//! stripe. Groups may be written in any order. Parts are complete in order.
 //!
 //! Invariants:
-//! - A part is complete once all its groups are stored on a quorum and all their handoffs and missing members are
-//!   known. So committed parts are readable.
-//! - A part ends with a segment and with a stripe, which may be short. Stripes are numbered over the whole track.
+//! - A part is complete once all its groups are stored on a quorum and all their handoffs and
+//!   missing members are known. So committed parts are readable.
+//! - A part ends with a segment and with a stripe, which may be short. Stripes are numbered over
+//!   the whole track.
 //! - Every part is shorter than [`vs_core::limit::PART_BYTES_MAX`].
 //! - At most two chunks wait for their stripe.
 
@@ -18,14 +20,18 @@ use vs_core::{
     hash::{Hash, Hasher},
     id::{AssetId, Ballot},
     layout::Scheme,
-    limit::STRIPE_DATA,
-    manifest::{ChunkRef, MisplacedReplica, Part, PartRef, Segment, StripeParity, Track},
+    limit::{PART_CHUNKS_MAX, STRIPE_DATA},
+    manifest::{
+        ChunkRef, MisplacedReplica, Part, PartRef, Segment, StripeParity, Track, chunk_lengths,
+    },
     stripe,
 };
 
-/// A part ends with the segment that reaches this many chunks. A chunk takes some 75 bytes with its segment, and as
-/// many for each misplaced replica.
-const PART_CHUNKS_MAX: usize = 512;
+/// Splits a segment into its chunks.
+pub(crate) fn split_into_chunks(mut segment: Bytes, chunk_bytes_max: usize) -> Vec<Bytes> {
+    let lengths = chunk_lengths(segment.len(), chunk_bytes_max);
+    lengths.into_iter().map(|length| segment.split_to(length)).collect()
+}
 
 /// A part to be committed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,6 +41,7 @@ pub struct EncodedPart {
     pub hash: Hash,
 }
 
+/// The data chunks of a group that is ready to be written.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct GroupData {
     /// Counted over the track. For a stripe it is the stripe's number.
@@ -56,6 +63,7 @@ impl GroupData {
         if scheme.is_erasure_coded() {
             members.extend(stripe::encode(&members).into_iter().map(Bytes::from));
         }
+
         let name = |bytes: &Bytes| ChunkRef {
             hash: Hash::of(bytes),
             bytes: u32::try_from(bytes.len()).expect("a chunk is at most 2 MiB"),
@@ -87,6 +95,7 @@ struct PendingSegment {
     ends_part: bool,
 }
 
+/// Turns the segments of one track into groups to write, and stored groups into manifest parts.
 #[derive(Debug)]
 pub struct TrackBuilder {
     track: Track,
@@ -124,11 +133,12 @@ impl TrackBuilder {
             parts: Vec::new(),
             ..track
         };
-        let deal = if scheme.is_erasure_coded() { STRIPE_DATA } else { 1 };
+        let group_size = if scheme.is_erasure_coded() { STRIPE_DATA } else { 1 };
+
         Self {
             track: Track { bytes, ballot, ..counts },
             hasher,
-            group_size: deal,
+            group_size,
             open_group: Vec::new(),
             part_chunks: 0,
             part_no: 0,
@@ -156,6 +166,7 @@ impl TrackBuilder {
                 filled.extend(self.close_group());
             }
         }
+
         self.part_chunks += count;
         let ends_part = self.part_chunks >= PART_CHUNKS_MAX;
         if ends_part {
@@ -163,9 +174,12 @@ impl TrackBuilder {
             self.part_chunks = 0;
             self.part_no += 1;
         }
+
         if count > 1 {
-            // a slice would keep the memory of its whole segment
-            self.open_group.iter_mut().for_each(|chunk| *chunk = Bytes::copy_from_slice(chunk));
+            // Copy the chunks that wait: a slice would keep the memory of its whole segment.
+            for chunk in &mut self.open_group {
+                *chunk = Bytes::copy_from_slice(chunk);
+            }
         }
         self.segments.push_back(PendingSegment { start_us, duration_us, chunks: count, ends_part });
         filled
@@ -182,6 +196,8 @@ impl TrackBuilder {
         if let Some(group) = at.and_then(|at| self.groups.get_mut(at)) {
             *group = Some(written);
         }
+
+        // Groups enter the manifest in order, so one that is stored early waits for the others.
         let mut sealed = Vec::new();
         while let Some(Some(_)) = self.groups.front() {
             let StoredGroup { data, parity, misplaced } =
@@ -194,6 +210,7 @@ impl TrackBuilder {
                 self.part.parity.push(StripeParity { stripe: self.first_group, chunks: parity });
             }
             self.first_group += 1;
+
             while let Some(whole) =
                 self.segments.pop_front_if(|segment| segment.chunks <= self.stored.len())
             {
@@ -243,10 +260,12 @@ impl TrackBuilder {
         if pending.ends_part { self.seal() } else { None }
     }
 
+    /// Ends the current part and lists it in the track; none if it has no segment.
     fn seal(&mut self) -> Option<EncodedPart> {
         if self.part.segments.is_empty() {
             return None;
         }
+
         let next = empty_part(&self.track, self.part.index + 1, self.track.segments);
         let part = std::mem::replace(&mut self.part, next);
         let (bytes, hash) = part.encode();
@@ -270,6 +289,7 @@ fn empty_part(track: &Track, no: u32, first_segment: u32) -> Part {
         segments: Vec::new(),
         parity: Vec::new(),
         misplaced: Vec::new(),
+        recipes: None,
     }
 }
 

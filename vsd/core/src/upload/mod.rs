@@ -1,22 +1,29 @@
-//! Upload processing: probe the file, convert its streams to tracks, cut segments, store chunks and manifest parts,
-//! commit.
+//! Upload processing: probe the file, convert its streams to tracks, cut segments, store chunks and
+//! manifest parts, commit.
 //!
-//! Media files are untrusted input. Every length is checked before memory is allocated, and every invalid value is an
-//! error with a readable reason.
+//! Media files are untrusted input. Every length is checked before memory is allocated, and every
+//! invalid value is an error with a readable reason.
 
-mod convert;
+pub(crate) mod audio_mix;
+pub(crate) mod convert;
 mod cutter;
+
 pub mod ffmpeg_args;
 pub mod host;
 pub mod index;
 pub mod lease;
 pub mod manifest;
+pub(crate) mod original;
 
 pub(crate) mod pass;
+pub mod probe;
 pub mod process;
 pub mod segment;
 pub mod sidecar;
 pub mod space;
+pub mod state;
 pub(crate) mod stored_part;
 pub mod track_plan;
+pub(crate) mod truncation;
+pub mod warnings;
 pub mod writer;

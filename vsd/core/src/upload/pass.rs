@@ -2,7 +2,7 @@
 //!
 //! Invariants:
 //! - The output of a failed track is read and dropped, so the others go on.
-//! - A track gets its last segment only after ffmpeg has ended well.
+//! - A track gets its last segment only after ffmpeg has exited successfully.
 
 use std::sync::{
     OnceLock,
@@ -24,7 +24,7 @@ use vs_core::{
 
 use super::{
     cutter::{Cutter, TrackError},
-    host::{ProcessError, Program, UploadEvent, UploadHost, unless_cancelled},
+    host::{MediaHost, ProcessError, Program, UploadEvent, unless_cancelled},
     segment::MediaSegment,
     track_plan::{MediaPlan, TrackPlan},
     writer::{ChunkedSegment, TrackWriter},
@@ -33,6 +33,7 @@ use super::{
 /// Most memory for the incomplete segments of all tracks. One track alone never needs as much.
 const BUFFERED_BYTES_MAX: usize = 128 << 20;
 
+/// A track that is completely stored.
 #[derive(Debug)]
 pub(crate) struct MadeTrack {
     pub(crate) stream: usize,
@@ -41,6 +42,7 @@ pub(crate) struct MadeTrack {
     pub(crate) index: Vec<Vec<FragmentRef>>,
 }
 
+/// The tracks that a pass has made, and those that failed.
 #[derive(Debug)]
 pub(crate) struct PassOutcome {
     pub(crate) made: Vec<MadeTrack>,
@@ -58,8 +60,8 @@ pub(crate) enum PassError {
     Interrupted(Failure),
 }
 
-/// The way of one track from its pipe to its writer.
-struct Output<'a, W: UploadHost> {
+/// Carries one track from ffmpeg's pipe to its writer.
+struct Output<'a, W: MediaHost> {
     writer: &'a TrackWriter<'a, W>,
     cutter: Result<Cutter<'a>, TrackError>,
     init: &'a OnceLock<Bytes>,
@@ -68,19 +70,23 @@ struct Output<'a, W: UploadHost> {
     index: Vec<Vec<FragmentRef>>,
 }
 
-pub(crate) async fn run_pass<W: UploadHost>(
+/// Runs ffmpeg once, and stores these tracks while it writes them.
+pub(crate) async fn run_pass<W: MediaHost>(
     writer: &TrackWriter<'_, W>,
     media: &MediaPlan,
     tracks: &[TrackPlan],
     file_bytes: u64,
 ) -> Result<PassOutcome, PassError> {
     let host = writer.host;
-    let (inits, reached_ms) = (vec![OnceLock::new(); tracks.len()], &AtomicU64::new(0));
-    let (mut outputs, writes) = (Vec::new(), FuturesUnordered::new());
+    let inits = vec![OnceLock::new(); tracks.len()];
+    let reached_ms = &AtomicU64::new(0);
+
+    let mut outputs = Vec::new();
+    let writes = FuturesUnordered::new();
     for (at, (plan, init)) in tracks.iter().zip(&inits).enumerate() {
         let (segments, mut received) = mpsc::channel(0);
         let (write, writing) = abortable(async move {
-            // the init segment is known by then
+            // The init segment is known once the first segment has arrived.
             let first = received.next().await;
             let track = Track {
                 init: init.get().map(|init: &Bytes| init.to_vec()).unwrap_or_default(),
@@ -102,18 +108,19 @@ pub(crate) async fn run_pass<W: UploadHost>(
             index: Vec::new(),
         });
     }
+
     let started = unless_cancelled(host, host.start_process(media, tracks)).await;
     let mut program = started.flatten().map_err(PassError::Interrupted)?;
-    let reading = read_outputs(
-        &mut program,
-        &mut outputs,
-        media.keeps_gaps && tracks.len() == media.tracks.len(),
-    );
+
+    let stops_at_jump = media.keeps_gaps && tracks.len() == media.tracks.len();
+    let reading = read_outputs(&mut program, &mut outputs, stops_at_jump);
+    // The write of a track that was given up is aborted, and `flat_map` drops its result.
     let writing =
         writes.flat_map(stream::iter).try_collect::<Vec<_>>().map_err(PassError::Interrupted);
     let ended = unless_cancelled(host, try_join(reading, writing)).await;
     program.kill().await;
     let (had_read_errors, written) = ended.map_err(PassError::Interrupted)??;
+
     let made = |(at, track): (usize, Track)| MadeTrack {
         stream: tracks[at].stream,
         track,
@@ -127,8 +134,8 @@ pub(crate) async fn run_pass<W: UploadHost>(
     Ok(PassOutcome { made, failed: failed.collect(), had_read_errors })
 }
 
-/// Returns whether ffmpeg reported errors.
-async fn read_outputs<W: UploadHost>(
+/// Hands ffmpeg's output to the cutters until it ends. Returns whether ffmpeg reported errors.
+async fn read_outputs<W: MediaHost>(
     program: &mut W::MediaProcess,
     outputs: &mut [Output<'_, W>],
     stops_at_jump: bool,
@@ -141,18 +148,13 @@ async fn read_outputs<W: UploadHost>(
         if outputs.iter().all(|output| output.cutter.is_err()) {
             return Ok(false);
         }
-        if outputs
-            .iter()
-            .flat_map(|output| &output.cutter)
-            .map(Cutter::buffered_bytes)
-            .sum::<usize>()
-            > BUFFERED_BYTES_MAX
-        {
+        if buffered_bytes(outputs) > BUFFERED_BYTES_MAX {
             return Err(PassError::Process(ProcessError::Failed(
                 "its segments need too much memory".to_owned(),
             )));
         }
     }
+
     let had_read_errors = program.wait().await.map_err(PassError::Process)?;
     for output in outputs {
         output.cut(|cutter| Ok(vec![cutter.finish()?])).await;
@@ -161,8 +163,14 @@ async fn read_outputs<W: UploadHost>(
     Ok(had_read_errors)
 }
 
-/// Whether picture and sound pause together, as where two recordings were joined.
-fn has_clock_jump<W: UploadHost>(outputs: &[Output<'_, W>]) -> bool {
+/// The memory that the incomplete segments of all tracks take.
+fn buffered_bytes<W: MediaHost>(outputs: &[Output<'_, W>]) -> usize {
+    outputs.iter().flat_map(|output| &output.cutter).map(Cutter::buffered_bytes).sum()
+}
+
+/// Whether video and audio pause together, as where two recordings were joined, or a track has
+/// failed because its clock jumps.
+fn has_clock_jump<W: MediaHost>(outputs: &[Output<'_, W>]) -> bool {
     let first_of = |kind| {
         outputs
             .iter()
@@ -170,12 +178,15 @@ fn has_clock_jump<W: UploadHost>(outputs: &[Output<'_, W>]) -> bool {
             .find(|cutter| cutter.plan.track.kind == kind)
     };
     let both = first_of(TrackKind::Video).zip(first_of(TrackKind::Audio));
-    both.is_some_and(|(a, b)| {
-        a.last_gap.start.max(b.last_gap.start) < a.last_gap.end.min(b.last_gap.end)
-    }) || outputs.iter().any(|output| matches!(output.cutter, Err(TrackError::ClockJump(_))))
+    let gaps_overlap = both.is_some_and(|(video, audio)| {
+        video.last_gap.start.max(audio.last_gap.start) < video.last_gap.end.min(audio.last_gap.end)
+    });
+
+    gaps_overlap
+        || outputs.iter().any(|output| matches!(output.cutter, Err(TrackError::ClockJump(_))))
 }
 
-impl<W: UploadHost> Output<'_, W> {
+impl<W: MediaHost> Output<'_, W> {
     /// Passes on the segments of a step, or gives the track up.
     async fn cut(
         &mut self,
@@ -188,17 +199,10 @@ impl<W: UploadHost> Output<'_, W> {
                     self.init.get_or_init(|| cutter.init.clone());
                     self.index.push(fragments);
                     let memory = Some(self.writer.host.reserve_memory(bytes.len()).await);
-                    // if the writer failed, it reports that itself
-                    drop(
-                        self.segments
-                            .feed(ChunkedSegment {
-                                start_us,
-                                duration_us,
-                                chunks: self.writer.chunks(bytes),
-                                memory,
-                            })
-                            .await,
-                    );
+                    let chunks = self.writer.chunks(bytes);
+                    let segment = ChunkedSegment { start_us, duration_us, chunks, memory };
+                    // If the writer has failed, it reports that itself.
+                    drop(self.segments.feed(segment).await);
                 }
             }
             Err(error) => {

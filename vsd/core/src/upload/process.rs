@@ -1,8 +1,9 @@
-//! From a received file to a playable video: take the upload over, probe the file, store the original, convert the
-//! tracks, commit.
+//! From a received file to a playable video: take the upload over, probe the file, convert the
+//! tracks, derive the original from them, commit. If the original is not derived, it is stored as
+//! early as possible.
 //!
-//! Every step can be repeated from its start under a higher ballot. So after any error (full disk, no quorum, crash)
-//! the upload is retried later, and only an invalid file makes it fail.
+//! Every step can be repeated from its start under a higher ballot. So after any error (full disk,
+//! no quorum, crash) the upload is retried later, and only an invalid file makes it fail.
 //!
 //! Invariants:
 //! - Only the owner of the ballot can commit. After a takeover, this node stops.
@@ -12,9 +13,7 @@
 use std::{pin::pin, sync::Mutex, time::Duration};
 
 use futures::{
-    SinkExt,
-    channel::mpsc,
-    future::{FutureExt, pending, select, try_join, try_join_all},
+    future::{FutureExt, pending, select, try_join_all},
     stream,
 };
 use vs_core::{
@@ -22,20 +21,27 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, UploadId},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
+    media::details::TrackDetails,
 };
 
 use super::{
-    convert::{Conversion, Interruption},
+    convert::{Conversion, Interruption, Until},
     host::{ProcessError, ProcessingStage, UploadEvent, UploadHost, unless_cancelled},
     index::index_commands,
     lease::{UploadRole, keep_lease, upload_role},
+    original::{Derivation, OriginalFile},
     sidecar::sidecar_tracks,
     stored_part::StoredPart,
     track_plan::{MediaPlan, TrackPlan},
+    truncation::check_end,
     writer::{ChunkedSegment, TrackWriter},
 };
 use crate::{
     cluster::io::{MetaState, NodeHost, Unavailable},
+    derive::{
+        error::NotDerived,
+        policy::{expected_saving, is_deriving_on, sources_among},
+    },
     meta::{
         command::Command,
         kv::TableError,
@@ -54,6 +60,9 @@ const RETRY_MIN: Duration = Duration::from_secs(1);
 const RETRY_MAX: Duration = Duration::from_secs(60);
 /// After this many killed probes in a row, over a minute at least, the file counts as the reason.
 const PROBE_KILLS_MAX: u32 = 6;
+/// After this many failed attempts the original is stored first, so that it does not stay in one
+/// spool for as long as its tracks keep failing. The job that shrinks derives it later.
+const DERIVING_FAILURES_MAX: u32 = 3;
 const REASON_CHARS_MAX: usize = 1_000;
 /// The reason begins with this if there was only room for the original.
 pub const NO_SPACE_PREFIX: &str = "no room for its tracks";
@@ -75,7 +84,18 @@ struct History {
     /// This node has not received the file, and fetches the stored original.
     is_guest: bool,
     probe_kills: u32,
+    failures: u32,
     conversion: Option<Conversion>,
+    /// Why the original is stored, once deriving it was tried.
+    not_derived: Option<NotDerived>,
+}
+
+/// How deriving an original has ended.
+#[derive(Debug)]
+enum Deriving {
+    Proven(Box<Derivation>),
+    GivenUp(NotDerived),
+    NotWorthTrying,
 }
 
 /// Why an attempt did not finish the upload.
@@ -89,7 +109,7 @@ enum AttemptError {
     Retry(Failure),
     /// This node cannot finish it. Other nodes may.
     Decline(Failure),
-    /// A track is converted in another way, which needs a new ballot.
+    /// A track is made in another way, which needs a new ballot.
     NewBallot,
 }
 
@@ -127,18 +147,20 @@ fn rejected(why: impl Into<String>) -> Failure {
     Failure::new(ErrorCode::MediaRejected, "the file was rejected").because(why.into())
 }
 
-/// Processes an upload whose file is complete in the spool or stored, with retries, and renews its lease.
+/// Processes an upload whose file is complete in the spool or stored, with retries, and renews its
+/// lease.
 pub async fn process_upload<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
     let renewing = async {
         keep_lease(host, upload).await;
         host.on_event(UploadEvent::OwnershipLost);
         host.cancel();
-        // the attempt ends by itself
+        // The attempt notices the cancellation and ends by itself.
         pending().await
     };
     select(pin!(retry_until_done(host, upload)), pin!(renewing)).await.factor_first().0
 }
 
+/// Makes one attempt after another, with a growing pause between them.
 async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
     let mut wait = RETRY_MIN;
     let mut history = History::default();
@@ -146,24 +168,26 @@ async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOu
         let Ok(turn) = unless_cancelled(host, host.acquire_slot()).await else {
             return UploadOutcome::Cancelled;
         };
-        let mut broken = Box::pin(attempt(host, upload, &mut history)).await;
+        let mut result = Box::pin(attempt(host, upload, &mut history)).await;
         drop(turn);
         if host.cancelled().now_or_never().is_some() {
             return UploadOutcome::Cancelled;
         }
-        // the log may reject a command for other reasons, so the record decides
-        if matches!(broken, Err(AttemptError::NotOurs)) && !is_over(host, upload).await {
-            broken = Err(AttemptError::Retry(internal(
+
+        // The log may reject a command for other reasons than a takeover, so the record decides.
+        if matches!(result, Err(AttemptError::NotOurs)) && !is_over(host, upload).await {
+            result = Err(AttemptError::Retry(internal(
                 "the metadata log refused a command of this upload",
             )));
         }
-        // another node has taken it over after all
-        if matches!(&broken, Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::Busy)
+        // `Busy` may mean that another node has taken the upload over.
+        if matches!(&result, Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::Busy)
             && is_over(host, upload).await
         {
             return UploadOutcome::Finished;
         }
-        match broken {
+
+        match result {
             Ok(()) | Err(AttemptError::NotOurs) => return UploadOutcome::Finished,
             Err(AttemptError::NewBallot) => continue,
             Err(AttemptError::Decline(failure)) => {
@@ -171,9 +195,11 @@ async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOu
                 return UploadOutcome::Declined;
             }
             Err(AttemptError::Rejected(failure) | AttemptError::Retry(failure)) => {
-                host.on_event(UploadEvent::RetryScheduled(&failure))
+                history.failures += 1;
+                host.on_event(UploadEvent::RetryScheduled(&failure));
             }
         }
+
         if unless_cancelled(host, host.node().sleep(wait)).await.is_err() {
             return UploadOutcome::Cancelled;
         }
@@ -190,6 +216,7 @@ async fn is_over<W: UploadHost>(host: &W, upload: UploadId) -> bool {
     })
 }
 
+/// Checks that this node may process the upload, takes it over, and processes it.
 async fn attempt<W: UploadHost>(
     host: &W,
     upload: UploadId,
@@ -207,10 +234,11 @@ async fn attempt<W: UploadHost>(
         }
         record
     };
+
     if let UploadPhase::Stored { bytes, .. } = record.phase
         && !host.is_spooled(bytes)?
     {
-        // before the takeover, because the former owner then deletes its spool
+        // Check this before the takeover, because the former owner then deletes its spool.
         host.check_spool_space(bytes).map_err(AttemptError::Decline)?;
         history.is_guest = true;
     }
@@ -223,6 +251,7 @@ struct Attempt<'a, W> {
     record: UploadRecord,
     writer: TrackWriter<'a, W>,
     upgrade: UpgradeRecord,
+    is_deriving_on: bool,
     sha256: Hash,
     bytes: u64,
 }
@@ -235,6 +264,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let Response::Opened { ballot, asset, version, scheme, since, .. } = opened else {
             return Err(AttemptError::NotOurs);
         };
+
         let state = host.node().linearizable_state().await?;
         let view = state.view();
         let record = view.upload(upload)?.ok_or(AttemptError::NotOurs)?;
@@ -243,6 +273,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         else {
             return Err(AttemptError::NotOurs);
         };
+
         let layout = view
             .layout(since)?
             .ok_or_else(|| internal("the layout that this upload writes to no longer exists"))?;
@@ -255,7 +286,16 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             layout,
             committed: Mutex::default(),
         };
-        Ok(Self { host, record, writer, upgrade: view.upgrade()?, sha256, bytes })
+        let upgrade = view.upgrade()?;
+        Ok(Self {
+            host,
+            record,
+            writer,
+            upgrade,
+            is_deriving_on: is_deriving_on(&view)?,
+            sha256,
+            bytes,
+        })
     }
 
     fn asset(&self) -> AssetId {
@@ -270,16 +310,17 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         matches!(self.record.phase, UploadPhase::Stored { .. })
     }
 
+    /// Runs the steps, and ends the upload if the file is invalid or there is no room for it.
     async fn finish(self, history: &mut History) -> Result<(), AttemptError> {
         match self.steps(history).await {
             Err(AttemptError::Rejected(failure)) => self.reject(failure).await,
-            // another node may have enough room to finish it
+            // Another node may have enough room to finish it.
             Err(AttemptError::Retry(failure))
                 if failure.code == ErrorCode::NoSpace && history.is_guest =>
             {
                 Err(AttemptError::Decline(failure))
             }
-            // waiting would keep the file in the spool, which needs room itself
+            // Waiting would keep the file in the spool, which needs room itself.
             Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::NoSpace => {
                 self.give_up(failure).await
             }
@@ -298,46 +339,113 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             }
             unless_cancelled(self.host, self.fetch_original()).await??;
         }
+
         let mut plan = match self.probe(&mut history.probe_kills).await? {
             Ok(plan) => plan,
             Err(why) if self.is_stored() => return self.commit(Vec::new(), None, Some(why)).await,
             Err(why) => return Err(AttemptError::Rejected(rejected(why))),
         };
+
+        check_end(self.host, &mut plan, self.bytes).await?;
+
         let mut sidecars = unless_cancelled(self.host, self.store_sidecars(&plan)).await??;
         self.fit_plan(&mut plan, &sidecars);
-        if !self.is_stored() && self.record.options.keep_original {
-            self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
-            let track =
-                unless_cancelled(self.host, self.store_original(&plan.source.container)).await??;
-            let (upload, ballot, source) = (self.record.id, self.ballot(), plan.source.clone());
-            match self
-                .propose(Command::OriginalStored {
-                    upload,
-                    ballot,
-                    source,
-                    track: Box::new(track),
-                    sidecars: sidecars.clone(),
-                })
-                .await?
-            {
-                Response::Listed { video, .. } => self.host.on_event(UploadEvent::Listed(video)),
-                _ => return Err(AttemptError::NotOurs),
+
+        let conversion = history.conversion.get_or_insert_with(|| Conversion::new(plan.clone()));
+
+        let needs_original = self.record.options.keep_original && !self.is_stored();
+        let may_derive = history.not_derived.is_none() && history.failures < DERIVING_FAILURES_MAX;
+        if needs_original && self.is_deriving_on && may_derive {
+            self.convert(conversion, Until::VideoIsTranscoded).await?;
+            match self.derive_original(conversion, &sidecars).await? {
+                Deriving::Proven(derivation) => {
+                    return self.commit_derived(conversion, &sidecars, *derivation).await;
+                }
+                Deriving::GivenUp(why) => {
+                    self.host.on_event(UploadEvent::OriginalNotDerived(&why));
+                    history.not_derived = Some(why);
+                }
+                Deriving::NotWorthTrying => {}
             }
         }
+
+        if needs_original {
+            self.list_with_original(plan.source, &sidecars).await?;
+        }
+        if history.not_derived == Some(NotDerived::LittleGain) {
+            self.propose(Command::OriginalNotDerivable { asset: self.asset() }).await?;
+        }
         if self.record.options.keep_original {
-            // they are committed with the original
+            // They were committed with the original.
             sidecars.clear();
         }
-        self.report_stage(ProcessingStage::Segmenting {
-            duration_ms: plan.source.duration_us / 1_000,
-            tracks: plan.tracks.len(),
-        });
-        let conversion = history.conversion.get_or_insert_with(|| Conversion::new(plan));
-        conversion.run(&self.writer, self.bytes).await?;
-        self.commit_or_reject(conversion, sidecars).await
+
+        self.convert(conversion, Until::End).await?;
+        self.commit_or_reject(conversion, &sidecars).await
     }
 
-    /// The tracks of the subtitles and the poster that came with the file. An earlier attempt may have committed them.
+    async fn convert(&self, conversion: &mut Conversion, until: Until) -> Result<(), AttemptError> {
+        self.report_stage(ProcessingStage::Segmenting {
+            duration_ms: conversion.media.source.duration_us / 1_000,
+            tracks: conversion.media.tracks.len(),
+        });
+        Ok(conversion.run(&self.writer, self.bytes, until).await?)
+    }
+
+    /// Derives the original from the tracks that were made. The error ends the attempt.
+    async fn derive_original(
+        &self,
+        conversion: &Conversion,
+        sidecars: &[Track],
+    ) -> Result<Deriving, AttemptError> {
+        let tracks = conversion.tracks_with(sidecars);
+        let is_complete = !conversion.transcodes_video() && conversion.has_main_track();
+        if !is_complete || expected_saving(self.bytes, &tracks).is_none() {
+            return Ok(Deriving::NotWorthTrying);
+        }
+
+        self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
+        let original = self.original_file(&conversion.media.source.container);
+        let sources = sources_among(&tracks);
+
+        Ok(match unless_cancelled(self.host, original.derive(&sources).boxed()).await? {
+            Ok(derivation) => Deriving::Proven(Box::new(derivation)),
+            Err(why) => Deriving::GivenUp(why),
+        })
+    }
+
+    fn original_file<'b>(&'b self, container: &'b str) -> OriginalFile<'b, W> {
+        OriginalFile { writer: &self.writer, container, sha256: self.sha256, bytes: self.bytes }
+    }
+
+    /// Stores the original, and lists the video with it.
+    async fn list_with_original(
+        &self,
+        source: SourceInfo,
+        sidecars: &[Track],
+    ) -> Result<(), AttemptError> {
+        if self.writer.has_committed(ORIGINAL_TRACK) {
+            return Err(AttemptError::NewBallot);
+        }
+        self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
+        let track = unless_cancelled(self.host, self.store_original(&source.container)).await??;
+
+        let stored = Command::OriginalStored {
+            upload: self.record.id,
+            ballot: self.ballot(),
+            source,
+            track: Box::new(track),
+            sidecars: sidecars.to_vec(),
+        };
+        let Response::Listed { video, .. } = self.propose(stored).await? else {
+            return Err(AttemptError::NotOurs);
+        };
+        self.host.on_event(UploadEvent::Listed(video));
+        Ok(())
+    }
+
+    /// The tracks of the subtitles and the poster that came with the file. An earlier attempt may
+    /// have committed them.
     async fn store_sidecars(&self, plan: &MediaPlan) -> Result<Vec<Track>, AttemptError> {
         if !self.upgrade.has_media_details() {
             return Ok(Vec::new());
@@ -350,24 +458,29 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
                 .filter(|track| track.kind != TrackKind::Original)
                 .collect());
         }
-        let sidecars = self.host.read_sidecars().await?;
+
+        let mut sidecars = self.host.read_sidecars().await?;
+        if !self.upgrade.has_track_details() {
+            sidecars.iter_mut().for_each(|sidecar| sidecar.details = TrackDetails::default());
+        }
+
         let embedded =
             plan.tracks.iter().filter(|plan| plan.track.kind == TrackKind::Subtitle).count();
         let tracks = sidecar_tracks(&sidecars, embedded).map_err(AttemptError::Rejected)?;
         let writes = tracks.into_iter().zip(sidecars).map(|(track, sidecar)| {
-            let whole = ChunkedSegment {
-                start_us: 0,
-                duration_us: 0,
-                chunks: self.writer.chunks(sidecar.data),
-                memory: None,
-            };
+            let whole = ChunkedSegment::untimed(self.writer.chunks(sidecar.data));
             self.writer.write(track, stream::iter([whole]), |_, _| {})
         });
         Ok(try_join_all(writes).await?)
     }
 
-    /// Leaves out the tracks that the asset cannot have beside its original and these sidecars.
+    /// Leaves out what the asset cannot have: in this cluster, and beside its original and these
+    /// sidecars.
     fn fit_plan(&self, plan: &mut MediaPlan, sidecars: &[Track]) {
+        if !self.upgrade.has_track_details() {
+            plan.drop_details();
+        }
+
         let room = self.upgrade.tracks_max() - 1 - sidecars.len();
         for (at, TrackPlan { stream, track, .. }) in plan.tracks.clone().into_iter().enumerate() {
             if sidecars.iter().any(|sidecar| sidecar.name == track.name) {
@@ -380,7 +493,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         }
     }
 
-    /// The planned tracks, or what is wrong with the file. A killed probe is repeated with the next retry.
+    /// The planned tracks, or what is wrong with the file. A killed probe is repeated with the next
+    /// retry.
     async fn probe(&self, kills: &mut u32) -> Result<Result<MediaPlan, String>, AttemptError> {
         match unless_cancelled(self.host, self.host.probe()).await? {
             Ok(plan) => {
@@ -405,7 +519,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     /// Restores the spool from the stored and verified chunks of the original.
     async fn fetch_original(&self) -> Result<(), AttemptError> {
-        let (host, node) = (self.host, self.host.node());
+        let host = self.host;
+        let node = host.node();
         let head = node
             .linearizable_state()
             .await?
@@ -415,14 +530,15 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let original = head.tracks.iter().find(|track| track.name == ORIGINAL_TRACK);
         let original =
             original.ok_or_else(|| internal("the manifest does not list the original"))?;
+
         let mut file = host.create_spool().await?;
         let mut left = self.bytes;
         for no in 0..original.parts.len() {
             host.check_spool_space(left)?;
-            let mut stored = StoredPart::load(node, &head, original, no).await?;
-            for segment in stored.part.segments.clone() {
+            let stored = StoredPart::load(node, &head, original, no).await?;
+            for segment in &stored.part.segments {
                 for chunk in &segment.chunks {
-                    file = host.append_spool(file, stored.read(node, &head, chunk).await?).await?;
+                    file = host.append_spool(file, stored.read(chunk).await?).await?;
                 }
                 left = left.saturating_sub(segment.bytes());
             }
@@ -430,31 +546,9 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         Ok(host.sync_spool(file).await?)
     }
 
+    /// Stores the spooled file as the original track, and checks it against the upload's hash.
     async fn store_original(&self, container: &str) -> Result<Track, AttemptError> {
-        let (mut sender, segments) = mpsc::channel(0);
-        let chunk_bytes_max = self.host.chunk_bytes_max();
-        let reading = async move {
-            for at in (0..self.bytes).step_by(chunk_bytes_max) {
-                let left = usize::try_from(self.bytes - at).unwrap_or(chunk_bytes_max);
-                let chunk = self.host.read_spool(at, left.min(chunk_bytes_max)).await?;
-                let made = ChunkedSegment {
-                    start_us: 0,
-                    duration_us: 0,
-                    chunks: vec![chunk],
-                    memory: None,
-                };
-                if sender.send(made).await.is_err() {
-                    // the writer has failed, and reports that itself
-                    break;
-                }
-            }
-            Ok(())
-        };
-        let original = Track::new(ORIGINAL_TRACK, TrackKind::Original, container);
-        let writing = self.writer.write(original, segments, |_, bytes| {
-            self.host.on_event(UploadEvent::Progress(bytes));
-        });
-        let ((), track) = try_join(reading, writing).await?;
+        let track = self.original_file(container).store().await?;
         if track.sha256 != self.sha256 {
             return Err(AttemptError::Rejected(Failure::new(
                 ErrorCode::Integrity,
@@ -464,38 +558,63 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         Ok(track)
     }
 
-    /// The upload fails if a video has no video track, or an audio file no audio track. Other lost tracks are recorded.
+    /// The upload fails if a video has no video track, or an audio file no audio track. Other lost
+    /// tracks are recorded.
     async fn commit_or_reject(
         &self,
         conversion: &Conversion,
-        sidecars: Vec<Track>,
+        sidecars: &[Track],
     ) -> Result<(), AttemptError> {
-        let (mut plan, Conversion { made, lost, .. }) = (conversion.media.clone(), conversion);
-        let has_video = plan.tracks.iter().any(|track| track.track.kind == TrackKind::Video);
-        let main = if has_video { TrackKind::Video } else { TrackKind::Audio };
-        lost.iter().for_each(|(track, why)| plan.leave_out(track.stream, why));
-        let tracks: Vec<_> = made.iter().map(|made| made.track.clone()).chain(sidecars).collect();
-        if tracks.iter().any(|track| track.kind == main) {
-            let end_us = tracks.iter().map(|track| track.duration_us).max().unwrap_or(0);
-            plan.note_damage(end_us, conversion.had_read_errors, self.upgrade.has_media_details());
-            if self.upgrade.has_media_details() {
-                for command in index_commands(self.asset(), made) {
-                    self.propose(command).await?;
-                }
-            }
-            return self.commit(tracks, Some(plan.source), None).await;
+        let source = self.describe_source(conversion);
+        if conversion.has_main_track() {
+            self.store_indexes(conversion).await?;
+            return self.commit(conversion.tracks_with(sidecars), Some(source), None).await;
         }
-        let why = |(track, why): &(TrackPlan, String)| {
-            format!("{} {}: {why}", track.track.kind.as_str(), track.codec)
-        };
-        let why = lost.iter().map(why).collect::<Vec<_>>().join("; ");
+
+        // Nothing can be played. The upload ends with only its original, or fails without one.
+        let why = conversion.why_lost();
         if self.record.options.keep_original {
-            self.commit(Vec::new(), Some(plan.source), Some(why)).await
+            self.commit(Vec::new(), Some(source), Some(why)).await
         } else {
             Err(AttemptError::Rejected(rejected(why)))
         }
     }
 
+    fn describe_source(&self, conversion: &Conversion) -> SourceInfo {
+        conversion.describe_source(self.upgrade.has_media_details())
+    }
+
+    async fn store_indexes(&self, conversion: &Conversion) -> Result<(), AttemptError> {
+        if self.upgrade.has_media_details() {
+            for command in index_commands(self.asset(), &conversion.made) {
+                self.propose(command).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Ends the upload with its tracks and its derived original. Only now is it stored (DUR-1).
+    async fn commit_derived(
+        &self,
+        conversion: &Conversion,
+        sidecars: &[Track],
+        Derivation { original, rest }: Derivation,
+    ) -> Result<(), AttemptError> {
+        self.store_indexes(conversion).await?;
+
+        let mut tracks = conversion.tracks_with(sidecars);
+        tracks.push(rest);
+        let commit = Command::CommitDerived {
+            upload: self.record.id,
+            ballot: self.ballot(),
+            source: self.describe_source(conversion),
+            original: Box::new(original),
+            tracks,
+        };
+        self.propose(commit).await.map(drop)
+    }
+
+    /// Ends the upload with these tracks. `failure` says why there are none.
     async fn commit(
         &self,
         tracks: Vec<Track>,
@@ -503,13 +622,16 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         failure: Option<String>,
     ) -> Result<(), AttemptError> {
         let failure = failure.map(|why| why.chars().take(REASON_CHARS_MAX).collect());
-        let (upload, ballot) = (self.record.id, self.ballot());
+        let upload = self.record.id;
+        let ballot = self.ballot();
         self.propose(Command::Commit { upload, ballot, tracks, source, failure }).await.map(drop)
     }
 
+    /// Ends the upload as failed.
     async fn reject(&self, failure: Failure) -> Result<(), AttemptError> {
-        let (upload, ballot, code) =
-            (self.record.id, self.ballot(), failure.code.name().to_owned());
+        let upload = self.record.id;
+        let ballot = self.ballot();
+        let code = failure.code.name().to_owned();
         let reason = text_of(&failure).chars().take(REASON_CHARS_MAX).collect();
         self.propose(Command::UploadFail { upload, ballot, code, reason }).await.map(drop)
     }
@@ -530,7 +652,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             Ok(response) => return Ok(response),
             Err(refused) => Failure::from(refused),
         };
-        // a retry does not help against a rule of the log
+
+        // The command breaks a rule of the log, which a retry will not change.
         if refused.code == ErrorCode::Invalid {
             self.host.on_event(UploadEvent::CommandRefused(&refused));
         }

@@ -1,7 +1,9 @@
-//! Gathers fragments into segments. Each starts on a keyframe and is about [`SEGMENT_SECONDS`] long.
+//! Gathers fragments into segments. Each starts on a keyframe and is about [`SEGMENT_SECONDS`]
+//! long.
 //!
-//! A segment is in memory until it is complete, because its chunks are equal parts of it. So it also ends at the first
-//! keyframe past [`SEGMENT_BYTES_SOFT`]. A stream with too few keyframes must be transcoded.
+//! A segment is in memory until it is complete, because its chunks are equal parts of it. So it
+//! also ends at the first keyframe past [`SEGMENT_BYTES_SOFT`]. A stream with too few keyframes
+//! must be transcoded.
 
 use bytes::{Bytes, BytesMut};
 use vs_core::{
@@ -16,19 +18,22 @@ use vs_core::{
 pub const SEGMENT_BYTES_SOFT: usize = 16 << 20;
 /// A stream with longer distances between keyframes cannot be cut.
 pub const SEGMENT_BYTES_MAX: usize = 32 << 20;
-/// A longer fragment ends with a frame that stands still. That time costs a seek nothing, so it needs no keyframe.
+/// A longer fragment ends with a still frame. The extra time adds nothing to decode after a seek,
+/// so it needs no keyframe.
 const MOVING_FRAGMENT_US_MAX: u64 = 5_000_000;
 
+/// How much earlier than the fragments before it a fragment may end because frames are reordered.
 const REORDER_US_MAX: u64 = 500_000;
-/// The index leaves out a fragment that is closer to the one before, unless playing starts better there. A stream of nothing
-/// but keyframes has a fragment for each frame.
+/// The index leaves out a fragment that is closer to the one before, unless playing starts better
+/// there. A stream of nothing but keyframes has a fragment for each frame.
 const INDEX_STEP_US_MIN: u64 = 200_000;
 /// Most indexed fragments of a segment, whatever their times.
 const INDEX_ENTRIES_MAX: usize = 256;
 
 /// Adds the fragment at `offset` to the index of its segment.
 pub(crate) fn index_fragment(index: &mut Vec<FragmentRef>, offset: usize, fragment: &Fragment) {
-    let (time_us, start) = (fragment.start_us, fragment.start);
+    let time_us = fragment.start_us;
+    let start = fragment.start;
     let is_useful = index.last().is_none_or(|last| {
         start > last.start || time_us.saturating_sub(last.time_us) >= INDEX_STEP_US_MIN
     });
@@ -51,6 +56,7 @@ pub enum SegmentError {
     TooLong(usize),
 }
 
+/// A complete segment, with the index of its fragments.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MediaSegment {
     pub start_us: u64,
@@ -59,6 +65,7 @@ pub struct MediaSegment {
     pub fragments: Vec<FragmentRef>,
 }
 
+/// Gathers the fragments of one track into segments.
 #[derive(Debug, Default)]
 pub struct Segmenter {
     open: Option<OpenSegment>,
@@ -85,7 +92,7 @@ impl OpenSegment {
     }
 
     fn wants_to_end(&self, at_us: u64) -> bool {
-        // half a fragment too early is closer to the target than a whole one too late
+        // Half a fragment too early is closer to the target than a whole one too late.
         let long_enough =
             at_us.saturating_sub(self.start_us) + 500_000 >= SEGMENT_SECONDS * 1_000_000;
         long_enough || self.bytes.len() >= SEGMENT_BYTES_SOFT
@@ -104,14 +111,18 @@ impl Segmenter {
         if self.open.is_none() && !is_keyframe {
             return Err(SegmentError::StartsInside);
         }
+
         let fresh = || OpenSegment { start_us: fragment.start_us, ..OpenSegment::default() };
         let open = self.open.get_or_insert_with(fresh);
         index_fragment(&mut open.fragments, open.bytes.len(), fragment);
         open.bytes.extend_from_slice(&fragment.bytes);
-        // frames are reordered across fragments, but the long duration of a still frame is not
+
+        // Frames are reordered across fragments, so the end may lie a little after that of this
+        // fragment. The long duration of an earlier still frame must not extend it further.
         open.end_us =
             open.end_us.min(fragment.end_us.saturating_add(REORDER_US_MAX)).max(fragment.end_us);
         open.moving_us += fragment.duration_us.min(MOVING_FRAGMENT_US_MAX);
+
         if open.moving_us > (SEGMENT_SECONDS + KEYFRAME_GAP_SECONDS_MAX) * 1_000_000 {
             return Err(SegmentError::NoKeyframe(open.moving_us));
         }

@@ -6,15 +6,18 @@ use vs_core::{
     error::{ErrorCode, Failure},
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
     manifest::{POSTER_TRACK, Track, TrackKind},
-    media::picture::poster_codec,
+    media::{details::TrackDetails, picture::poster_codec},
 };
 
-use super::track_plan::language_code;
+use super::probe::language_code;
 
+/// A subtitle file or a poster, as the client sent it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sidecar {
     pub data: Bytes,
     pub language: String,
+    #[serde(default)]
+    pub details: TrackDetails,
 }
 
 /// The empty track for each sidecar. Subtitles are numbered from `first_subtitle`.
@@ -24,15 +27,16 @@ pub struct Sidecar {
 pub fn sidecar_tracks(sidecars: &[Sidecar], first_subtitle: usize) -> Result<Vec<Track>, Failure> {
     let invalid =
         |why: String| Err(Failure::new(ErrorCode::Invalid, "invalid sidecars").because(why));
-    if sidecars.len() > SIDECARS_MAX
-        || sidecars.iter().map(|sidecar| sidecar.data.len()).sum::<usize>() > SIDECAR_BYTES_MAX
-    {
+    let total_bytes: usize = sidecars.iter().map(|sidecar| sidecar.data.len()).sum();
+    if sidecars.len() > SIDECARS_MAX || total_bytes > SIDECAR_BYTES_MAX {
         return invalid(format!(
             "the limits are {SIDECARS_MAX} files and {SIDECAR_BYTES_MAX} bytes together"
         ));
     }
-    let (mut tracks, mut posters) = (Vec::new(), 0);
-    for (at, Sidecar { data, language }) in sidecars.iter().enumerate() {
+
+    let mut tracks = Vec::new();
+    let mut posters = 0;
+    for (at, Sidecar { data, language, details }) in sidecars.iter().enumerate() {
         if let Some(codec) = poster_codec(data).filter(|_| posters == 0) {
             posters += 1;
             tracks.push(Track::new(POSTER_TRACK, TrackKind::Poster, codec));
@@ -40,6 +44,7 @@ pub fn sidecar_tracks(sidecars: &[Sidecar], first_subtitle: usize) -> Result<Vec
             let name = format!("s{}", first_subtitle + at - posters);
             tracks.push(Track {
                 language: language_code(language),
+                details: details.clone(),
                 ..Track::new(name, TrackKind::Subtitle, "webvtt")
             });
         } else {

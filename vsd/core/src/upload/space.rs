@@ -18,8 +18,8 @@ use vs_core::{
 
 use crate::cluster::{view::DiskUsage, write::shortened};
 
-/// A node may take this much beyond its limit: a batch is written completely or not at all, and into preallocated
-/// blocks first.
+/// A node may take this much beyond its limit: a batch is written completely or not at all, and
+/// into preallocated blocks first.
 const SLACK_BYTES: u64 = 32 << 20;
 
 /// The nodes together have too little room for an original.
@@ -39,15 +39,17 @@ pub fn check_capacity(
     layout: &Layout,
     usage: &BTreeMap<NodeId, DiskUsage>,
 ) -> Result<(), InsufficientSpace> {
-    let (mut room_bytes, mut nodes) = (0, Vec::new());
+    let mut room_bytes = 0;
+    let mut nodes = Vec::new();
     for node in layout.nodes.iter().filter(|node| node.desired_state == DesiredState::In) {
         let usage = usage.get(&node.id).copied();
         let left =
             usage.map_or(u64::MAX, |usage| usage.available_bytes().saturating_add(SLACK_BYTES));
-        // no node stores anything twice
+        // No node stores anything twice.
         room_bytes += u128::from(left.min(original_bytes));
         nodes.extend(usage.map(|usage| (node.id, usage)));
     }
+
     let fits = room_bytes >= quorum_bytes(original_bytes, scheme, layout.width());
     if fits { Ok(()) } else { Err(InsufficientSpace { original_bytes, nodes }) }
 }
@@ -67,8 +69,8 @@ impl From<InsufficientSpace> for Failure {
         let what = format!("not enough space in the cluster for {}", human_bytes(original_bytes));
         let mut failure = Self::new(ErrorCode::NoSpace, what).hint("vsctl node add HOST:PORT");
         failure.why = shortened(&nodes, |(node, usage)| {
-            let (left, total) =
-                (human_bytes(usage.available_bytes()), human_bytes(usage.total_bytes));
+            let left = human_bytes(usage.available_bytes());
+            let total = human_bytes(usage.total_bytes);
             format!("{node}: {left} free below its limit of {} % of {total}", usage.limit_percent())
         });
         failure

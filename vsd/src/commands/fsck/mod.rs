@@ -1,4 +1,5 @@
-//! `vsd fsck`: checks everything that a stopped node has on its disks, and fixes what can be fixed safely.
+//! `vsd fsck`: checks everything that a stopped node has on its disks, and fixes what can be fixed
+//! safely.
 //!
 //! Invariants:
 //! - Without `--fix` nothing on the disks changes.
@@ -36,16 +37,18 @@ use vsd_core::{
     },
 };
 
-use super::file_owner::FileOwner;
-use super::stopped_node::{ChunkDir, NodeArgs, chunk_dirs, lock_dir, write_fsck_marker};
-use crate::{
-    config::StorageConfig,
-    storage::key_file::{keys_of_dir, load_keys},
+use super::{
+    file_owner::FileOwner,
+    stopped_node::{ChunkDir, NodeArgs, chunk_dirs, lock_dir, write_fsck_marker},
 };
 use crate::{
+    config::StorageConfig,
     join::data_dir,
     raft::offline::OfflineMeta,
-    storage::disk::{ReadOnlyDisk, RealDisk},
+    storage::{
+        disk::{ReadOnlyDisk, RealDisk},
+        key_file::{keys_of_dir, load_keys},
+    },
     system::print,
 };
 use report::{DirReport, Finding, MetaReport, Report, Severity};
@@ -70,6 +73,7 @@ pub(crate) struct FsckArgs {
     json: bool,
 }
 
+/// Runs `vsd fsck`. It fails if a finding needs attention.
 #[allow(clippy::print_stderr, reason = "what to do next")]
 pub(crate) fn main(args: &FsckArgs) -> Result<Exit, Failure> {
     let report = run_fsck(args)?;
@@ -93,6 +97,8 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
     for (path, why) in &found.unusable {
         report.findings.push(Finding::new("unusable", path.display(), Severity::Attention, why));
     }
+
+    // The chunk directories are checked even if the metadata cannot be read.
     let meta = OfflineMeta::open(&root.join("meta"))
         .map_err(|error| report.add_metadata_finding(error))
         .ok();
@@ -106,6 +112,7 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
     });
     let knows_faults = faults.is_some();
     let faults = faults.unwrap_or_default();
+
     let mut fsck = Fsck {
         args,
         keys: load_keys(&config.storage)?,
@@ -125,12 +132,12 @@ fn run_fsck(args: &FsckArgs) -> Result<Report, Failure> {
 
 /// Locks the node's data directory.
 fn lock(root: &Path, fix: bool) -> Result<Option<Flock<std::fs::File>>, Failure> {
-    let lock = match fix {
-        true => {
-            data_dir::lock(root, &format!("vsd fsck, process {}", std::process::id())).map(Some)
-        }
-        false => data_dir::lock_read_only(root),
+    let lock = if fix {
+        data_dir::lock(root, &format!("vsd fsck, process {}", std::process::id())).map(Some)
+    } else {
+        data_dir::lock_read_only(root)
     };
+
     lock.map_err(|failure| match failure.code {
         ErrorCode::Conflict => {
             // the file LOCK names the process
@@ -144,7 +151,8 @@ fn lock(root: &Path, fix: bool) -> Result<Option<Flock<std::fs::File>>, Failure>
     })
 }
 
-/// Why directories are read-only, by their key. Reports directories that are registered and missing here.
+/// Why directories are read-only, by their key. Reports directories that are registered and missing
+/// here.
 fn suspect_dirs(
     meta: &OfflineMeta,
     node: NodeId,
@@ -172,8 +180,8 @@ struct Fsck<'a> {
     args: &'a FsckArgs,
     report: Report,
     checked: Vec<CheckReport>,
-    /// Whether the metadata could be read, which has the failed syncs. Without it nothing is fixed: after a failed sync
-    /// cached data may differ from the disk.
+    /// Whether the metadata could be read, which has the failed syncs. Without it nothing is fixed:
+    /// after a failed sync cached data may differ from the disk.
     knows_faults: bool,
 }
 
@@ -181,12 +189,12 @@ impl Fsck<'_> {
     /// Checks one directory. `fault` is its failed sync, if there was one.
     fn check_dir(&mut self, dir: &ChunkDir, fault: Option<&str>) {
         let may_fix = self.args.fix && self.knows_faults && (fault.is_none() || self.args.deep);
-        let result = match may_fix {
-            false => {
-                self.scan(dir, self.args.deep, fault.is_some()).map(|checked| (Vec::new(), checked))
-            }
-            true => self.scan_and_fix(dir, fault),
+        let result = if may_fix {
+            self.scan_and_fix(dir, fault)
+        } else {
+            self.scan(dir, self.args.deep, fault.is_some()).map(|checked| (Vec::new(), checked))
         };
+
         match result {
             Ok((mut findings, checked)) => {
                 if let Some(reason) = fault
@@ -195,11 +203,13 @@ impl Fsck<'_> {
                     let why = format!("takes no writes since a sync failed: {reason}");
                     findings.push(Finding::new("failed_fsync", dir.id, Severity::Attention, why));
                 }
+
                 let issues = checked.flaws.iter().filter(|issue| {
                     !findings.iter().any(|known| known.issue.as_ref() == Some(issue))
                 });
                 let rest: Vec<_> = issues.map(|issue| Finding::from_issue(dir.id, issue)).collect();
                 findings.extend(rest);
+
                 self.report.dirs.push(DirReport::new(dir, &checked, &findings));
                 self.report.findings.extend(findings);
                 self.checked.push(checked);
@@ -233,7 +243,8 @@ impl Fsck<'_> {
         check(&disk, asked, &mut |bytes| progress.advance(bytes))
     }
 
-    /// Scans, fixes what can be fixed, and scans again. Returns the findings of the first scan, and the second scan.
+    /// Scans, fixes what can be fixed, and scans again. Returns the findings of the first scan, and
+    /// the second scan.
     fn scan_and_fix(
         &self,
         dir: &ChunkDir,
@@ -258,6 +269,7 @@ impl Fsck<'_> {
                 is_fixed = false;
             }
         }
+
         let after = self.scan(dir, self.args.deep, fault.is_some() && !is_fixed)?;
         for issue in before.flaws.iter().filter(|issue| !after.flaws.contains(issue)) {
             findings.push(match issue.remedy().filter(|_| is_fixed) {
@@ -277,7 +289,10 @@ impl Fsck<'_> {
             meta.with_view(|view| view.nodes(None, 2)).is_ok_and(|nodes| nodes.len() == 1);
         let damaged: HashSet<ChunkKey> =
             self.report.findings.iter().filter_map(|finding| finding.chunk).collect();
-        let (mut issues, mut needed, mut missing) = (Vec::new(), 0u64, Vec::new());
+
+        let mut issues = Vec::new();
+        let mut needed = 0u64;
+        let mut missing = Vec::new();
         let mut seen = HashSet::new();
         let checked = &self.checked;
         let mut on_chunk = |asset: AssetId, chunk: &ChunkRef| {
@@ -293,15 +308,19 @@ impl Fsck<'_> {
                 stored => missing.push((key, stored, chunk.bytes)),
             }
         };
+
         let records = meta.check(&mut |issue| issues.push(issue.to_string()), &mut on_chunk);
         let is_complete = records.is_ok() && issues.is_empty();
-        issues.into_iter().for_each(|why| self.report.add_metadata_finding(why));
+        for why in issues {
+            self.report.add_metadata_finding(why);
+        }
         if let Err(error) = &records {
             self.report.add_metadata_finding(error);
         }
         if is_alone && is_complete && missing.is_empty() {
             self.report.findings.iter_mut().for_each(Finding::mark_harmless);
         }
+
         let chunks_missing = is_alone.then_some(missing.len() as u64);
         for (key, stored, bytes) in missing {
             let what = match stored {
@@ -313,15 +332,9 @@ impl Fsck<'_> {
                 Finding::new("chunk_missing", "metadata", Severity::Attention, why).with_chunk(key),
             );
         }
-        let mut titles = HashMap::new();
-        for finding in &mut self.report.findings {
-            if let Some(key) = finding.chunk {
-                finding.needed_by = titles
-                    .entry(key.asset)
-                    .or_insert_with(|| videos_using(meta, key.asset))
-                    .clone();
-            }
-        }
+
+        self.name_affected_videos(meta);
+
         let (last, applied) = meta.indexes();
         self.report.metadata = Some(MetaReport {
             log_entries: meta.entries(),
@@ -332,10 +345,30 @@ impl Fsck<'_> {
             chunks_missing,
         });
     }
+
+    /// Adds to each finding about a chunk the videos that need it.
+    fn name_affected_videos(&mut self, meta: &OfflineMeta) {
+        let mut titles = HashMap::new();
+        let mut unreadable = Vec::new();
+        for finding in &mut self.report.findings {
+            let Some(ChunkKey { asset, .. }) = finding.chunk else { continue };
+            let videos = titles.entry(asset).or_insert_with(|| {
+                videos_using(meta, asset).unwrap_or_else(|error| {
+                    unreadable.push(format!("cannot name the videos of {asset}: {error}"));
+                    Vec::new()
+                })
+            });
+            finding.needed_by = videos.clone();
+        }
+
+        for why in unreadable {
+            self.report.add_metadata_finding(why);
+        }
+    }
 }
 
-/// The finding for a directory whose sync had failed. If all of it could be read and sealed, a marker lets it take writes
-/// again at the next start.
+/// The finding for a directory whose sync had failed. If all of it could be read and sealed, a
+/// marker lets it take writes again at the next start.
 fn failed_fsync_finding(
     dir: &ChunkDir,
     reason: &str,
@@ -352,6 +385,7 @@ fn failed_fsync_finding(
     if after.flaws.iter().any(|issue| matches!(issue, SuperblockIssue::Unreadable { .. })) {
         return still_faulty("its disk has read errors");
     }
+
     match write_fsck_marker(dir) {
         Err(error) => still_faulty(&format!("cannot write fsck.toml: {error}")),
         Ok(()) => Finding::new(
@@ -365,11 +399,11 @@ fn failed_fsync_finding(
 }
 
 /// Titles and ids of videos with an asset.
-fn videos_using(meta: &OfflineMeta, asset: AssetId) -> Vec<String> {
+fn videos_using(meta: &OfflineMeta, asset: AssetId) -> Result<Vec<String>, TableError> {
     let name =
         |video: VideoRecord| format!("{} ({})", sanitize(&video.title), &video.id.to_string()[..8]);
-    let videos = meta.with_view(|view| view.videos_of(asset, VIDEOS_NAMED)).unwrap_or_default();
-    videos.into_iter().map(name).collect()
+    let videos = meta.with_view(|view| view.videos_of(asset, VIDEOS_NAMED))?;
+    Ok(videos.into_iter().map(name).collect())
 }
 
 /// The length of all superblocks.
@@ -383,7 +417,7 @@ struct FsckProgress {
     what: String,
     done_bytes: u64,
     total_bytes: u64,
-    known: Instant,
+    printed_at: Instant,
     quiet: bool,
 }
 
@@ -393,7 +427,7 @@ impl FsckProgress {
             what: dir.path.display().to_string(),
             done_bytes: 0,
             total_bytes,
-            known: Instant::now(),
+            printed_at: Instant::now(),
             quiet,
         }
     }
@@ -401,8 +435,8 @@ impl FsckProgress {
     #[allow(clippy::print_stderr, reason = "progress")]
     fn advance(&mut self, bytes: u64) {
         self.done_bytes += bytes;
-        if !self.quiet && self.known.elapsed() >= PROGRESS_EVERY {
-            self.known = Instant::now();
+        if !self.quiet && self.printed_at.elapsed() >= PROGRESS_EVERY {
+            self.printed_at = Instant::now();
             eprintln!(
                 "checking {}: {} of {}",
                 self.what,

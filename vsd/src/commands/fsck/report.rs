@@ -11,6 +11,7 @@ use crate::commands::stopped_node::{ChunkDir, format_table, to_json};
 /// Findings shown to a person; JSON has all of them.
 const SHOWN_MAX: usize = 200;
 
+/// Whether a finding needs the operator's attention.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Severity {
     Attention,
@@ -20,6 +21,7 @@ pub(crate) enum Severity {
 }
 
 impl Severity {
+    /// The value in JSON, which scripts depend on.
     fn as_str(self) -> &'static str {
         match self {
             Self::Attention => "attention",
@@ -27,8 +29,17 @@ impl Severity {
             Self::Fixed => "mended",
         }
     }
+
+    /// The word in the report for a person.
+    fn label(self) -> &'static str {
+        match self {
+            Self::Attention | Self::Note => self.as_str(),
+            Self::Fixed => "fixed",
+        }
+    }
 }
 
+/// One thing that `vsd fsck` found wrong.
 #[derive(Clone, Debug)]
 pub(crate) struct Finding {
     /// A stable name for scripts.
@@ -52,12 +63,11 @@ impl Finding {
         severity: Severity,
         text: impl fmt::Display,
     ) -> Self {
-        let (place, text) = (place.to_string(), text.to_string());
         Self {
             kind,
-            place,
+            place: place.to_string(),
             severity,
-            text,
+            text: text.to_string(),
             issue: None,
             chunk: None,
             needed_by: Vec::new(),
@@ -65,6 +75,7 @@ impl Finding {
         }
     }
 
+    /// The finding for an issue with a superblock of the directory `dir`.
     pub(crate) fn from_issue(dir: DirId, issue: &SuperblockIssue) -> Self {
         let severity = if issue.is_crash_leftover() { Severity::Note } else { Severity::Attention };
         let chunk = match issue {
@@ -80,6 +91,7 @@ impl Finding {
         Self { chunk: Some(chunk), ..self }
     }
 
+    /// Marks the finding as fixed, in the way that `remedy` describes.
     pub(crate) fn fixed(self, remedy: &str) -> Self {
         Self { severity: Severity::Fixed, remedy: Some(remedy.to_owned()), ..self }
     }
@@ -99,7 +111,7 @@ impl Finding {
     fn line(&self) -> String {
         let mut line = format!(
             "{:<9}  {}: {}",
-            self.severity.as_str(),
+            self.severity.label(),
             sanitize(&self.place),
             sanitize(&self.text)
         );
@@ -217,6 +229,7 @@ impl MetaReport {
     }
 }
 
+/// Everything that one run of `vsd fsck` found.
 #[derive(Debug)]
 pub(crate) struct Report {
     data_dir: String,
@@ -256,6 +269,7 @@ impl Report {
         self.findings.iter().filter(|finding| finding.severity == Severity::Attention)
     }
 
+    /// The report as one JSON document.
     pub(crate) fn json(&self) -> Result<String, Failure> {
         to_json(&ReportDocument {
             data_dir: &self.data_dir,
@@ -268,6 +282,7 @@ impl Report {
         })
     }
 
+    /// The report for a person: a table of the directories, the findings, and a verdict.
     pub(crate) fn text(&self) -> String {
         let headings = [
             ("DIR", false),
@@ -291,14 +306,18 @@ impl Report {
         if let Some(metadata) = &self.metadata {
             text.push_str(&format!("{}\n", metadata.text()));
         }
+
         if !self.findings.is_empty() {
             text.push('\n');
         }
         let (first, rest) = self.findings.split_at(self.findings.len().min(SHOWN_MAX));
-        first.iter().for_each(|finding| text.push_str(&format!("{}\n", finding.line())));
+        for finding in first {
+            text.push_str(&format!("{}\n", finding.line()));
+        }
         if !rest.is_empty() {
             text.push_str(&format!("… and {} more: --json shows all\n", rest.len()));
         }
+
         text.push_str(&match self.attention().count() {
             0 if self.deep => "\nclean: every chunk was read\n".to_owned(),
             0 => "\nclean, without reading every chunk (--deep does)\n".to_owned(),
@@ -312,6 +331,7 @@ impl Report {
     pub(crate) fn hints(&self) -> Vec<String> {
         let has = |kinds: &[&str]| self.attention().any(|finding| kinds.contains(&finding.kind));
         let again = |flags: &str| format!("`vsd fsck {flags} --data-dir {}`", self.data_dir);
+
         let mut hints = Vec::new();
         if has(&["withheld", "failed_fsync"]) && !(self.fix && self.deep) {
             hints.push(format!(
@@ -324,22 +344,19 @@ impl Report {
         if has(&["quarantined", "chunk_missing", "header_lost"]) {
             let alone =
                 self.metadata.as_ref().is_some_and(|metadata| metadata.chunks_named.is_some());
-            hints.push(match alone {
-                true => {
-                    "this node has the only replica: upload the video again with `vsctl upload --on-duplicate new FILE`, \
-                         then remove the damaged one with `vsctl rm ID`"
-                        .to_owned()
-                }
-                false => {
-                    "start the node: damaged chunks are repaired from other replicas; `vsctl repair status` shows the \
-                          progress"
-                        .to_owned()
-                }
-            });
+            let hint = if alone {
+                "this node has the only replica: upload the video again with `vsctl upload \
+                 --on-duplicate new FILE`, then remove the damaged one with `vsctl rm ID`"
+            } else {
+                "start the node: damaged chunks are repaired from other replicas; `vsctl repair \
+                 status` shows the progress"
+            };
+            hints.push(hint.to_owned());
         }
         if has(&["metadata"]) {
             hints.push(
-                "restore the metadata, or start with an empty data directory: the machine joins as a new node"
+                "restore the metadata, or start with an empty data directory: the machine joins \
+                 as a new node"
                     .to_owned(),
             );
         }

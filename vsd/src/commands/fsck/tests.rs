@@ -7,13 +7,13 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, ClusterId, DirId},
 };
-use vsd_core::timing::Timing;
 use vsd_core::{
     meta::{
         Command,
         table::{DirSpec, NodeSpec, Role},
     },
     storage::{self, Engine, Put, VerifiedChunk, WriteOp},
+    timing::Timing,
 };
 
 use super::*;
@@ -29,7 +29,7 @@ use crate::{
 fn chunk(name: u8) -> Put {
     let bytes = Bytes::from(vec![name; 10_000]);
     let hash = Hash::of(&bytes);
-    Put { asset: AssetId(1), chunk: VerifiedChunk::verify(bytes, hash).expect("the hash matches") }
+    Put::new(AssetId(1), VerifiedChunk::verify(bytes, hash).expect("the hash matches"))
 }
 
 /// A node that reported a failed chunk fsync to the cluster, then stopped.
@@ -59,6 +59,7 @@ async fn after_a_failed_sync(root: &Path) {
     let options = MetaOptions {
         tls: Default::default(),
         timing: Timing::STANDARD,
+        election_timeout: Duration::from_millis(400),
         dir: data.meta(),
         cluster,
         incarnation: 0,

@@ -11,14 +11,45 @@ function startPlayer(video) {
   video.addEventListener('playing', () => fetch(`${base}/views`, { method: 'POST' }).catch(() => {}), { once: true });
   video.onerror = () => video.error && trouble('This browser cannot play the video. Try mpv or VLC.');
   if (storyboard) startPreview(video, storyboard);
+  if ($('#chapters')) followChapters(video, $('#chapters'));
   // otherwise the browser plays `src` by itself
   if (!Hls.isSupported()) return;
 
+  const playlist = video.src;
   const origins = [location.origin, ...gateways.split(' ').filter(Boolean)];
+  /** @type {Choices} */
+  const choices = { audio: undefined, qualityAt: -1, subtitlesAt: -1, hasChosenSubtitles: false };
+
+  const load = (startPosition) => {
+    video.hls?.destroy();
+    const hls = (video.hls = createHls(origins, startPosition, video, trouble));
+    applyChoices(hls, choices);
+    hls.loadSource(playlist);
+    hls.attachMedia(video);
+  };
+  const reload = () => {
+    if (!video.paused) video.addEventListener('canplay', () => video.play(), { once: true });
+    load(video.currentTime);
+  };
+
+  load(-1);
+  video.hls.once(Hls.Events.MANIFEST_PARSED, (_, parsed) => offerChoices(video, parsed, choices, reload));
+}
+
+/**
+ * A player that goes on at another gateway when one does not answer.
+ *
+ * @param {string[]} origins
+ * @param {number} startPosition In seconds, or -1 for the beginning.
+ * @param {HTMLVideoElement} video
+ * @param {(text: string) => void} trouble Shows a message, or hides it.
+ */
+function createHls(origins, startPosition, video, trouble) {
   let current = 0;
-  const hls = (video.hls = new Hls({
+  const hls = new Hls({
     enableWorker: false,
     backBufferLength: 60,
+    startPosition,
     xhrSetup(request, url) {
       const used = current;
       const leave = () => { if (current === used) current = (used + 1) % origins.length; };
@@ -28,8 +59,8 @@ function startPlayer(video) {
       request.addEventListener('error', leave);
       request.open('GET', origins[used] + new URL(url, location).pathname);
     },
-  }));
-  hls.subtitleDisplay = false;
+  });
+
   hls.on(Hls.Events.FRAG_BUFFERED, () => video.error || trouble(''));
   hls.on(Hls.Events.ERROR, (_, { fatal, type, details, response }) => {
     if (!fatal) return;
@@ -38,25 +69,140 @@ function startPlayer(video) {
     trouble('The library does not answer. Trying again…');
     setTimeout(() => (hls.levels.length ? hls.startLoad(video.currentTime) : hls.loadSource(hls.url)), RETRY_MS);
   });
-  hls.once(Hls.Events.MANIFEST_PARSED, (_, { levels, audioTracks, subtitleTracks }) => {
-    const quality = (level) => `${level.width}×${level.height}, ${(level.averageBitrate / 1e6).toFixed(1)} Mbit/s`;
-    if (levels.length > 1) addChoice('Quality', ['Automatic', ...levels.map(quality)], (at) => (hls.nextLevel = at - 1));
-    addChoice('Sound', audioTracks.map((track) => track.name), (at) => (hls.audioTrack = at));
-    addChoice('Subtitles', ['Off', ...subtitleTracks.map((track) => track.name)], (at) => {
-      Object.assign(hls, { subtitleDisplay: at > 0, subtitleTrack: at - 1 });
-    });
-  });
-  hls.loadSource(video.src);
-  hls.attachMedia(video);
+  return hls;
 }
 
+/**
+ * What the viewer has chosen. It outlasts the player, which is replaced when the audio codec changes.
+ *
+ * @typedef {object} Choices
+ * @property {MediaTrack | undefined} audio
+ * @property {number} qualityAt -1 is automatic.
+ * @property {number} subtitlesAt -1 is off.
+ * @property {boolean} hasChosenSubtitles Until then, forced subtitles follow the audio.
+ */
+
+/**
+ * An audio or subtitle track, as hls.js describes it.
+ *
+ * @typedef {{name: string, groupId: string, lang?: string, forced: boolean}} MediaTrack
+ */
+
+/**
+ * The playlist has an audio group for each codec, and lists each quality once for every group. hls.js does not change
+ * between such groups while it plays, so a player gets the qualities of one group only.
+ *
+ * @param {Hls} hls
+ * @param {Choices} choices
+ */
+function applyChoices(hls, choices) {
+  hls.subtitleDisplay = choices.subtitlesAt >= 0;
+  if (choices.audio) hls.setAudioOption({ name: choices.audio.name });
+
+  hls.on(Hls.Events.MANIFEST_PARSED, (_, { audioTracks }) => {
+    choices.audio ??= audioTracks[0];
+    const ofOtherGroups = hls.levels.filter((level) => choices.audio && !level.hasAudioGroup(choices.audio.groupId));
+    for (const level of ofOtherGroups) hls.removeLevel(hls.levels.indexOf(level));
+    if (choices.qualityAt >= 0) hls.loadLevel = choices.qualityAt;
+  });
+  hls.on(Hls.Events.SUBTITLE_TRACKS_UPDATED, () => {
+    if (choices.subtitlesAt >= 0) hls.subtitleTrack = choices.subtitlesAt;
+  });
+}
+
+/**
+ * Adds the menus for quality, audio and subtitles.
+ *
+ * @param {HTMLVideoElement & {hls: Hls}} video
+ * @param {{audioTracks: MediaTrack[], subtitleTracks: MediaTrack[]}} tracks
+ * @param {Choices} choices
+ * @param {() => void} reload Goes on with a new player.
+ */
+function offerChoices(video, { audioTracks, subtitleTracks }, choices, reload) {
+  const quality = (level) => `${level.width}×${level.height}, ${(level.averageBitrate / 1e6).toFixed(1)} Mbit/s`;
+  if (video.hls.levels.length > 1) {
+    addChoice('Quality', ['Automatic', ...video.hls.levels.map(quality)], (at) => {
+      choices.qualityAt = at - 1;
+      video.hls.nextLevel = choices.qualityAt;
+    });
+  }
+
+  // A player empties its lists when it is destroyed.
+  const audio = [...audioTracks];
+  const subtitles = [...subtitleTracks];
+
+  /** @param {number} at */
+  const showSubtitles = (at) => {
+    choices.subtitlesAt = at;
+    Object.assign(video.hls, { subtitleDisplay: at >= 0, subtitleTrack: at });
+    if (subtitleMenu) subtitleMenu.selectedIndex = at + 1;
+  };
+
+  addChoice('Audio', audio.map((track) => track.name), (at) => {
+    const isSameCodec = audio[at].groupId === choices.audio.groupId;
+    choices.audio = audio[at];
+    if (!choices.hasChosenSubtitles) showSubtitles(forcedSubtitles(subtitles, choices.audio));
+    if (isSameCodec) video.hls.setAudioOption({ name: choices.audio.name });
+    else reload();
+  });
+
+  const subtitleMenu = addChoice('Subtitles', ['Off', ...subtitles.map((track) => track.name)], (at) => {
+    choices.hasChosenSubtitles = true;
+    showSubtitles(at - 1);
+  });
+  const forcedAt = forcedSubtitles(subtitles, choices.audio);
+  if (forcedAt >= 0) showSubtitles(forcedAt);
+}
+
+/**
+ * The position of the forced subtitles for this audio, or -1. A language that is not known fits any other.
+ *
+ * @param {MediaTrack[]} subtitles
+ * @param {MediaTrack | undefined} audio
+ */
+function forcedSubtitles(subtitles, audio) {
+  /** @param {MediaTrack | undefined} track */
+  const languageOf = (track) => (track?.lang ?? 'und').split('-')[0];
+  const spoken = languageOf(audio);
+
+  const same = subtitles.findIndex((track) => track.forced && languageOf(track) === spoken);
+  if (same >= 0) return same;
+  return subtitles.findIndex((track) => track.forced && [spoken, languageOf(track)].includes('und'));
+}
+
+/**
+ * Adds a menu below the player, unless there is nothing to choose.
+ *
+ * @param {string} name
+ * @param {string[]} options
+ * @param {(at: number) => void} choose
+ * @returns {HTMLSelectElement | undefined}
+ */
 function addChoice(name, options, choose) {
-  if (options.length < 2) return;
-  const [label, select] = ['label', 'select'].map((tag) => document.createElement(tag));
+  if (options.length < 2) return undefined;
+  const label = document.createElement('label');
+  const select = document.createElement('select');
   select.append(...options.map((text) => new Option(text)));
   select.onchange = () => choose(select.selectedIndex);
   label.append(name, select);
   $('#choices').append(label);
+  return select;
+}
+
+/**
+ * Seeks to the chapter that is chosen, and shows the one that is playing.
+ *
+ * @param {HTMLVideoElement} video
+ * @param {HTMLSelectElement} menu The values of its options are their starts in milliseconds.
+ */
+function followChapters(video, menu) {
+  const starts = [...menu.options].map((option) => Number(option.value) / 1000);
+  menu.onchange = () => (video.currentTime = starts[menu.selectedIndex]);
+  video.addEventListener('timeupdate', () => {
+    // A seek may end on the frame before the start.
+    const playing = starts.findLastIndex((start) => start <= video.currentTime + 0.1);
+    if (playing !== menu.selectedIndex) menu.selectedIndex = playing;
+  });
 }
 
 // A slider that shows the storyboard, since the one of the browser cannot.
@@ -120,12 +266,16 @@ class Transfer {
     if (bytes !== undefined) $('progress', this.row).value = bytes / (this.size || 1);
   }
 
-  end(text) {
+  /**
+   * @param {string} text
+   * @param {string[]} remarks What the user has to know beside the outcome.
+   */
+  end(text, remarks = []) {
     this.stop.abort();
     localStorage.removeItem(this.key);
     $('button', this.row).hidden = true;
     this.row.dataset.outcome = text === 'Ready' ? 'ready' : 'failed';
-    this.show(text);
+    this.show([text, ...remarks].join('; '));
     this.onEnd();
   }
 
@@ -141,14 +291,16 @@ class Transfer {
     while (!this.stop.signal.aborted) {
       try {
         if (!this.url) await this.create(fields);
-        const { state, durable_bytes: offset, video_id: video, error } = await (await this.call('GET')).json();
+        const { state, durable_bytes: offset, video_id: video, error, stored, warnings, notices } = await (await this.call('GET')).json();
         if (video) $('a', this.row).href = `/watch/${video}`;
         if (state === 'receiving') {
           if (!file) return this.show(`${this.amount(offset)}. Upload the same file to go on.`, offset);
           await this.send(file, offset);
         } else {
-          this.show(error ?? 'Preparing the video…', this.size);
-          if (['ready', 'failed', 'rejected', 'aborted'].includes(state)) return this.end(error ?? (video ? 'Ready' : 'Cancelled'));
+          this.show(error ?? (stored ? 'Stored. Preparing the video…' : 'Storing the video. Keep your file…'), this.size);
+          if (['ready', 'failed', 'rejected', 'aborted'].includes(state)) {
+            return this.end(error ?? (video ? 'Ready' : 'Cancelled'), [...warnings, ...notices]);
+          }
           await sleep(500);
         }
       } catch (problem) {

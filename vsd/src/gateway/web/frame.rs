@@ -1,4 +1,5 @@
-//! What is around every page: head, navigation, its Content-Security-Policy, and the files that it loads.
+//! What is around every page: head, navigation, its Content-Security-Policy, and the files that it
+//! loads.
 
 use std::{sync::LazyLock, time::Duration};
 
@@ -13,11 +14,16 @@ use vs_core::{error::ErrorCode, hash::Hash, unit::format_hms};
 use vsd_core::meta::table::Scope;
 
 use crate::{
-    caller::this_request,
-    gateway::http::{InPath, Problem, Reply, not_found, typed, wants_page},
+    call::Call,
+    http::{
+        problem::{Problem, Reply, not_found},
+        request::{InPath, wants_page},
+        response::typed,
+    },
     storage::http::CACHE_FOR_EVER,
 };
 
+/// Name, media type and content of each file that pages load.
 const ASSETS: [(&str, &str, &str); 5] = [
     ("style.css", "text/css; charset=utf-8", include_str!("../assets/style.css")),
     ("app.js", "text/javascript; charset=utf-8", include_str!("../assets/app.js")),
@@ -25,26 +31,35 @@ const ASSETS: [(&str, &str, &str); 5] = [
     ("hls.min.js", "text/javascript; charset=utf-8", include_str!("../assets/hls.min.js")),
     ("hls.LICENSE", "text/plain; charset=utf-8", include_str!("../assets/hls.LICENSE")),
 ];
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; media-src 'self' blob: data:; \
-                      form-action 'self'; base-uri 'none'; frame-ancestors 'none'; connect-src 'self'";
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; \
+                      media-src 'self' blob: data:; form-action 'self'; base-uri 'none'; \
+                      frame-ancestors 'none'; connect-src 'self'";
 
 static ASSETS_VERSION: LazyLock<String> =
     LazyLock::new(|| Hash::of(ASSETS.map(|(.., text)| text).concat().as_bytes()).short());
 
+/// The URL changes with the files, so browsers may keep them for ever.
 pub(super) fn asset_url(name: &str) -> String {
     format!("/assets/{}/{name}", *ASSETS_VERSION)
 }
 
 pub(crate) async fn asset(InPath([version, file]): InPath<[String; 2]>) -> Reply {
-    let (_, kind, text) = ASSETS
-        .into_iter()
-        .find(|(name, ..)| *name == file)
-        .ok_or_else(|| not_found("such file"))?;
-    // the page may be of a node with another release
+    let found = ASSETS.into_iter().find(|(name, ..)| *name == file);
+    let (_, media_type, text) = found.ok_or_else(|| not_found("such file"))?;
+
+    // The page may be of a node with another release.
     let caching = if version == *ASSETS_VERSION { CACHE_FOR_EVER } else { "no-store" };
-    Ok(typed(kind, ([(header::CACHE_CONTROL, caching)], text)))
+    Ok(typed(media_type, ([(header::CACHE_CONTROL, caching)], text)))
 }
 
+/// The name and the path of each page in the navigation, and what it needs.
+const PAGES: [(&str, &str, Scope); 3] = [
+    ("Library", "/", Scope::Read),
+    ("Upload", "/upload", Scope::Upload),
+    ("Status", "/status", Scope::Operate),
+];
+
+/// What differs between the frames of pages.
 #[derive(Default)]
 pub(super) struct Frame<'a> {
     pub(super) title: &'a str,
@@ -57,15 +72,8 @@ pub(super) struct Frame<'a> {
 }
 
 impl Frame<'_> {
-    pub(super) fn around(&self, content: Markup) -> Response {
-        let request = this_request();
-        let (caller, session) =
-            (&request.caller, request.caller.holder().filter(|_| request.link.is_none()));
-        let pages = [
-            ("Library", "/", Scope::Read),
-            ("Upload", "/upload", Scope::Upload),
-            ("Status", "/status", Scope::Operate),
-        ];
+    /// The whole page, with what this caller may use in its header.
+    pub(super) fn around(&self, call: &Call, content: Markup) -> Response {
         let page = html! {
             (DOCTYPE)
             html lang="en" {
@@ -78,50 +86,64 @@ impl Frame<'_> {
                     @if self.is_live { noscript { meta http-equiv="refresh" content="5"; } }
                 }
                 body {
-                    header {
-                        a.brand href="/" { img src=(asset_url("icon.svg")) alt=""; "V-Stack" }
-                        @if caller.has(Scope::Read) {
-                            form role="search" action="/" {
-                                input type="search" name="q" value=(self.search) placeholder="Search" aria-label="Search";
-                            }
-                        }
-                        nav {
-                            @for (name, url, _) in pages.into_iter().filter(|page| caller.has(page.2)) {
-                                a href=(url) aria-current=[(name == self.title).then_some("page")] { (name) }
-                            }
-                            @if let Some(session) = session {
-                                form method="post" action="/logout" { button { "Log out " (session.account.name) } }
-                            }
-                        }
-                    }
+                    (self.header(call))
                     main { (content) }
                     script defer src=(asset_url("app.js")) {}
                 }
             }
         };
-        (
-            [(header::CONTENT_SECURITY_POLICY, format!("{POLICY} {}", self.gateways).trim_end())],
-            Html(page.0),
-        )
-            .into_response()
+
+        // The policy ends with `connect-src`, so the other gateways are added to that.
+        let policy = format!("{POLICY} {}", self.gateways);
+        ([(header::CONTENT_SECURITY_POLICY, policy.trim_end())], Html(page.0)).into_response()
+    }
+
+    fn header(&self, call: &Call) -> Markup {
+        let caller = &call.caller;
+        let session = caller.holder().filter(|_| call.link.is_none());
+        let pages = PAGES.into_iter().filter(|(.., scope)| caller.has(*scope));
+
+        html! {
+            header {
+                a.brand href="/" { img src=(asset_url("icon.svg")) alt=""; "V-Stack" }
+                @if caller.has(Scope::Read) {
+                    form role="search" action="/" {
+                        input type="search" name="q" value=(self.search)
+                            placeholder="Search" aria-label="Search";
+                    }
+                }
+                nav {
+                    @for (name, url, _) in pages {
+                        @let current = (name == self.title).then_some("page");
+                        a href=(url) aria-current=[current] { (name) }
+                    }
+                    @if let Some(session) = session {
+                        form method="post" action="/logout" {
+                            button { "Log out " (session.account.name) }
+                        }
+                    }
+                }
+            }
+        }
     }
 }
 
-pub(crate) async fn problems_as_pages(request: Request, next: Next) -> Response {
+/// The middleware that shows a browser a page instead of the JSON of a [`Problem`].
+pub(crate) async fn problems_as_pages(call: Call, request: Request, next: Next) -> Response {
     let wants_page = wants_page(request.headers());
     let asked = request.uri().path_and_query().map(ToString::to_string).unwrap_or_default();
     let response = next.run(request).await;
     let Some(Problem(status, failure)) = response.extensions().get().filter(|_| wants_page) else {
         return response;
     };
-    let is_link = this_request().link.is_some();
+
+    // Whoever has a link has no account to log in with.
+    let is_link = call.link.is_some();
     if failure.code == ErrorCode::Unauthenticated && !is_link {
-        return Redirect::to(&format!(
-            "/login?{}",
-            serde_urlencoded::to_string([("next", asked)]).unwrap_or_default()
-        ))
-        .into_response();
+        let query = serde_urlencoded::to_string([("next", asked)]).unwrap_or_default();
+        return Redirect::to(&format!("/login?{query}")).into_response();
     }
+
     let content = html! {
         .empty {
             h1.sentence { (failure.what) }
@@ -130,13 +152,8 @@ pub(crate) async fn problems_as_pages(request: Request, next: Next) -> Response 
             @if !is_link { a.button href="/" { "Back to the library" } }
         }
     };
-    (
-        *status,
-        axum::Extension(failure.code),
-        Frame { title: status.canonical_reason().unwrap_or("Error"), ..Frame::default() }
-            .around(content),
-    )
-        .into_response()
+    let frame = Frame { title: status.canonical_reason().unwrap_or("Error"), ..Frame::default() };
+    (*status, axum::Extension(failure.code), frame.around(&call, content)).into_response()
 }
 
 /// `9:56` or `1:30:00`.

@@ -1,8 +1,9 @@
-//! The pages. `maud` escapes all text, and the script adds only the player, resumable uploads and live figures.
+//! The pages. `maud` escapes all text, and the script adds only the player, resumable uploads and
+//! live figures.
 
 pub(super) mod frame;
 pub(super) mod library;
-pub(crate) mod login;
+pub(super) mod login;
 pub(super) mod status;
 pub(super) mod upload;
 pub(super) mod watch;

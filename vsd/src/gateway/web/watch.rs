@@ -6,11 +6,11 @@ use axum::{
     response::{IntoResponse, Redirect},
 };
 use maud::{Markup, html};
+use schemars::JsonSchema;
 use serde::Deserialize;
-use tonic::Request;
-use vs_client::json::{values::scheme_name, video::tag_text};
-use vs_core::{text::counted, unit::human_bytes};
-use vs_wire::v1::{self, Consistency, VideoStatus, meta_server::Meta};
+use vs_core::{manifest::TrackKind, text::counted, unit::human_bytes};
+use vs_json::{values::scheme_name, video::tag_text};
+use vs_wire::v1::{self, Consistency, VideoStatus};
 use vsd_core::{
     access::routes::Need,
     meta::table::Role,
@@ -22,135 +22,225 @@ use super::{
     library::Shown,
 };
 use crate::{
-    api::services::find_own_video,
-    caller::this_request,
+    call::Call,
     gateway::{
-        http::{InPath, Reply, invalid},
         state::{Gateway, Shared},
         videos::EDIT_BYTES_MAX,
+    },
+    http::{
+        problem::{Reply, invalid},
+        request::InPath,
+    },
+    library::{
+        change::{Change, Edit},
+        find::find_own_video,
     },
     meta::cluster_view::addrs_with_role,
 };
 
 const OTHER_GATEWAYS_MAX: usize = 8;
 
-pub(crate) async fn page(State(gateway): Shared, InPath(id): InPath) -> Reply {
-    let state = gateway.catch_up().await;
-    let (video, detail) = gateway.detail(id, Consistency::Stale).await?;
-    let (may_change, is_link) =
-        (find_own_video(&state.view(), &video.id).is_ok(), this_request().link.is_some());
-    let media = if video.status() == VideoStatus::Ready {
-        Some(gateway.open(state, &video.id).await?)
+pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let caller = &call.caller;
+    let state = gateway.services.meta.freshest().await;
+    let detail = gateway.library().detail(caller, &name, Consistency::Stale).await?;
+    let video = detail.video.unwrap_or_default();
+    let may_change = find_own_video(&state.view(), caller, &video.id).is_ok();
+
+    let gateways = other_gateways(&gateway);
+    let screen = if video.status() == VideoStatus::Ready {
+        let opened = gateway.open_in(state, caller, &video.id).await?;
+        match opened.playable() {
+            Ok(presentation) => player(&call, &video.id, presentation, &detail.chapters, &gateways),
+            Err(failure) => html! { p.note.sentence { (failure) } },
+        }
     } else {
-        None
+        why_not_playable(&video)
     };
-    let (presentation, gateways) =
-        (media.as_ref().map(|media| media.playable()), other_gateways(&gateway));
-    let is_trashed = video.status() == VideoStatus::Trashed;
+
     let content = html! {
         article.film {
-            @match presentation {
-                Some(Ok(presentation)) => (player(&video.id, presentation, &gateways)),
-                Some(Err(failure)) => p.note.sentence { (failure) },
-                None if is_trashed => form.note method="post" {
-                    "This video is in the trash. " button name="action" value="restore" { "Restore" }
-                },
-                None if video.status() == VideoStatus::Failed => p.note { "This file cannot be played: " (video.note) },
-                None => p.note data-reload { "This video is being prepared." },
+            (screen)
+            @for warning in &detail.warnings { p.note.sentence { (warning) "." } }
+            (details(&call, &video))
+            @if video.status() != VideoStatus::Trashed {
+                (links(&call, &video, &detail.tracks))
+                (track_table(&video, &detail.tracks))
+                @if may_change { (edit_form(&video)) }
             }
-            h1 dir="auto" { (video.title) }
-            p.muted {
-                (length(video.duration_ms)) " · " (counted(video.views, "view"))
-                @if video.width > 0 { " · " (video.width) "×" (video.height) }
-            }
-            @if video.damaged { p.note.sentence { (video.note) } }
-            @if !video.description.is_empty() { p.description dir="auto" { (video.description) } }
-            .row {
-                @for q in video.tags.iter().filter(|_| !is_link).map(|tag| tag_text(&tag.key, &tag.value)) {
-                    a.badge href=(Shown { q: q.clone(), ..Shown::default() }.url()) { (q) }
-                }
-            }
-            @if !is_trashed { (storage(&video, &detail.tracks)) @if may_change { (edit_form(&video)) } }
         }
     };
-    Ok(Frame { title: &video.title, gateways: &gateways, ..Frame::default() }.around(content))
+    Ok(Frame { title: &video.title, gateways: &gateways, ..Frame::default() }
+        .around(&call, content))
 }
 
-/// Only addresses that a Content-Security-Policy can name: it has no syntax for IPv6.
+/// The origins at which the player goes on if this gateway dies, separated by spaces.
 fn other_gateways(gateway: &Gateway) -> String {
-    // a browser would send them no cookie
+    // A browser would send them no cookie.
     if !gateway.services.meta.tls().is_open() {
         return String::new();
     }
-    let mut state = gateway.services.meta.cluster_state();
-    state.nodes.retain(|node| {
-        node.id != gateway.services.node.0
-            && node.addr.chars().all(|c| c.is_ascii_alphanumeric() || ".-:".contains(c))
-    });
-    let addrs = addrs_with_role(&state, Role::Gateway).into_iter().take(OTHER_GATEWAYS_MAX);
+
+    // A Content-Security-Policy has no syntax for IPv6 addresses.
+    let fits_policy =
+        |addr: &str| addr.chars().all(|c| c.is_ascii_alphanumeric() || ".-:".contains(c));
+    let mut cluster = gateway.services.meta.cluster_state();
+    cluster.nodes.retain(|node| node.id != gateway.services.node.0 && fits_policy(&node.addr));
+
+    let addrs = addrs_with_role(&cluster, Role::Gateway).into_iter().take(OTHER_GATEWAYS_MAX);
     addrs.map(|addr| format!("http://{addr}")).collect::<Vec<_>>().join(" ")
 }
 
-fn base_url(id: &str) -> String {
-    this_request().link.clone().unwrap_or_else(|| format!("/videos/{id}"))
+/// What the URLs of the video's files begin with. Whoever came by a link stays below it.
+fn base_url(call: &Call, id: &str) -> String {
+    call.link.clone().unwrap_or_else(|| format!("/videos/{id}"))
 }
 
-fn player(id: &str, presentation: &Presentation, gateways: &str) -> Markup {
-    let base = base_url(id);
-    // the smallest picture is the quickest to decode
-    let storyboard = presentation
-        .video(Audience::Browsers)
-        .pop()
-        .map(|smallest| format!("{base}/{}/storyboard.vtt", track_path(&smallest.track)));
+fn player(
+    call: &Call,
+    id: &str,
+    presentation: &Presentation,
+    chapters: &[v1::Chapter],
+    gateways: &str,
+) -> Markup {
+    let base = base_url(call, id);
+
+    // The smallest picture is the quickest to decode.
+    let smallest = presentation.video(Audience::Browsers).pop();
+    let storyboard =
+        smallest.map(|stream| format!("{base}/{}/storyboard.vtt", track_path(&stream.track)));
+
     html! {
-        video controls playsinline preload="none" poster={ (base) "/thumbnail" } src={ (base) "/master.m3u8" }
-            data-base=(base) data-gateways=(gateways) data-storyboard=[storyboard] {}
-        #seek hidden { #preview { canvas {} span {} } input type="range" step="any" value="0" aria-label="Position"; }
-        #choices.row {}
+        video controls playsinline preload="none"
+            poster={ (base) "/thumbnail" } src={ (base) "/master.m3u8" }
+            data-base=(base) data-gateways=(gateways) data-storyboard=[storyboard] {
+            @if !chapters.is_empty() { track kind="chapters" src={ (base) "/chapters.vtt" }; }
+        }
+        #seek hidden {
+            #preview { canvas {} span {} }
+            input type="range" step="any" value="0" aria-label="Position";
+        }
+        #choices.row {
+            @if !chapters.is_empty() { (chapter_menu(chapters)) }
+        }
         p #trouble.note role="alert" hidden {}
         @if !presentation.plays_in_browsers() {
             p.note {
                 "Most browsers lack the format of this video. It plays once a worker has "
-                a href="/status" { "converted it" } ". If no job is listed: " code { "vsctl track add " (id) " none" }
+                a href="/status" { "converted it" }
+                ". If no job is listed: " code { "vsctl track add " (id) " none" }
                 ". mpv and VLC play it now."
             }
+        } @else if let Some(notice) = presentation.browser_notice() {
+            p.note.sentence { (notice) "." }
         }
         script defer src=(asset_url("hls.min.js")) {}
     }
 }
 
-fn storage(video: &v1::Video, tracks: &[v1::TrackInfo]) -> Markup {
-    let url = |file| format!("{}/{file}", base_url(&video.id));
-    let request = this_request();
-    let may_download = request.caller.require(Need::Download).is_ok();
-    // other players have no cookie
-    let has_player_links = request.link.is_some() || request.caller.holder().is_none();
+fn chapter_menu(chapters: &[v1::Chapter]) -> Markup {
     html! {
-        p.row {
-            @if let Some(original) = tracks.iter().find(|track| may_download && track.kind == "original") {
-                a.button href=(url("stream")) title=(video.file_name) { "Download, " (human_bytes(original.bytes)) }
-            }
-            @if has_player_links && video.status() == VideoStatus::Ready {
-                span.muted {
-                    "Links for mpv, VLC or a TV: " a href=(url("source.m3u8")) { "HLS" } ", " a href=(url("source.mpd")) { "DASH" }
+        label {
+            "Chapter"
+            select #chapters {
+                @for chapter in chapters {
+                    option value=(chapter.start_ms) {
+                        (length(chapter.start_ms)) " " (chapter.title)
+                    }
                 }
             }
         }
+    }
+}
+
+fn why_not_playable(video: &v1::Video) -> Markup {
+    match video.status() {
+        VideoStatus::Trashed => html! {
+            form.note method="post" {
+                "This video is in the trash. " button name="action" value="restore" { "Restore" }
+            }
+        },
+        VideoStatus::Failed => html! { p.note { "This file cannot be played: " (video.note) } },
+        _ => html! { p.note data-reload { "This video is being prepared." } },
+    }
+}
+
+fn details(call: &Call, video: &v1::Video) -> Markup {
+    // A tag leads to a search, which a link does not allow.
+    let tags = video.tags.iter().filter(|_| call.link.is_none());
+
+    html! {
+        h1 dir="auto" { (video.title) }
+        p.muted {
+            (length(video.duration_ms)) " · " (counted(video.views, "view"))
+            @if video.width > 0 { " · " (video.width) "×" (video.height) }
+        }
+        @if video.damaged { p.note.sentence { (video.note) } }
+        @if !video.description.is_empty() { p.description dir="auto" { (video.description) } }
+        .row {
+            @for tag in tags {
+                @let search = Shown { q: tag_text(&tag.key, &tag.value), ..Shown::default() };
+                a.badge href=(search.url()) { (search.q) }
+            }
+        }
+    }
+}
+
+fn links(call: &Call, video: &v1::Video, tracks: &[v1::TrackInfo]) -> Markup {
+    let url = |file| format!("{}/{file}", base_url(call, &video.id));
+    let may_download = call.caller.require(Need::Download).is_ok();
+    let original = tracks.iter().find(|track| track.kind == TrackKind::Original.as_str());
+
+    // Other players have no cookie, so only URLs that need none are of use to them.
+    let needs_no_cookie = call.link.is_some() || call.caller.holder().is_none();
+
+    html! {
+        p.row {
+            @if let Some(original) = original.filter(|_| may_download) {
+                a.button href=(url("stream")) title=(video.file_name) {
+                    "Download, " (human_bytes(original.bytes))
+                }
+            }
+            @if needs_no_cookie && video.status() == VideoStatus::Ready {
+                span.muted {
+                    "Links for mpv, VLC or a TV: "
+                    a href=(url("source.m3u8")) { "HLS" } ", " a href=(url("source.mpd")) { "DASH" }
+                }
+            }
+        }
+    }
+}
+
+fn track_table(video: &v1::Video, tracks: &[v1::TrackInfo]) -> Markup {
+    let scheme = scheme_name(video.scheme).unwrap_or_default();
+    html! {
         details {
             summary { "Tracks" }
             .scroll { table {
-                tr { th { "Track" } th { "Codec" } th { "Picture" } th { "Language" } th { "Size" } }
+                tr {
+                    @for heading in ["Track", "Codec", "Picture", "Language", "Size"] {
+                        th { (heading) }
+                    }
+                }
                 @for track in tracks {
                     tr {
-                        td { (track.name) } td { (track.codec) }
+                        td { (track.name) }
+                        td { (track.codec) }
                         td { @if track.width > 0 { (track.width) "×" (track.height) } }
-                        td { (track.language) } td { (human_bytes(track.bytes)) }
+                        td { (language_of(track)) }
+                        td { (human_bytes(track.bytes)) }
                     }
                 }
             } }
-            p.muted { (human_bytes(video.physical_bytes)) " on disks, as " (scheme_name(video.scheme).unwrap_or_default()) }
+            p.muted { (human_bytes(video.physical_bytes)) " on disks, as " (scheme) }
         }
     }
+}
+
+/// The tag of a track's language, or the code of one that is not known.
+fn language_of(track: &v1::TrackInfo) -> &str {
+    let tag = track.details.as_ref().map(|details| &details.language_tag);
+    tag.filter(|tag| !tag.is_empty()).unwrap_or(&track.language)
 }
 
 fn edit_form(video: &v1::Video) -> Markup {
@@ -170,35 +260,40 @@ fn edit_form(video: &v1::Video) -> Markup {
     }
 }
 
-#[derive(Deserialize)]
-struct Change {
+/// What the forms on the page of a video send.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PageForm {
+    /// `save`, `trash` or `restore`.
     action: String,
     title: Option<String>,
     description: Option<String>,
+    /// The revision that the page has shown.
     #[serde(default)]
     revision: u64,
 }
 
-pub(crate) async fn change(State(gateway): Shared, InPath(video): InPath, body: Body) -> Reply {
+pub(crate) async fn change(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    body: Body,
+) -> Reply {
     let body = axum::body::to_bytes(body, EDIT_BYTES_MAX).await.map_err(invalid)?;
-    let Change { action, title, description, revision } =
-        serde_urlencoded::from_bytes(&body).map_err(invalid)?;
-    let description = description.map(|text| text.replace("\r\n", "\n"));
-    let changed = match action.as_str() {
-        "trash" => {
-            gateway.services.trash_video(Request::new(v1::VideoRef { video, dry_run: false }))
-        }
-        "restore" => {
-            gateway.services.restore_video(Request::new(v1::VideoRef { video, dry_run: false }))
-        }
-        "save" => gateway.services.edit_video(Request::new(v1::EditVideoRequest {
-            video,
-            title,
-            description,
-            if_revision: revision,
-            ..Default::default()
-        })),
+    let form: PageForm = serde_urlencoded::from_bytes(&body).map_err(invalid)?;
+
+    let change = match form.action.as_str() {
+        "trash" => Change::Trash,
+        "restore" => Change::Restore,
+        "save" => Change::Edit(Edit {
+            title: form.title,
+            // Browsers send the lines of a text area with CRLF.
+            description: form.description.map(|text| text.replace("\r\n", "\n")),
+            if_revision: form.revision,
+            ..Edit::default()
+        }),
         _ => return Err(invalid("the action must be save, trash or restore").into()),
     };
-    Ok(Redirect::to(&format!("/watch/{}", changed.await?.get_ref().id)).into_response())
+
+    let video = gateway.library().change(&call, &name, change, false).await?;
+    Ok(Redirect::to(&format!("/watch/{}", video.id)).into_response())
 }

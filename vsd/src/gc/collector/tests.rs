@@ -22,7 +22,7 @@ async fn put(store: &ChunkStore, asset: AssetId, bytes: &'static str) -> ChunkKe
     let hash = Hash::of(bytes.as_bytes());
     let chunk = VerifiedChunk::verify(Bytes::from_static(bytes.as_bytes()), hash)
         .expect("the hash matches");
-    store.put(asset, chunk).await.expect("stored");
+    store.put(vsd_core::storage::Put::new(asset, chunk)).await.expect("stored");
     ChunkKey { hash, asset }
 }
 

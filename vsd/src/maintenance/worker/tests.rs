@@ -22,8 +22,8 @@ use vsd_core::{
 
 use super::*;
 use crate::{
+    faults::faulty_disk::{DiskFault, DiskFaults, open_faulty},
     storage::directory::DirLimits,
-    testing::faulty_disk::{DiskFault, DiskFaults, open_faulty},
 };
 
 /// Longer than anything here takes.
@@ -68,8 +68,7 @@ fn bytes(nth: usize, length: usize) -> Bytes {
 fn put(dir: &Directory<RealDisk>, bytes: Bytes) -> (ChunkKey, WriteOutcome) {
     let chunk = VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("a chunk");
     let key = ChunkKey { hash: chunk.hash(), asset: AssetId(1) };
-    let outcome =
-        block_on(dir.write(WriteOp::from(Put { asset: key.asset, chunk }))).expect("stored");
+    let outcome = block_on(dir.write(WriteOp::from(Put::new(key.asset, chunk)))).expect("stored");
     (key, outcome)
 }
 
@@ -83,7 +82,7 @@ fn put_all(
         let bytes = bytes(nth, length);
         VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("a chunk")
     });
-    let puts: Vec<_> = chunks.map(|chunk| Put { asset: AssetId(1), chunk }).collect();
+    let puts: Vec<_> = chunks.map(|chunk| Put::new(AssetId(1), chunk)).collect();
     let keys = puts.iter().map(Put::key).collect();
     let outcomes = block_on(join_all(puts.into_iter().map(|put| dir.write(WriteOp::from(put)))));
     assert!(outcomes.into_iter().all(|outcome| matches!(outcome, Ok(WriteOutcome::Created))));

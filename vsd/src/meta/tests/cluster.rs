@@ -197,12 +197,25 @@ async fn any_node_serves_reads_and_writes() {
     assert_replicas_equal(&members).await;
 }
 
+/// Transfers leadership, and returns the new leader. A leader refuses a voter that it has not heard
+/// from lately, as happens right after its election, so this asks until it has.
+async fn transfer_to(meta: &Meta, to: NodeId) -> NodeId {
+    for _ in 0..600 {
+        match meta.transfer_leadership(Some(to)).await {
+            Err(MetaError::NoTransferTarget { .. }) => {
+                tokio::time::sleep(Duration::from_millis(100)).await;
+            }
+            answer => return answer.expect("leadership is transferred").1,
+        }
+    }
+    panic!("the leader does not hear from {to}");
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leadership_transfer_needs_no_election_timeout() {
     let members = start_three().await;
     for to in [2, 3, 1] {
-        let (_, new_leader) =
-            members[0].meta().transfer_leadership(Some(NodeId(to))).await.expect("transferred");
+        let new_leader = transfer_to(members[0].meta(), NodeId(to)).await;
         assert_eq!(new_leader, NodeId(to));
         propose_accepted(members[0].meta(), upload_begin(to)).await;
         assert_eq!(metrics(members[0].meta()).current_leader, Some(to));
@@ -222,7 +235,7 @@ async fn a_new_leader_judges_nobody_by_what_it_saw_as_a_follower() {
 
     for member in [&members[1], &members[0]] {
         let meta = member.meta();
-        meta.transfer_leadership(Some(member.node)).await.expect("transferred");
+        transfer_to(meta, member.node).await;
         wait_until("it leads", || meta.leader_term().is_some()).await;
 
         assert_eq!(

@@ -1,5 +1,5 @@
-//! Forcing a new cluster incarnation: crashes at every step, rejoining of old nodes, and restoring from a
-//! saved snapshot.
+//! Forcing a new cluster incarnation: crashes at every step, rejoining of old nodes, and restoring
+//! from a saved snapshot.
 
 use std::fs;
 

@@ -1,5 +1,5 @@
-//! A child process proposes commands, prints the acknowledged ones, and gets SIGKILL at a random moment.
-//! Every acknowledged command must survive.
+//! A child process proposes commands, prints the acknowledged ones, and gets SIGKILL at a random
+//! moment. Every acknowledged command must survive.
 
 use std::{
     io::{BufRead, BufReader},

@@ -66,7 +66,12 @@ pub(crate) fn name(nth: u32) -> ChunkHash {
 }
 
 pub(crate) async fn put(store: &ChunkStore<SimDisk>, nth: u32) -> Result<WriteOutcome, WriteError> {
-    store.put(ASSET, VerifiedChunk::verify(bytes(nth), name(nth)).expect("the hash matches")).await
+    store
+        .put(vsd_core::storage::Put::new(
+            ASSET,
+            VerifiedChunk::verify(bytes(nth), name(nth)).expect("the hash matches"),
+        ))
+        .await
 }
 
 pub(crate) async fn put_all(store: &ChunkStore<SimDisk>, numbers: std::ops::Range<u32>) {
@@ -79,7 +84,7 @@ pub(crate) async fn put_all(store: &ChunkStore<SimDisk>, numbers: std::ops::Rang
 pub(crate) async fn put_in_both(store: &ChunkStore<SimDisk>, nth: u32) {
     for dir in store.dirs() {
         let chunk = VerifiedChunk::verify(bytes(nth), name(nth)).expect("the hash matches");
-        let put = vsd_core::storage::Put { asset: ASSET, chunk };
+        let put = vsd_core::storage::Put::new(ASSET, chunk);
         assert_eq!(dir.write(put.into()).await.expect("stored"), WriteOutcome::Created);
     }
 }

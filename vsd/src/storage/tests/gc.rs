@@ -1,4 +1,5 @@
-//! GC deletes racing with PUTs and checks of the same chunk. A stalled fsync holds the writer at a known point.
+//! GC deletes racing with PUTs and checks of the same chunk. A stalled fsync holds the writer at a
+//! known point.
 
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 

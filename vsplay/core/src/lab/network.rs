@@ -1,4 +1,5 @@
-//! The links between a player and its nodes. The same model slows down real connections (`vsplay --netem`).
+//! The links between a player and its nodes. The same model slows down real connections (`vsplay
+//! --netem`).
 
 use super::trace::Trace;
 use crate::random::Random;
@@ -7,6 +8,7 @@ const PACKET_BITS: f64 = 1460.0 * 8.0;
 /// A lost request is sent again after this time.
 const RETRANSMIT_S: f64 = 0.2;
 
+/// The properties of a link.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Profile {
     pub name: &'static str,
@@ -15,7 +17,7 @@ pub struct Profile {
     pub jitter_ms: f64,
     /// 0 for a node that does not answer.
     pub bandwidth_mbps: f64,
-    /// Of all packets.
+    /// The fraction of packets that are lost.
     pub loss: f64,
 }
 
@@ -41,22 +43,26 @@ pub const PROFILES: [Profile; 7] = [
 ];
 
 impl Profile {
+    /// The one of [`PROFILES`] with this name.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
         PROFILES.into_iter().find(|profile| profile.name == name)
     }
 
-    /// The most that one TCP connection carries at this loss (Mathis, Semke, Mahdavi and Ott, 1997); infinite without loss.
+    /// The most that one TCP connection carries at this loss (Mathis, Semke, Mahdavi and Ott,
+    /// 1997); infinite without loss.
     #[must_use]
     pub fn connection_bps(&self) -> f64 {
         PACKET_BITS / (self.latency_ms / 1e3) * (1.5 / self.loss).sqrt()
     }
 }
 
+/// The link to one node, with its own random jitter and loss.
 #[derive(Clone, Debug)]
 pub struct Link {
     pub profile: Profile,
-    /// Takes the place of the profile's bandwidth, from this second of it on.
+    /// A trace that replaces the profile's bandwidth, and the second of the trace at which the run
+    /// begins.
     pub trace: Option<(Trace, f64)>,
     random: Random,
 }
@@ -64,10 +70,10 @@ pub struct Link {
 impl Link {
     #[must_use]
     pub fn new(profile: Profile, seed: u64) -> Self {
-        Self { profile, trace: None, random: Random(seed) }
+        Self { profile, trace: None, random: Random::new(seed) }
     }
 
-    /// What all connections share.
+    /// The bandwidth at this time, which all connections on the link share.
     #[must_use]
     pub fn rate_bps(&self, now_s: f64) -> f64 {
         1e6 * self
@@ -76,7 +82,7 @@ impl Link {
             .map_or(self.profile.bandwidth_mbps, |(trace, from_s)| trace.mbps_at(from_s + now_s))
     }
 
-    /// From a request to the first byte of its answer.
+    /// Draws the time from a request to the first byte of its answer.
     pub fn round_trip_s(&mut self) -> f64 {
         let Profile { latency_ms, jitter_ms, loss, .. } = self.profile;
         let mut seconds = (latency_ms + jitter_ms * (2.0 * self.random.fraction() - 1.0)) / 1e3;
@@ -101,15 +107,17 @@ pub enum Scenario {
 pub const NODES: usize = 3;
 pub const STEP_S: f64 = 40.0;
 pub const STEP_MBPS: f64 = 0.5;
-/// Twice the bitrate of the film: with much more nobody stalls, with less everybody.
+/// Twice the bitrate of the video. With much more no scheduler stalls, and with less all of them
+/// do.
 pub const TRACES_MBPS: f64 = 10.0;
 
 impl Scenario {
-    /// Consecutive seeds go through all nodes and all traces.
+    /// The link of each node. Consecutive seeds go through all nodes and all traces.
     #[must_use]
     pub fn links(&self, seed: usize) -> Vec<Link> {
         let mut links: Vec<_> =
             (0..NODES).map(|node| Link::new(NORMAL, (seed * NODES + node) as u64)).collect();
+
         match self {
             Self::Profile(profile, affected) => {
                 links.iter_mut().take(*affected).for_each(|link| link.profile = *profile)
@@ -119,7 +127,7 @@ impl Scenario {
                     Trace::new([(STEP_S, NORMAL.bandwidth_mbps), (1e6, STEP_MBPS)]).zip(Some(0.0))
             }
             Self::Traces(traces) => {
-                let mut random = Random(seed as u64);
+                let mut random = Random::new(seed as u64);
                 let chosen: Vec<_> = traces.iter().cycle().skip(seed).take(NODES).collect();
                 let factor =
                     TRACES_MBPS / chosen.iter().map(|trace| trace.mean_mbps()).sum::<f64>();
@@ -128,6 +136,7 @@ impl Scenario {
                 }
             }
         }
+
         links.rotate_right(seed % NODES);
         links
     }

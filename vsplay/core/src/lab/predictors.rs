@@ -1,4 +1,4 @@
-//! How well the bandwidth of the next chunk is foretold.
+//! Compares ways to predict the bandwidth of the next chunk.
 
 use std::time::Duration;
 
@@ -16,13 +16,19 @@ pub const PREDICTORS: [&str; 4] = ["last-5-seconds", "ewma", "last-chunk", "harm
 const CHUNK_BYTES: u64 = 2_000_000;
 const TICKS: u32 = 12_000;
 
-/// For chunks that are fetched one after the other: the error of each predictor as a part of the true bandwidth.
+/// For chunks that are fetched one after the other: the error of each predictor as a part of the
+/// true bandwidth.
 #[must_use]
 pub fn errors(trace: &Trace) -> Vec<[f64; 4]> {
     let trace = trace.scaled(TRACES_MBPS / NODES as f64 / trace.mean_mbps());
-    let (mut window, mut score) = (Throughput::default(), NodeScore::unmeasured(0.0));
-    let (mut samples, mut errors, mut predicted) = (Vec::new(), Vec::new(), None::<[f64; 4]>);
-    let (mut began, mut bytes) = (Duration::ZERO, 0);
+    let mut window = Throughput::default();
+    let mut score = NodeScore::unmeasured(0.0);
+    let mut samples = Vec::new();
+    let mut errors = Vec::new();
+    let mut predicted: Option<[f64; 4]> = None;
+    let mut began = Duration::ZERO;
+    let mut bytes = 0;
+
     for now in (1..=TICKS).map(|tick| TICK * tick) {
         let more = whole_bytes(trace.mbps_at(now.as_secs_f64()) * 1e6 * TICK.as_secs_f64());
         window.advance(now, true);
@@ -31,9 +37,13 @@ pub fn errors(trace: &Trace) -> Vec<[f64; 4]> {
         if bytes < CHUNK_BYTES {
             continue;
         }
+
+        // A chunk is complete: compare its bandwidth with what was predicted for it.
         let took_s = (now - began).as_secs_f64();
         let mbps = bytes as f64 * 8e-6 / took_s;
         errors.extend(predicted.map(|all| all.map(|predicted| (predicted - mbps).abs() / mbps)));
+
+        // Predict the next chunk, in the order of `PREDICTORS`.
         score.record_transfer(bytes, took_s * 1e3);
         samples.insert(0, mbps);
         samples.truncate(5);
@@ -44,7 +54,8 @@ pub fn errors(trace: &Trace) -> Vec<[f64; 4]> {
             mbps,
             harmonic,
         ]);
-        (began, bytes) = (now, 0);
+        began = now;
+        bytes = 0;
     }
     errors
 }

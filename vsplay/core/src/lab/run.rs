@@ -1,4 +1,4 @@
-//! One playback: three minutes at 5 Mbit/s in one quality, with a copy on every node.
+//! Simulates one playback: three minutes at 5 Mbit/s in one quality, with a copy on every node.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -28,9 +28,10 @@ const TRACKS: [(&str, TrackKind, f64); 2] =
 /// A playback that has not ended by then counts with the stalls so far.
 const RUN_MAX: Duration = Duration::from_secs(1_800);
 
+/// The figures of one run.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Outcome {
-    /// Until it plays.
+    /// The time until playback started.
     pub startup_s: f64,
     pub stall_s: f64,
     pub stalls: u64,
@@ -49,12 +50,13 @@ struct Transfer {
     total_bytes: u64,
 }
 
+/// Converts bits to bytes, rounding down.
 #[allow(clippy::cast_possible_truncation, reason = "rounds down")]
 pub(super) fn whole_bytes(bits: f64) -> u64 {
     (bits / 8.0) as u64
 }
 
-/// Segments vary by a quarter around the bitrate.
+/// Makes up a track and its only manifest part. Segments vary by a quarter around the bitrate.
 fn track((name, kind, bps): (&str, TrackKind, f64), random: &mut Random) -> (Track, Part) {
     let duration_us = SEGMENT_SECONDS * 1_000_000;
     let segment = |no: u32| {
@@ -70,6 +72,7 @@ fn track((name, kind, bps): (&str, TrackKind, f64), random: &mut Random) -> (Tra
         Segment { start_us: u64::from(no) * duration_us, duration_us, chunks }
     };
     let segments: Vec<_> = (0..SEGMENTS).map(segment).collect();
+
     let track = Track {
         duration_us: u64::from(SEGMENTS) * duration_us,
         bytes: segments.iter().map(Segment::bytes).sum(),
@@ -82,21 +85,21 @@ fn track((name, kind, bps): (&str, TrackKind, f64), random: &mut Random) -> (Tra
         }],
         ..Track::new(name, kind, "")
     };
-    (
-        track,
-        Part {
-            track: name.to_owned(),
-            index: 0,
-            first_segment: 0,
-            segments,
-            parity: vec![],
-            misplaced: vec![],
-        },
-    )
+    let part = Part {
+        track: name.to_owned(),
+        index: 0,
+        first_segment: 0,
+        segments,
+        parity: vec![],
+        misplaced: vec![],
+        recipes: None,
+    };
+    (track, part)
 }
 
 fn source(tracks: Vec<Track>) -> MediaSource {
-    let (asset, nodes) = (AssetId(1), [1, 2, 3].map(NodeId));
+    let asset = AssetId(1);
+    let nodes = [1, 2, 3].map(NodeId);
     let node = |id| LayoutNode {
         id,
         zone: String::new(),
@@ -105,6 +108,7 @@ fn source(tracks: Vec<Track>) -> MediaSource {
     };
     let slots = (0..64).map(|slot| (slot..slot + 3).map(|at| at % 3).collect()).collect();
     let layouts = Layout::new(Epoch(1), nodes.map(node).into(), slots).into_iter().collect();
+
     let placement = Placement {
         asset,
         version: Version(1),
@@ -116,10 +120,11 @@ fn source(tracks: Vec<Track>) -> MediaSource {
     MediaSource { asset, tracks, alternatives: Vec::new(), placement, connect: TICK }
 }
 
-/// The seed decides the film and the network, whatever the scheduler.
+/// Runs one playback. The seed decides the video and the network, whatever the scheduler.
 #[must_use]
 pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
-    let (mut links, mut random) = (scenario.links(seed), Random(!(seed as u64)));
+    let mut links = scenario.links(seed);
+    let mut random = Random::new(!(seed as u64));
     let (tracks, parts): (Vec<_>, Vec<_>) =
         TRACKS.into_iter().map(|shape| track(shape, &mut random)).unzip();
     let settings = PlayerSettings {
@@ -128,11 +133,16 @@ pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
         progress_timeout: RUN_MAX,
         ..PlayerSettings::default()
     };
-    let (mut startup, mut buffer_min) = (RUN_MAX, settings.target_buffer);
+    let mut startup = RUN_MAX;
+    let mut buffer_min = settings.target_buffer;
     let mut player = Player::new(settings, source(tracks));
-    let (mut now, mut transfers, mut effects) = (Duration::ZERO, BTreeMap::new(), Vec::new());
+
+    let mut now = Duration::ZERO;
+    let mut transfers = BTreeMap::new();
+    let mut effects = Vec::new();
     let mut later: Vec<(Duration, Event)> = Vec::new();
     let link_of = |node: NodeId| usize::try_from(node.0 - 1).unwrap_or(0);
+
     while player.phase() != Phase::Ended && now < RUN_MAX {
         let now_s = now.as_secs_f64();
         let due = later.extract_if(.., |(at, _)| *at <= now).map(|(_, event)| event);
@@ -141,22 +151,17 @@ pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
             events.push(Event::Tick);
         }
         events.into_iter().for_each(|event| player.step(now, event, &mut effects));
+
         for effect in effects.drain(..) {
             match effect {
                 Effect::FetchPart { track, .. } => later
                     .push((now, Event::PartLoaded { track, part: parts[track].clone().into() })),
                 Effect::FetchChunk { fetch, at, node, .. } => {
-                    let (link, total_bytes) =
-                        (link_of(node), player.tracks[at.track].chunk_bytes(at.cursor()));
-                    transfers.insert(
-                        fetch,
-                        Transfer {
-                            link,
-                            first_byte_s: now_s + links[link].round_trip_s(),
-                            bits: 0.0,
-                            total_bytes,
-                        },
-                    );
+                    let link = link_of(node);
+                    let total_bytes = player.tracks[at.track].chunk_bytes(at.cursor());
+                    let first_byte_s = now_s + links[link].round_trip_s();
+                    transfers
+                        .insert(fetch, Transfer { link, first_byte_s, bits: 0.0, total_bytes });
                 }
                 Effect::CancelFetch { fetch } => drop(transfers.remove(&fetch)),
                 Effect::Feed { at, generation } => {
@@ -173,11 +178,15 @@ pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
                 _ => {}
             }
         }
+
         if now_s >= STEP_S && player.buffered_to() < Duration::MAX {
             buffer_min = buffer_min.min(player.ahead());
         }
+
+        // While nothing is in flight, longer ticks make the run faster.
         now += if transfers.is_empty() && later.is_empty() { TICK * 10 } else { TICK };
     }
+
     let stats = player.clock.stats();
     Outcome {
         startup_s: startup.as_secs_f64(),
@@ -190,7 +199,8 @@ pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
     }
 }
 
-/// One tick: the transfers of a link share it equally.
+/// Advances all transfers by one tick, and returns their events. The transfers of a link share it
+/// equally.
 fn transfer(transfers: &mut BTreeMap<FetchId, Transfer>, links: &[Link], now_s: f64) -> Vec<Event> {
     let mut events = Vec::new();
     for (no, link) in links.iter().enumerate() {
@@ -200,6 +210,7 @@ fn transfer(transfers: &mut BTreeMap<FetchId, Transfer>, links: &[Link], now_s: 
             .collect();
         let bps =
             (link.rate_bps(now_s) / active.len().max(1) as f64).min(link.profile.connection_bps());
+
         for (&fetch, transfer) in active.into_iter().filter(|_| bps > 0.0) {
             transfer.bits += bps * TICK.as_secs_f64().min(now_s - transfer.first_byte_s);
             let bytes = whole_bytes(transfer.bits);
@@ -210,6 +221,7 @@ fn transfer(transfers: &mut BTreeMap<FetchId, Transfer>, links: &[Link], now_s: 
             });
         }
     }
+
     transfers.retain(|_, transfer| whole_bytes(transfer.bits) < transfer.total_bytes);
     events
 }

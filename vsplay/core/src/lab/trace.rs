@@ -5,7 +5,8 @@
 pub struct Trace(Vec<(f64, f64)>);
 
 impl Trace {
-    /// From steps of (seconds, Mbit/s). None if a number is negative or not finite, or nothing is carried.
+    /// From steps of (seconds, Mbit/s). None if a number is negative or not finite, or nothing is
+    /// carried.
     pub fn new(steps: impl IntoIterator<Item = (f64, f64)>) -> Option<Self> {
         let mut end_s = 0.0;
         let step = |(seconds, mbps): (f64, f64)| {
@@ -20,13 +21,15 @@ impl Trace {
             .filter(|trace| trace.mean_mbps().is_normal())
     }
 
-    /// Reads lines of a time in seconds and Mbit/s, which hold until the next line. `#` begins a comment.
+    /// Reads lines of a time in seconds and Mbit/s, which hold until the next line. `#` begins a
+    /// comment.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let point = |line: &str| {
             let (time, mbps) = line.split_once(char::is_whitespace)?;
             Some((time.parse().ok()?, mbps.trim().parse().ok()?))
         };
+
         let lines = text
             .lines()
             .filter_map(|line| line.split('#').next())
@@ -40,10 +43,14 @@ impl Trace {
         self.0.last().map_or(0.0, |(end_s, _)| *end_s)
     }
 
+    /// The mean bandwidth, weighted by time.
     pub(super) fn mean_mbps(&self) -> f64 {
-        let (_, megabits) = self.0.iter().fold((0.0, 0.0), |(from_s, sum), (end_s, mbps)| {
-            (*end_s, sum + (end_s - from_s) * mbps)
-        });
+        let mut from_s = 0.0;
+        let mut megabits = 0.0;
+        for &(end_s, mbps) in &self.0 {
+            megabits += (end_s - from_s) * mbps;
+            from_s = end_s;
+        }
         megabits / self.length_s()
     }
 
@@ -54,6 +61,7 @@ impl Trace {
             .map_or(0.0, |(_, mbps)| *mbps)
     }
 
+    /// The same trace with every bandwidth multiplied by `factor`.
     pub(super) fn scaled(&self, factor: f64) -> Self {
         Self(self.0.iter().map(|(end_s, mbps)| (*end_s, mbps * factor)).collect())
     }

@@ -1,4 +1,5 @@
-//! A frame as characters with two colours each. Only cells that visibly differ from the screen are written.
+//! A frame as characters with two colours each. Only cells that visibly differ from the screen are
+//! written.
 
 use std::cmp::Reverse;
 
@@ -8,11 +9,12 @@ use super::frame::{Frame, Palette, Rgb, move_to, push_number};
 const ASCII_RAMP: &[u8; 16] = b"  ..,:;-=+*xo#%@";
 /// A difference of colours that nobody sees, summed over the channels.
 const INVISIBLE: u32 = 9;
-/// What a cell takes with a move of the cursor and both colours.
+/// The most bytes that one cell takes, with a move of the cursor and both colours.
 const CELL_BYTES_MAX: usize = 54;
 const ASCII_CELL_BYTES_MAX: usize = 12;
 const RESET: &[u8] = b"\x1b[m";
 
+/// The characters that a picture is drawn with.
 #[derive(Clone, Copy, Debug)]
 pub enum Glyphs {
     /// A character for each pattern of 1x2, 2x2 or 2x4 pixels. The first pixel is the lowest bit.
@@ -42,19 +44,25 @@ struct Cell {
 }
 
 impl Cell {
-    /// Splits the pixels in the middle of the channel in which they differ most. The first pixel is foreground.
+    /// Splits the pixels in the middle of the channel in which they differ most. The first pixel is
+    /// foreground.
     fn fit(pixels: &[Rgb]) -> Self {
-        let (mut low, mut high) = ([u8::MAX; 3], [0; 3]);
+        let mut low = [u8::MAX; 3];
+        let mut high = [u8::MIN; 3];
         for pixel in pixels {
             for channel in 0..3 {
-                (low[channel], high[channel]) =
-                    (low[channel].min(pixel[channel]), high[channel].max(pixel[channel]));
+                low[channel] = low[channel].min(pixel[channel]);
+                high[channel] = high[channel].max(pixel[channel]);
             }
         }
         let channel = (0..3).max_by_key(|channel| high[*channel] - low[*channel]).unwrap_or(0);
         let is_high = |pixel: &Rgb| pixel[channel] > low[channel].midpoint(high[channel]);
         let is_flat = distance(low, high) <= INVISIBLE;
-        let (mut pattern, mut sums, mut counts) = (0, [[0u16; 3]; 2], [0; 2]);
+
+        // Each of the two colours is the mean of its pixels.
+        let mut pattern = 0;
+        let mut sums = [[0u16; 3]; 2];
+        let mut counts = [0; 2];
         for (bit, pixel) in pixels.iter().enumerate() {
             let is_set = !is_flat && is_high(pixel) == is_high(&pixels[0]);
             pattern |= u8::from(is_set) << bit;
@@ -64,6 +72,7 @@ impl Cell {
                 .zip(pixel)
                 .for_each(|(sum, value)| *sum += u16::from(*value));
         }
+
         Self {
             pattern,
             colors: [0, 1].map(|side| {
@@ -99,11 +108,13 @@ impl Canvas {
         Self { glyphs, palette, origin, shown: Vec::new() }
     }
 
-    /// Writes at most `bytes_max`: the cells that are most wrong, if not all fit. True if the frame is shown whole.
+    /// Writes at most `bytes_max`: the cells that are most wrong, if not all fit. True if the frame
+    /// is shown whole.
     pub fn draw(&mut self, frame: &Frame, bytes_max: usize, out: &mut Vec<u8>) -> bool {
         let (across, down) = self.glyphs.pixels();
         let columns = frame.width / across;
         self.shown.resize(columns * (frame.height() / down), None);
+
         let mut changes = Vec::new();
         for (at, shown) in self.shown.iter().enumerate() {
             let first = at / columns * down * frame.width + at % columns * across;
@@ -117,6 +128,8 @@ impl Canvas {
                 changes.push((at, cell, difference));
             }
         }
+
+        // Try all changes first. If they take too many bytes, write only the largest ones.
         let start = out.len();
         self.write(&changes, columns, out);
         let is_whole = out.len() - start <= bytes_max;
@@ -132,10 +145,12 @@ impl Canvas {
             changes.sort_by_key(|(at, _, _)| *at);
             self.write(&changes, columns, out);
         }
+
         changes.into_iter().for_each(|(at, cell, _)| self.shown[at] = Some(cell));
         is_whole
     }
 
+    /// The cell for these pixels, with its colours reduced to what the terminal will show.
     fn cell(&self, pixels: &[Rgb]) -> Cell {
         let mut cell = Cell::fit(pixels);
         if let (Glyphs::Ascii, [red, green, blue]) = (self.glyphs, pixels[0]) {
@@ -146,8 +161,11 @@ impl Canvas {
         cell
     }
 
+    /// Writes the cells, and leaves out cursor moves and colours that are already in effect.
     fn write(&self, changes: &[(usize, Cell, u32)], columns: usize, out: &mut Vec<u8>) {
-        let (mut cursor, mut pen) = (None, [None; 2]);
+        let mut cursor = None;
+        let mut pen = [None; 2];
+
         for &(at, cell, _) in changes {
             if cursor.replace(at + 1) != Some(at) || at % columns == 0 {
                 move_to(out, (self.origin.0 + at % columns, self.origin.1 + at / columns));
@@ -156,11 +174,10 @@ impl Canvas {
                 out.push(ASCII_RAMP[usize::from(cell.colors[0][0] >> 4)]);
                 continue;
             };
-            for (side, code) in [b"\x1b[48", b"\x1b[38"]
-                .into_iter()
-                .enumerate()
-                .take(1 + usize::from(cell.pattern > 0))
-            {
+
+            // A blank cell needs only its background colour.
+            let sides = if cell.pattern > 0 { 2 } else { 1 };
+            for (side, code) in [b"\x1b[48", b"\x1b[38"].into_iter().enumerate().take(sides) {
                 let color = cell.colors[side];
                 if pen[side].replace(color) == Some(color) {
                     continue;
@@ -178,6 +195,7 @@ impl Canvas {
                 patterns[usize::from(cell.pattern)].encode_utf8(&mut [0; 4]).as_bytes(),
             );
         }
+
         if pen[0].is_some() {
             out.extend_from_slice(RESET);
         }
@@ -190,11 +208,13 @@ fn nearest(rgb: [u8; 3]) -> (u8, Rgb) {
     let level = |value: u8| if value < 48 { 0 } else { ((value - 35) / 40).max(1) };
     let [r, g, b] = rgb.map(level);
     let cube = [r, g, b].map(|at| LEVELS[usize::from(at)]);
+
     let mean =
         u8::try_from(rgb.iter().map(|value| u32::from(*value)).sum::<u32>() / 3).unwrap_or(u8::MAX);
     let step = mean.saturating_sub(3) / 10;
     let step = step.min(23);
     let grey = [8 + 10 * step; 3];
+
     let distance = |color: [u8; 3]| -> u32 {
         color.iter().zip(rgb).map(|(a, b)| u32::from(a.abs_diff(b)).pow(2)).sum()
     };

@@ -8,6 +8,7 @@ pub enum Palette {
     None,
 }
 
+/// Red, green and blue.
 pub type Rgb = [u8; 3];
 
 /// A decoded picture. Neither side is 0.

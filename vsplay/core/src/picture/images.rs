@@ -6,14 +6,17 @@ use super::frame::{Frame, push_number};
 
 /// Removes the image and frees its memory.
 pub const KITTY_DELETE: &[u8] = b"\x1b_Ga=d,d=I,i=1,q=2\x1b\\";
-const KITTY_PIECE_BYTES: usize = 4096;
+/// kitty's protocol takes at most this much base64 in one escape sequence.
+const KITTY_PAYLOAD_BYTES: usize = 4096;
 const END: &[u8] = b"\x1b\\";
-/// Levels of red, green and blue. With a fixed palette and ordered dithering, what stands still does not flicker.
+/// Levels of red, green and blue. With a fixed palette and ordered dithering, what stands still
+/// does not flicker.
 const LEVELS: [usize; 3] = [6, 7, 6];
 const COLORS: usize = LEVELS[0] * LEVELS[1] * LEVELS[2];
 const BAYER: [[usize; 4]; 4] = [[0, 8, 2, 10], [12, 4, 14, 6], [3, 11, 1, 9], [15, 7, 13, 5]];
 
-/// Replaces the last image. The terminal scales it to these cells.
+/// Appends the frame as a kitty image that replaces the last one. The terminal scales it to these
+/// cells.
 pub fn kitty(frame: &Frame, columns: u16, rows: u16, out: &mut Vec<u8>) {
     let text = STANDARD.encode(frame.pixels.as_flattened());
     let mut keys = format!(
@@ -21,25 +24,24 @@ pub fn kitty(frame: &Frame, columns: u16, rows: u16, out: &mut Vec<u8>) {
         frame.width,
         frame.height()
     );
-    let mut pieces = text.as_bytes().chunks(KITTY_PIECE_BYTES).peekable();
-    while let Some(piece) = pieces.next() {
-        out.extend(
-            format!(
-                "\x1b_G{}q=2,m={};",
-                std::mem::take(&mut keys),
-                u8::from(pieces.peek().is_some())
-            )
-            .bytes(),
-        );
-        out.extend_from_slice(piece);
+
+    // Only the first sequence carries the keys. `m=1` says that more follow.
+    let mut payloads = text.as_bytes().chunks(KITTY_PAYLOAD_BYTES).peekable();
+    while let Some(payload) = payloads.next() {
+        let more = u8::from(payloads.peek().is_some());
+        out.extend(format!("\x1b_G{}q=2,m={more};", std::mem::take(&mut keys)).bytes());
+        out.extend_from_slice(payload);
         out.extend_from_slice(END);
     }
 }
 
+/// Appends the frame as a sixel image, dithered to a fixed palette.
 pub fn sixel(frame: &Frame, out: &mut Vec<u8>) {
     let width = frame.width;
     push_number(out, b"\x1bP0;1q\"1;1;", width);
     push_number(out, b";", frame.height());
+
+    // Define the palette, with each channel in percent.
     for color in 0..COLORS {
         push_number(out, b"#", color);
         out.extend_from_slice(b";2");
@@ -49,12 +51,15 @@ pub fn sixel(frame: &Frame, out: &mut Vec<u8>) {
             push_number(out, b";", level % levels * 100 / (levels - 1));
         }
     }
-    // for each colour, the columns of a band that have it, and in which of the six rows
+
+    // The image is written in bands of six rows. For each colour, this holds the columns of the
+    // band that have it, with one bit for each row.
     let mut columns: Vec<Vec<(usize, u8)>> = vec![Vec::new(); COLORS];
     for (no, band) in frame.pixels.chunks(6 * width).enumerate() {
         if no > 0 {
             out.push(b'-');
         }
+
         let rows = band.len() / width;
         for x in 0..width {
             for y in 0..rows {
@@ -71,6 +76,8 @@ pub fn sixel(frame: &Frame, out: &mut Vec<u8>) {
                 }
             }
         }
+
+        // Each colour is one pass over the band; `$` returns to its start.
         for (color, columns) in
             columns.iter_mut().enumerate().filter(|(_, columns)| !columns.is_empty())
         {
@@ -89,9 +96,12 @@ pub fn sixel(frame: &Frame, out: &mut Vec<u8>) {
     out.extend_from_slice(END);
 }
 
+/// Appends `length` equal sixels, with a repeat count where that is shorter.
 fn push_run(out: &mut Vec<u8>, bits: u8, length: usize) {
     if length > 3 {
         push_number(out, b"!", length);
+        out.push(b'?' + bits);
+    } else {
+        out.extend(std::iter::repeat_n(b'?' + bits, length));
     }
-    out.extend(std::iter::repeat_n(b'?' + bits, if length > 3 { 1 } else { length }));
 }

@@ -105,7 +105,8 @@ pub(crate) const AUDIO: TrackShape = TrackShape {
     repeats: false,
 };
 
-/// Tracks 0, 2 and 3 are video of 4, 2 and 0.6 Mbit/s, with segments of these lengths; 1 and 4 are sound.
+/// Tracks 0, 2 and 3 are video of 4, 2 and 0.6 Mbit/s, with segments of these lengths; 1 and 4 are
+/// audio.
 pub(crate) fn ladder(length_s: u32, segments_s: [u32; 3]) -> [TrackShape; 5] {
     let video = |name, lines, segment_s: u32, bytes_per_s: u32| TrackShape {
         name,
@@ -115,14 +116,14 @@ pub(crate) fn ladder(length_s: u32, segments_s: [u32; 3]) -> [TrackShape; 5] {
         segment_bytes: (segment_s * bytes_per_s) as usize,
         ..VIDEO
     };
-    let sound = |name| TrackShape { name, segments: length_s / 10, ..AUDIO };
+    let audio = |name| TrackShape { name, segments: length_s / 10, ..AUDIO };
     let [high, middle, low] = segments_s;
     [
         video("v0", 1080, high, 500_000),
-        sound("a0"),
+        audio("a0"),
         video("720p", 720, middle, 250_000),
         video("360p", 360, low, 75_000),
-        sound("a1"),
+        audio("a1"),
     ]
 }
 
@@ -189,6 +190,7 @@ fn track(shape: TrackShape, name: &str, scheme: SimScheme) -> (Track, Vec<Part>)
             segments,
             parity,
             misplaced: vec![],
+            recipes: None,
         });
         first_segment += u32::try_from(group.len()).expect("few");
     }
@@ -345,7 +347,8 @@ impl PlayerSim {
         }
     }
 
-    /// Removes the parity from all parts, as if the video were replicated. Returns the parts as they were.
+    /// Removes the parity from all parts, as if the video were replicated. Returns the parts as
+    /// they were.
     pub(crate) fn forget_parity(&mut self) -> Vec<Vec<Part>> {
         let coded = self.parts.clone();
         self.parts.iter_mut().flatten().for_each(|part| part.parity.clear());
@@ -464,11 +467,8 @@ impl PlayerSim {
                 self.parts_asked += 1;
                 self.events.push(self.part(track, no));
             }
-            Effect::FetchChunk { fetch, at, piece, hash, node } => {
-                assert!(
-                    !self.verified.contains_key(&piece),
-                    "fetched although buffered: {piece:?}"
-                );
+            Effect::FetchChunk { fetch, at, key, hash, node } => {
+                assert!(!self.verified.contains_key(&key), "fetched although buffered: {key:?}");
                 self.asked.push((node, at));
                 let starts = self.now + self.nodes[&node].latency;
                 let total_bytes = self.sizes[&hash];
@@ -511,10 +511,10 @@ impl PlayerSim {
                 self.fed.iter_mut().for_each(Vec::clear);
             }
             Effect::Feed { at, generation } => self.feed(at, generation),
-            Effect::Release { piece } => {
+            Effect::Release { key } => {
                 assert!(
-                    self.verified.remove(&piece).is_some(),
-                    "released although not held: {piece:?}"
+                    self.verified.remove(&key).is_some(),
+                    "released although not held: {key:?}"
                 );
             }
             Effect::Ping { node } => self.events.push(match self.nodes[&node].mode {

@@ -1,4 +1,4 @@
-//! Speed, sound, prefetch, seeks, and long films.
+//! Speed, audio, prefetch, seeks, and long videos.
 
 use vs_core::manifest::TrackKind;
 use vsplay_core::{event::Event, settings::PlayerSettings, snapshot::PlaybackState};
@@ -111,7 +111,7 @@ fn what_is_played_after_a_seek_is_not_fetched_again() {
     assert_eq!(sim.complete().bytes_fetched, 12 * 5_160_000);
 }
 
-fn film(length_s: u32) -> PlayerSim {
+fn long_video(length_s: u32) -> PlayerSim {
     // about 512 chunks to a part, as in real manifests
     let shapes = ladder(length_s, [10; 3]).map(|shape| TrackShape { per_part: 170, ..shape });
     PlayerSim::new(
@@ -123,7 +123,7 @@ fn film(length_s: u32) -> PlayerSim {
 
 #[test]
 fn held_bytes_are_level_over_two_hours_of_switches() {
-    let mut sim = film(7_200);
+    let mut sim = long_video(7_200);
     sim.ticks_per_s = 5;
     for minute in 0..120 {
         sim.send(Event::ScreenLines([1080, 360, 720][minute % 3]));
@@ -140,7 +140,7 @@ fn held_bytes_are_level_over_two_hours_of_switches() {
 #[test]
 fn ten_hours_seek_as_fast_as_ten_minutes() {
     let [short, long] = [600, 36_000].map(|length_s| {
-        let mut sim = film(length_s);
+        let mut sim = long_video(length_s);
         sim.run(s(5));
         let (began, requests) = (sim.now, sim.asked.len() + sim.parts_asked);
         sim.send(Event::Seek(s(u64::from(length_s) - 95)));

@@ -90,8 +90,8 @@ fn with_slow_node(hedge: bool, scheme: SimScheme, slow: u64) -> (Report, f64) {
     let report = sim.complete();
     assert!(sim.fed_all());
     assert_eq!(sim.rebuilt > 0, hedge && scheme == SimScheme::Striped);
-    let film = sim.player.track(0).bytes + sim.player.track(1).bytes;
-    let extra = (report.bytes_fetched as f64 / film as f64 - 1.0) * 100.0;
+    let video_bytes = sim.player.track(0).bytes + sim.player.track(1).bytes;
+    let extra = (report.bytes_fetched as f64 / video_bytes as f64 - 1.0) * 100.0;
     (report, extra)
 }
 
@@ -145,11 +145,11 @@ fn hedges_cost_at_most_five_percent_however_often_they_would_help() {
             }
             sim.run(s(1) / 10);
         }
-        let (report, film) =
+        let (report, video_bytes) =
             (sim.complete(), sim.player.track(0).bytes + sim.player.track(1).bytes);
         assert!(
-            (film * 102..=film * 105).contains(&(report.bytes_fetched * 100)),
-            "{scheme:?} {film} {report:?}"
+            (video_bytes * 102..=video_bytes * 105).contains(&(report.bytes_fetched * 100)),
+            "{scheme:?} {video_bytes} {report:?}"
         );
     }
 }

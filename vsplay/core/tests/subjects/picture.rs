@@ -194,7 +194,7 @@ fn decode_sixel(text: &str) -> Frame {
     while let Some(command) = take_char(&mut text) {
         match (command, &take_numbers(&mut text)[..]) {
             ('#', &[no @ 0..256, 2, r, g, b]) => {
-                drop(palette.insert(no, [r, g, b].map(|part| byte(part * 255 / 100))))
+                palette.insert(no, [r, g, b].map(|part| byte(part * 255 / 100)));
             }
             ('#', [no]) => color = palette[no],
             ('!', &[count]) => repeat = count,

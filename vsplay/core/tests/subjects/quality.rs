@@ -1,4 +1,5 @@
-//! The choice of renditions. That no switch leaves a gap is checked by every step of the simulation.
+//! The choice of renditions. That no switch leaves a gap is checked by every step of the
+//! simulation.
 
 use vs_core::manifest::TrackKind;
 use vsplay_core::{event::Event, settings::PlayerSettings, snapshot::PlaybackState};

@@ -68,7 +68,8 @@ prop_compose! {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 96, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// The invariants that every step checks hold under random faults, and once all nodes are up playback completes.
+    /// The invariants that every step checks hold under random faults, and once all nodes are up
+    /// playback completes.
     #[test]
     fn plays_to_the_end_after_random_faults(
         actions in prop::collection::vec(action(), 1..40),

@@ -205,7 +205,8 @@ impl WriteSimulation {
         Ok(())
     }
 
-    /// No node that could have made the quorum was left out, and the error lists every node without a member.
+    /// No node that could have made the quorum was left out, and the error lists every node without
+    /// a member.
     fn check_failed(&self, error: &QuorumError) -> Result<(), TestCaseError> {
         let group = self.write.group();
         let locations = self.layout.nodes_for(&group.key, group.width);

@@ -223,8 +223,8 @@ impl GcSimulation {
         }
     }
 
-    /// As the daemon does it. The metadata that is read may be any since the query began, and its index may be reported
-    /// too low, but not below the newest one when the query began.
+    /// As the daemon does it. The metadata that is read may be any since the query began, and its
+    /// index may be reported too low, but not below the newest one when the query began.
     fn gc(&mut self, behind: usize) {
         // the daemon waits for its deletes
         if self.deleting.is_some()

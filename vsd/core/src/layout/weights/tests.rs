@@ -6,7 +6,8 @@ use super::*;
 const GIB: u64 = 1 << 30;
 /// Within so many layouts the weights come to rest.
 const EPOCHS_MAX: usize = 8;
-/// How far a node may stay above the limit: one step of the weights, and what is not worth a layout.
+/// How far a node may stay above the limit: one step of the weights, and what is not worth a
+/// layout.
 const SLACK: u64 = FULL_PPM / 32 + RELIEF_MIN_PPM;
 
 fn node(id: u64, weight_milli: u32) -> LayoutNode {
@@ -256,7 +257,8 @@ fn nodes_fill_evenly_where_the_target_cannot_be_reached() {
     );
 }
 
-/// Whether every lower weight for a node would overfill the others by more than it relieves this one.
+/// Whether every lower weight for a node would overfill the others by more than it relieves this
+/// one.
 fn is_trapped(
     full: NodeId,
     nodes: &[LayoutNode],
@@ -348,15 +350,17 @@ proptest! {
                 prop_assert!(epochs <= EPOCHS_MAX, "no rest at {:?}", next);
                 now = next;
             }
-            // a node keeps its share of schemes that use all nodes, and only schemes of width 1 follow weights exactly
+            // a node keeps its share of schemes that use all nodes, and only schemes of width 1
+            // follow weights exactly
             let nodes = now.iter().filter(|node| accepts_chunks(node)).count();
             if kept.keys().all(|width| *width == 1 || *width >= nodes) {
                 let everywhere = widths.range(nodes..).map(|(width, bytes)| (*width, *bytes)).collect();
                 let (usage, least) = (filled(&now, &totals, &widths), filled(&now, &totals, &everywhere));
                 let limit = FULL_PPM.max(percent * 10_000 + MARGIN_PPM);
 
-                // The limit supposes that every disk can be filled. One whose operator gave it a tiny weight cannot: no
-                // weight is below 1, so a node that is full already would get about as much as that one does.
+                // The limit supposes that every disk can be filled. One whose operator gave it a
+                // tiny weight cannot: no weight is below 1, so a node that is full already would
+                // get about as much as that one does.
                 let has_unusable_space = chosen.iter().any(|node| accepts_chunks(node) && node.weight_milli <= 32);
 
                 for node in now.iter().filter(|node| accepts_chunks(node) && node.weight_milli > 32) {

@@ -52,10 +52,7 @@ impl TestDirectory {
             let bytes: Bytes =
                 nth.to_le_bytes().iter().copied().cycle().take(CHUNK_BYTES).collect();
             let hash = Hash::of(&bytes);
-            Put {
-                asset: AssetId(1),
-                chunk: VerifiedChunk::verify(bytes, hash).expect("named by its hash"),
-            }
+            Put::new(AssetId(1), VerifiedChunk::verify(bytes, hash).expect("named by its hash"))
         };
         let puts: Vec<_> = (0..CHUNKS).map(chunk).collect();
         let deletes =

@@ -1,4 +1,5 @@
-//! Applies an [`AccessCommand`]. Here are the stages of TLS and the audit log.
+//! Applies an [`AccessCommand`]. The stages of TLS and the audit log are handled here; accounts and
+//! tokens have their own modules.
 
 use vs_core::hash::Hash;
 
@@ -15,21 +16,22 @@ use crate::meta::{
 
 impl ApplyContext<'_, '_> {
     pub(crate) fn access(&mut self, command: &AccessCommand) -> ApplyResult {
-        match (command, self.view().security()?) {
+        let security = self.view().security()?;
+        let result = match (command, security) {
+            // These two are accepted before the cluster has a certificate authority.
             (AccessCommand::Secure { authority, replaces, goal }, known) => {
                 self.secure(known, *authority, *replaces, *goal)
             }
             (AccessCommand::AdminToken { account, hash }, _) => self.admin_token(*account, *hash),
+
             (_, None) => reject(Reason::NotSecured),
+
             (AccessCommand::StageReached { node, authority, stage }, Some(mut record)) => {
                 if record.authority != *authority {
                     return reject(Reason::OtherAuthority);
                 }
-                record
-                    .reached
-                    .entry(*node)
-                    .and_modify(|known| *known = (*known).max(*stage))
-                    .or_insert(*stage);
+                let reached = record.reached.entry(*node).or_insert(*stage);
+                *reached = (*reached).max(*stage);
                 self.advance_stage(record)
             }
             (AccessCommand::AccountAdd { account, name, changes }, _) => {
@@ -41,15 +43,20 @@ impl ApplyContext<'_, '_> {
             (AccessCommand::AccountRemove { account }, _) => self.account_remove(*account),
             (AccessCommand::TokenAdd(token), _) => self.token_add(token),
             (AccessCommand::TokenRevoke { hash }, _) => self.token_revoke(*hash),
+            (AccessCommand::TokenRevokeWithLinks { hash }, _) => {
+                self.token_revoke_with_links(*hash)
+            }
             (AccessCommand::TokenUse { hash, key }, _) => self.token_use(*hash, *key),
             (AccessCommand::ViewersSet { video, viewers }, _) => {
                 return self.viewers_set(*video, viewers.as_ref());
             }
+            (AccessCommand::OwnerSet { video, owner }, _) => return self.owner_set(*video, *owner),
             (AccessCommand::Audit { entries }, _) => self.audit(entries),
-        }?;
-        Ok(Response::Done)
+        };
+        result.map(|()| Response::Done)
     }
 
+    /// Sets or replaces the certificate authority, and raises the goal. The goal never goes down.
     fn secure(
         &mut self,
         known: Option<SecurityRecord>,
@@ -63,15 +70,20 @@ impl ApplyContext<'_, '_> {
             goal,
             reached: [].into(),
         });
+
         if record.authority != authority {
             if replaces != Some(record.authority) {
                 return reject(Reason::OtherAuthority);
             }
+            // What the nodes have reported so far was about the old authority.
             record.reached.clear();
         }
+
         self.advance_stage(SecurityRecord { authority, goal: goal.max(record.goal), ..record })
     }
 
+    /// Moves on towards the goal while all nodes have reached the current stage, and stores the
+    /// record.
     fn advance_stage(&mut self, mut record: SecurityRecord) -> Result<(), ApplyError> {
         for next in [TlsStage::Dialing, TlsStage::Required] {
             if record.stage < next
@@ -85,12 +97,17 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
+    /// Adds entries to the audit log, and removes one page of expired ones.
     fn audit(&mut self, entries: &[AuditEntry]) -> Result<(), ApplyError> {
         check_count(Subject::AuditEntries, entries.len(), AUDIT_BATCH_MAX)?;
+
+        // Keys hold the inverted time, so that the newest entry sorts first.
         for old in self.view().expired_audit(self.wall_ms)? {
             self.txn.delete::<Audit>(&(!old.wall_ms, old.id));
         }
-        entries.iter().for_each(|entry| self.txn.put::<Audit>(&(!entry.wall_ms, entry.id), entry));
+        for entry in entries {
+            self.txn.put::<Audit>(&(!entry.wall_ms, entry.id), entry);
+        }
         Ok(())
     }
 }

@@ -17,6 +17,7 @@ use crate::meta::{
 };
 
 impl ApplyContext<'_, '_> {
+    /// Gives a token to the oldest admin. If there is no admin, one is added with the id `new`.
     pub(super) fn admin_token(&mut self, new: AccountId, hash: Hash) -> Result<(), ApplyError> {
         let oldest = self.oldest_admin()?;
         if oldest.is_none() {
@@ -26,6 +27,7 @@ impl ApplyContext<'_, '_> {
                 &AccountChanges { role: Some(AccountRole::Admin), ..Default::default() },
             )?;
         }
+
         self.token_add(&TokenRecord::new(
             hash,
             Grant::Api { scopes: AccountRole::Admin.scopes() },
@@ -40,16 +42,16 @@ impl ApplyContext<'_, '_> {
         name: &str,
         changes: &AccountChanges,
     ) -> Result<(), ApplyError> {
-        let is_allowed =
-            |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@".contains(c);
-        if !(1..=NAME_CHARS_MAX).contains(&name.len()) || !name.chars().all(is_allowed) {
+        if !is_account_name(name) {
             return reject(Reason::InvalidAccountName { limit: NAME_CHARS_MAX });
         }
+
         let others = self.view().accounts()?;
         if let Some(other) = others.iter().find(|other| other.name == name || other.id == id) {
             return reject(Reason::AccountExists { name: other.name.clone() });
         }
         check_count(Subject::Accounts, others.len() + 1, ACCOUNTS_MAX)?;
+
         let account = AccountRecord {
             id,
             name: name.to_owned(),
@@ -72,14 +74,18 @@ impl ApplyContext<'_, '_> {
     ) -> Result<(), ApplyError> {
         let mut account = self.require_account(id)?;
         account.role = changes.role.unwrap_or(account.role);
+        // A quota of 0 removes the quota.
         account.quota_bytes =
             changes.quota_bytes.or(account.quota_bytes).filter(|bytes| *bytes > 0);
+
+        // A new password ends all sessions of the account, except the one that sets it.
         if changes.password_hash.is_some() {
             account.password_hash.clone_from(&changes.password_hash);
             self.revoke_tokens_of(id, |token| {
                 token.grant == Grant::Session && Some(token.hash) != by_token
             })?;
         }
+
         self.txn.put::<Accounts>(&id, &account);
         self.check_has_admin()
     }
@@ -91,28 +97,36 @@ impl ApplyContext<'_, '_> {
         self.check_has_admin()
     }
 
-    /// Counts an upload of this length against the quota of its owner.
+    /// Counts an upload of this length against the quota of its owner, in place of what the upload
+    /// had reserved before.
     pub(super) fn reserve_quota(
         &mut self,
         upload: &UploadRecord,
         bytes: u64,
     ) -> Result<(), ApplyError> {
         let Some(mut account) = self.view().owner(&upload.access)? else { return Ok(()) };
-        if account.upload_bytes.remove(&upload.id).is_some_and(|reserved| reserved >= bytes) {
+
+        // `account` is a copy, so on this early return the stored reservation stays as it is.
+        let reserved = account.upload_bytes.remove(&upload.id);
+        if reserved.is_some_and(|reserved| reserved >= bytes) {
             return Ok(());
         }
+
+        // An upload of unknown length counts as one byte, so that a full quota refuses it.
         let used = account.used_bytes();
         if let Some(quota) =
             account.quota_bytes.filter(|quota| used.saturating_add(bytes.max(1)) > *quota)
         {
             return reject(Reason::OverQuota { used, quota });
         }
+
         account.upload_bytes.insert(upload.id, bytes);
         check_count(Subject::OpenUploads, account.upload_bytes.len(), OPEN_UPLOADS_MAX)?;
         self.txn.put::<Accounts>(&account.id, &account);
         Ok(())
     }
 
+    /// Changes the record of the owner, if there is one and its account still exists.
     pub(super) fn update_usage(
         &mut self,
         of: &VideoAccess,
@@ -138,7 +152,13 @@ impl ApplyContext<'_, '_> {
         Ok(admins.min_by_key(|admin| admin.created_ms).map(|admin| admin.id))
     }
 
+    /// Rejects a command that has left the cluster without an admin. Its changes are then dropped.
     fn check_has_admin(&self) -> Result<(), ApplyError> {
         if self.oldest_admin()?.is_some() { Ok(()) } else { reject(Reason::LastAdmin) }
     }
+}
+
+fn is_account_name(name: &str) -> bool {
+    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@".contains(c);
+    (1..=NAME_CHARS_MAX).contains(&name.len()) && name.chars().all(is_allowed)
 }

@@ -1,7 +1,5 @@
 //! Client sessions (CON-3).
 
-use vs_core::injected;
-
 use super::context::{ApplyContext, ApplyResult, reject};
 use crate::meta::{
     kv::{TableError, Txn},
@@ -18,15 +16,13 @@ use crate::meta::{
 impl ApplyContext<'_, '_> {
     pub(crate) fn client_open(&mut self, client: ClientId) -> ApplyResult {
         match self.txn.load::<Clients>(&client)? {
-            Some(closed) if closed.is_closed() && injected!(SessionReopened) => {
-                counters::decrement(self.txn, Counter::ClosedClients)?;
-            }
             Some(closed) if closed.is_closed() => {
                 return reject(Reason::SessionClosed);
             }
             Some(open) => return Ok(Response::Client { seq: open.seq }),
             None => {}
         }
+
         if counters::peek_next(self.txn, Counter::OpenClients)? > CLIENTS_MAX {
             return reject(Reason::SessionLimit { limit: CLIENTS_MAX });
         }
@@ -37,7 +33,7 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Client { seq: 0 })
     }
 
-    /// The closed session is remembered until it expires, because its commands may still arrive.
+    /// Closes a session. It is remembered until it expires, because its commands may still arrive.
     pub(crate) fn client_close(&mut self, client: ClientId) -> ApplyResult {
         if self.txn.load::<Clients>(&client)?.is_some_and(|session| !session.is_closed()) {
             if counters::peek_next(self.txn, Counter::ClosedClients)? > CLOSED_CLIENTS_MAX {

@@ -2,7 +2,6 @@
 
 use vs_core::{
     id::{ClusterId, Epoch, NodeId},
-    injected,
     layout::{DesiredState, Layout, LayoutNode},
     limit::SLOTS,
 };
@@ -24,6 +23,7 @@ use crate::meta::table::{
 };
 
 impl ApplyContext<'_, '_> {
+    /// Creates the cluster with its first node. If the cluster exists, this only updates that node.
     pub(crate) fn bootstrap(
         &mut self,
         cluster: ClusterId,
@@ -32,12 +32,14 @@ impl ApplyContext<'_, '_> {
     ) -> ApplyResult {
         check_node(spec)?;
         check_dirs(dirs)?;
-        if let Some(there) = self.view().cluster()? {
-            if there.id != cluster {
-                return reject(Reason::OtherCluster { cluster: there.id });
+
+        if let Some(existing) = self.view().cluster()? {
+            if existing.id != cluster {
+                return reject(Reason::OtherCluster { cluster: existing.id });
             }
             return self.node_update(NodeId(1), spec, dirs);
         }
+
         let created_ms = self.wall_ms;
         let record = ClusterRecord {
             id: cluster,
@@ -49,22 +51,21 @@ impl ApplyContext<'_, '_> {
         self.event(EventKind::ClusterCreated)?;
 
         let node = self.register(spec, None)?;
-        let (id, zone, weight_milli) = (node.id, node.zone().to_owned(), node.weight_milli());
-        layouts::set_current(
-            self.txn,
-            &Layout::single(LayoutNode { id, zone, weight_milli, desired_state: DesiredState::In }),
-        )?;
+        let id = node.id;
+        let first = LayoutNode {
+            id,
+            zone: node.zone().to_owned(),
+            weight_milli: node.weight_milli(),
+            desired_state: DesiredState::In,
+        };
+        layouts::set_current(self.txn, &Layout::single(first))?;
+
         let dirs = self.update_dirs(id, dirs)?;
         Ok(Response::Node { node: id, dirs })
     }
 
     pub(crate) fn tick(&mut self, term: LeaderTerm, elapsed_ms: u64) -> ApplyResult {
-        let mut clock = self.view().clock()?.after_tick(term, elapsed_ms);
-        if injected!(WallClockTrusted)
-            && let Some(created) = self.view().cluster()?
-        {
-            clock.now.0 = clock.now.0.max(self.wall_ms.saturating_sub(created.created_ms));
-        }
+        let clock = self.view().clock()?.after_tick(term, elapsed_ms);
         self.txn.put::<Clocks>(&(), &clock);
         Ok(Response::Ticked { now_ms: clock.now.0 })
     }
@@ -84,11 +85,14 @@ impl ApplyContext<'_, '_> {
         Ok(layouts::prune_unused(self.txn)?)
     }
 
+    /// Rejects a layout that is not of the next epoch, is malformed, or lists a node that cannot
+    /// store chunks.
     fn check_layout(&self, layout: &Layout) -> Result<(), ApplyError> {
         let next = layouts::next_epoch(self.txn)?;
         if layout.epoch != next {
             return reject(Reason::EpochOutOfOrder { epoch: layout.epoch, next });
         }
+
         if layout.check().is_err() {
             return reject(Reason::InvalidLayout);
         }
@@ -96,6 +100,7 @@ impl ApplyContext<'_, '_> {
         if layout.slots().len() != slots || layout.nodes.is_empty() {
             return reject(Reason::LayoutSize { slots });
         }
+
         for (at, listed) in layout.nodes.iter().enumerate() {
             let node = self.require_registered_node(listed.id)?;
             if !node.has_role(Role::Storage) {
@@ -113,6 +118,7 @@ impl ApplyContext<'_, '_> {
         if !(min..=max).contains(&value) {
             return reject(Reason::SettingOutOfRange { name, min, max });
         }
+
         if self.view().setting(name)? != value {
             self.event(EventKind::SettingChanged { name, value })?;
         }

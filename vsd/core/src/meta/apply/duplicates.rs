@@ -14,16 +14,17 @@ use crate::meta::table::{
     rejection::{Reason, Rejection},
     response::Response,
     uploads::{OnDuplicate, UploadEnd, UploadRecord},
-    videos::{self, UploadedAgain, VideoRecord},
+    videos::{self, FIRST_REVISION, UploadedAgain, VideoRecord},
 };
 
-/// Most videos that share an asset: moving them to another one is one step.
+/// The most videos that can share an asset. It is limited because one command has to move all of
+/// them to another asset.
 const VIDEOS_PER_ASSET_MAX: u32 = 100;
 
 /// An undamaged asset with the uploaded content, and the video to answer with.
 pub(crate) struct DuplicateAsset {
     asset: AssetId,
-    /// None if the upload may know of none.
+    /// `None` if the asset has no video that this upload may be told of.
     pub(crate) video: Option<VideoId>,
 }
 
@@ -54,23 +55,21 @@ impl ApplyContext<'_, '_> {
         upload: &UploadRecord,
     ) -> Result<Option<VideoRecord>, ApplyError> {
         let mut videos = self.view().videos_of(asset, VIDEOS_PER_ASSET_MAX)?;
-        // a private upload of an operator must not hide the video of another account
-        let is_off_limits = |video: &VideoRecord| {
-            upload.access.is_confined
-                || upload.access.viewers.is_some() && video.access.owner.is_some()
-        };
-        videos.retain(|video| video.access.owner == upload.access.owner || !is_off_limits(video));
+        videos.retain(|video| may_be_answered_with(upload, video));
+
         let at = videos.iter().position(|video| video.trashed.is_none()).unwrap_or(0);
-        Ok((at < videos.len()).then(|| videos.swap_remove(at)))
+        Ok(videos.into_iter().nth(at))
     }
 
-    /// Ends an upload whose content the library already has, and deletes the asset that it was writing.
+    /// Ends an upload whose content the library already has, and deletes the asset that it was
+    /// writing.
     pub(crate) fn end_as_duplicate(
         &mut self,
         mut upload: UploadRecord,
         duplicate: DuplicateAsset,
     ) -> ApplyResult {
         let own = self.view().asset(upload.asset)?.filter(|own| own.upload == upload.id);
+
         let end = match (upload.on_duplicate, duplicate.video) {
             (OnDuplicate::Error, Some(video)) => UploadEnd::Failed {
                 code: ErrorCode::Conflict.name().to_owned(),
@@ -85,6 +84,7 @@ impl ApplyContext<'_, '_> {
                 UploadEnd::Duplicate { restored: self.restore_as_uploaded(video, &upload)? }
             }
         };
+
         upload.asset = duplicate.asset;
         let answer = ended_upload_response(&upload, &end);
         self.end_upload(upload, end)?;
@@ -94,8 +94,8 @@ impl ApplyContext<'_, '_> {
         Ok(answer)
     }
 
-    /// Lists a new live asset: under the videos of the damaged asset it replaces, or as a new video. Returns that
-    /// video.
+    /// Lists a new live asset: under the videos of the damaged asset it replaces, or as a new
+    /// video. Returns that video.
     pub(crate) fn show_or_replace(
         &mut self,
         upload: &UploadRecord,
@@ -108,10 +108,13 @@ impl ApplyContext<'_, '_> {
         else {
             return self.list_video(upload, asset.id);
         };
+
+        // The video to answer with is chosen first, while the old asset still has its videos.
         let video = self.video_of_asset(replaced.id, upload)?;
         self.move_videos(replaced.id, asset.id)?;
         self.fail_open_upload(&replaced, Reason::ReplacedByUpload)?;
         self.delete_asset(replaced)?;
+
         match video {
             Some(video) if upload.on_duplicate != OnDuplicate::New => {
                 self.restore_as_uploaded(video.id, upload)?;
@@ -121,22 +124,28 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    /// Answers an upload with a video. One from the trash gets what the upload says of it; returns whether it was there.
+    /// Applies an upload to the existing video that it is answered with. A video in the trash is
+    /// restored, and gets the upload's tags, description and title. Returns whether it was in the
+    /// trash.
     fn restore_as_uploaded(
         &mut self,
         id: VideoId,
         upload: &UploadRecord,
     ) -> Result<bool, ApplyError> {
         let was_trashed = self.restore(id)?;
+
+        // A private upload makes a video private that every account could see.
         if upload.access.viewers.is_some()
             && self.view().video(id)?.is_some_and(|video| video.access.viewers.is_none())
         {
             self.viewers_set(id, upload.access.viewers.as_ref())?;
         }
+
         if !self.view().upgrade()?.has_media_details() {
             return Ok(was_trashed);
         }
         self.txn.put::<UploadedAgain>(&(), &id);
+
         if was_trashed && let Some(mut video) = self.view().video(id)? {
             video.tags.extend(upload.tags.clone());
             if video.tags.len() > TAGS_MAX {
@@ -145,7 +154,7 @@ impl ApplyContext<'_, '_> {
             if !upload.description.is_empty() {
                 video.description.clone_from(&upload.description);
             }
-            // the name of its file is no new title
+            // A title that only repeats the file name does not replace the video's title.
             if video.file_names().all(|name| name != upload.title) {
                 video.title.clone_from(&upload.title);
             }
@@ -156,6 +165,7 @@ impl ApplyContext<'_, '_> {
         Ok(was_trashed)
     }
 
+    /// Points all videos of one asset to another.
     fn move_videos(&mut self, from: AssetId, to: AssetId) -> Result<(), ApplyError> {
         for mut video in self.view().videos_of(from, VIDEOS_PER_ASSET_MAX)? {
             video.asset = to;
@@ -166,6 +176,7 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
+    /// Creates the upload's video, which shows `asset`.
     fn list_video(&mut self, upload: &UploadRecord, asset: AssetId) -> Result<VideoId, ApplyError> {
         if self.view().video(upload.video)?.is_some() {
             return reject(Reason::VideoExists { video: upload.video });
@@ -174,12 +185,15 @@ impl ApplyContext<'_, '_> {
         if self.view().videos_of(asset, VIDEOS_PER_ASSET_MAX)?.len() >= many {
             return reject(Reason::SharedTooOften { limit: VIDEOS_PER_ASSET_MAX });
         }
+
+        // From now on the bytes count as a video of the owner, and no longer as an upload.
         let bytes = self.view().asset(asset)?.map_or(0, |asset| asset.bytes);
         self.reserve_quota(upload, bytes)?;
         self.update_usage(&upload.access, |owner| {
             owner.upload_bytes.remove(&upload.id);
             owner.video_bytes = owner.video_bytes.saturating_add(bytes);
         })?;
+
         let video = VideoRecord {
             id: upload.video,
             asset,
@@ -188,7 +202,7 @@ impl ApplyContext<'_, '_> {
             tags: upload.tags.clone(),
             file_name: upload.file_name.clone(),
             created_ms: self.wall_ms,
-            revision: 1,
+            revision: FIRST_REVISION,
             trashed: None,
             views: 0,
             viewed_ms: None,
@@ -197,12 +211,24 @@ impl ApplyContext<'_, '_> {
             access: upload.access.clone(),
         };
         videos::put(self.txn, &video)?;
+
         if self.txn.load::<UploadedAgain>(&())?.is_some() {
             self.txn.delete::<UploadedAgain>(&());
         }
         self.event(EventKind::VideoListed { video: video.id, asset })?;
         Ok(video.id)
     }
+}
+
+/// Whether an upload may be answered with this video of the same content.
+fn may_be_answered_with(upload: &UploadRecord, video: &VideoRecord) -> bool {
+    if video.access.owner == upload.access.owner {
+        return true;
+    }
+
+    // An operator's private upload must not hide the video of another account.
+    let would_hide_it = upload.access.viewers.is_some() && video.access.owner.is_some();
+    !upload.access.is_confined && !would_hide_it
 }
 
 /// The answer to the writer of an upload that has ended.

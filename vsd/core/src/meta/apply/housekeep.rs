@@ -1,7 +1,7 @@
-//! Deletion of assets, and housekeeping: expiry and cleanup in bounded steps, which the leader proposes while any is
-//! due.
+//! Deletion of assets, and housekeeping: expiry and cleanup in bounded steps, which the leader
+//! proposes while any is due.
 //!
-//! Each step depends on cluster time and the state alone, so a surplus one does no harm.
+//! Each step depends only on cluster time and the state, so an extra step does no harm.
 
 use uuid::Uuid;
 use vs_core::id::{AssetId, UploadId, VideoId};
@@ -28,28 +28,34 @@ use crate::meta::{
 };
 
 impl ApplyContext<'_, '_> {
-    /// Deletes an asset: its chunks become garbage, and housekeeping removes its manifest parts. Its upload has ended.
+    /// Deletes an asset: its chunks become garbage, and housekeeping removes its manifest parts.
+    /// Its upload has ended.
     pub(crate) fn delete_asset(&mut self, mut asset: AssetRecord) -> Result<(), ApplyError> {
         if asset.state == AssetState::Dead {
             return Ok(());
         }
+
+        // The entry may already point to an asset that replaces this one, and stays in that case.
         if let Some(content) = &asset.sha256 {
             let key = dedup_key(content, &asset.options);
             if self.txn.load::<Dedup>(&key)? == Some(asset.id) {
                 self.txn.delete::<Dedup>(&key);
             }
         }
+
         layouts::drop_epoch_ref(self.txn, asset.placement_epoch)?;
         if let Some(pending) = asset.pending.take() {
             layouts::drop_epoch_ref(self.txn, pending.epoch)?;
         }
+
         if asset.is_finished() {
             for job in
-                self.open_encode_jobs()?.into_iter().filter(|job| job.asset == Some(asset.id))
+                self.open_worker_jobs()?.into_iter().filter(|job| job.asset == Some(asset.id))
             {
                 self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
             }
         }
+
         asset.state = AssetState::Dead;
         asset.clear_misplaced();
         asset.tracks.clear();
@@ -73,12 +79,17 @@ impl ApplyContext<'_, '_> {
         }
     }
 
+    /// Ends an upload and releases its share of the quota. Its record is kept for
+    /// `upload.remember`, so that a retry gets the same answer.
     pub(crate) fn end_upload(
         &mut self,
         mut upload: UploadRecord,
         end: UploadEnd,
     ) -> Result<(), ApplyError> {
-        self.update_usage(&upload.access, |owner| _ = owner.upload_bytes.remove(&upload.id))?;
+        self.update_usage(&upload.access, |owner| {
+            owner.upload_bytes.remove(&upload.id);
+        })?;
+
         upload.phase = UploadPhase::Ended(end.clone());
         upload.last_active = self.now;
         aging::insert(self.txn, ExpiryKind::EndedUpload, self.now, upload.id.0);
@@ -87,10 +98,11 @@ impl ApplyContext<'_, '_> {
     }
 }
 
-/// Most records of one step, whatever limit the command has.
+/// The most records that one step handles, whatever limit the command has.
 const STEP_RECORDS_MAX: u32 = 1_000;
 
-/// Whether proposing [`Command::Housekeep`](crate::meta::command::Command::Housekeep) now would do anything.
+/// Whether proposing [`Command::Housekeep`](crate::meta::command::Command::Housekeep) now would do
+/// anything.
 ///
 /// # Errors
 /// When the tables cannot be read.
@@ -112,6 +124,7 @@ pub fn has_pending_expiry(tables: &dyn KvStore) -> Result<bool, TableError> {
     aging::has_entries(tables)
 }
 
+/// The first asset that waits for cleanup, starting at `from`.
 fn first_cleanup(
     tables: &dyn KvStore,
     from: AssetId,
@@ -126,14 +139,18 @@ impl ApplyContext<'_, '_> {
         while records < limit && self.expire_one()? {
             records += 1;
         }
-        // a scan from the start of the table would pass all deleted rows again
+
+        // Each scan continues at the last asset. One from the start of the table would pass all
+        // deleted rows again.
         let mut from = AssetId::default();
         while records < limit
             && let Some((asset, cursor)) = first_cleanup(self.txn, from)?
         {
             self.cleanup_one(asset, &cursor)?;
-            (from, records) = (asset, records + 1);
+            from = asset;
+            records += 1;
         }
+
         Ok(Response::Housekept { records, more: is_housekeeping_due(self.txn)? })
     }
 
@@ -167,7 +184,8 @@ impl ApplyContext<'_, '_> {
         let Some(upload) = self.view().upload(id)? else { return Ok(()) };
         match upload.phase {
             UploadPhase::Ended(_) => {}
-            // it cannot expire, but its entry keeps cluster time running, which its lease needs
+            // A stored upload cannot expire, but its entry keeps cluster time running, which its
+            // lease needs.
             UploadPhase::Stored { .. } => {
                 self.reschedule_expiry(ExpiryKind::Upload, self.now, id.0)
             }
@@ -214,12 +232,15 @@ impl ApplyContext<'_, '_> {
         aging::insert(self.txn, kind, since, what);
     }
 
-    /// Checks the next part of an asset, and ends its cleanup after the last one.
+    /// Does one step of an asset's cleanup: it checks one part, deletes one row, or ends the
+    /// cleanup.
     fn cleanup_one(&mut self, id: AssetId, cursor: &CleanupCursor) -> Result<(), ApplyError> {
         let asset = self.view().asset(id)?;
-        let whole = key::<Parts>(&id);
+
+        // First the parts, one at a time. A zero byte after the cursor gives the next possible key.
+        let first_key = key::<Parts>(&id);
         let from =
-            if cursor.0.is_empty() { whole.clone() } else { [cursor.0.as_slice(), &[0]].concat() };
+            if cursor.0.is_empty() { first_key } else { [cursor.0.as_slice(), &[0]].concat() };
         let to = key::<Parts>(&id.next());
         if let Some((part, _)) = range::<Parts>(self.txn, &from, &to, 1)?.into_iter().next() {
             if !asset.as_ref().is_some_and(|asset| is_part_referenced(asset, &part)) {
@@ -228,10 +249,14 @@ impl ApplyContext<'_, '_> {
             self.txn.put::<Cleanup>(&id, &CleanupCursor(key::<Parts>(&part)));
             return Ok(());
         }
+
+        // Then the rows of misplaced replicas, once the asset no longer counts any.
         let is_misplaced = asset.as_ref().is_some_and(AssetRecord::has_misplaced_replicas);
         if !is_misplaced && self.delete_first_row::<MisplacedRows>(id)? {
             return Ok(());
         }
+
+        // Then the index pages: those of removed tracks, and all of a dead asset.
         if let Some(asset) = &asset
             && self.delete_unused_index_page(asset)?
         {
@@ -241,6 +266,8 @@ impl ApplyContext<'_, '_> {
         if is_dead && self.delete_first_row::<IndexPages>(id)? {
             return Ok(());
         }
+
+        // Nothing is left to clean up. The record of a dead asset goes last.
         self.txn.delete::<Cleanup>(&id);
         if is_dead {
             self.txn.delete::<Assets>(&id);
@@ -248,7 +275,8 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    /// Returns whether there was a page of a track that was removed, or never committed.
+    /// Deletes one index page of a track that was removed or never committed. Returns whether there
+    /// was one.
     fn delete_unused_index_page(&mut self, asset: &AssetRecord) -> Result<bool, ApplyError> {
         if !asset.is_finished()
             || asset.pending.is_some()
@@ -256,6 +284,7 @@ impl ApplyContext<'_, '_> {
         {
             return Ok(false);
         }
+
         let mut after = None;
         while let Some((id @ (_, hash, _), _)) =
             page::<IndexPages>(self.txn, &key::<IndexPages>(&asset.id), after.as_ref(), 1)?.pop()
@@ -264,12 +293,13 @@ impl ApplyContext<'_, '_> {
                 self.txn.delete::<IndexPages>(&id);
                 return Ok(true);
             }
+            // Skip the other pages of this track.
             after = Some((asset.id, hash, u32::MAX));
         }
         Ok(false)
     }
 
-    /// Returns whether the table had a row of the asset.
+    /// Deletes the asset's first row in the table. Returns whether there was one.
     fn delete_first_row<T: TableDef>(&mut self, id: AssetId) -> Result<bool, ApplyError> {
         let first = page::<T>(self.txn, &key::<T>(&id), None, 1)?.pop();
         if let Some((row, _)) = &first {
@@ -280,10 +310,12 @@ impl ApplyContext<'_, '_> {
 }
 
 /// Whether a part belongs to a track of the asset, or to its pending version.
-fn is_part_referenced(asset: &AssetRecord, (_, version, ballot, name, no): &PartId) -> bool {
+fn is_part_referenced(asset: &AssetRecord, part: &PartId) -> bool {
+    let (_, version, ballot, name, no) = part;
     if *version != asset.version {
         return asset.pending.is_some_and(|pending| pending.version == *version);
     }
+
     let holds = |parts: usize| usize::try_from(*no).is_ok_and(|no| no < parts);
     let mut tracks = asset.tracks.iter();
     tracks.any(|track| track.ballot == *ballot && track.name == *name && holds(track.parts.len()))

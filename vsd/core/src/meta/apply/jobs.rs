@@ -27,18 +27,22 @@ use crate::meta::{
 pub const MIGRATION_HOLD_MS: u64 = 24 * 3_600_000;
 
 impl ApplyContext<'_, '_> {
+    /// Opens a job for the leader, or records the progress that it reports.
     pub(crate) fn job_put(&mut self, update: &JobRecord, term: LeaderTerm) -> ApplyResult {
         self.check_term(term)?;
         check_text(Subject::JobDescription, &update.description, JOB_TEXT_CHARS_MAX)?;
         for (_, line) in &update.log {
             check_text(Subject::JobLogLine, &line.to_string(), JOB_TEXT_CHARS_MAX)?;
         }
+
         if update.id == JobId(0) && update.is_node_job() {
             return reject(Reason::JobOfNode);
         }
         if update.id == JobId(0) {
             return self.open_job(update.clone()).map(|job| job_response(&job));
         }
+
+        // The leader can end a job or start a waiting one. It can neither pause nor resume it.
         let known = self.require_job(update.id)?;
         let state = match update.state {
             state if known.state.is_over() && known.state == state => {
@@ -51,6 +55,8 @@ impl ApplyContext<'_, '_> {
             }
             _ => known.state,
         };
+
+        // Progress and description come from the update, and what defines the job stays as it is.
         let JobRecord { id, kind, began_ms, node, asset, depends_on, renditions, .. } = known;
         let log = known.log.into_iter().chain(update.log.clone()).collect();
         let job = JobRecord {
@@ -79,27 +85,34 @@ impl ApplyContext<'_, '_> {
                 self.stop_encoding(&job)?;
                 (JobState::Paused, JobNote::Paused)
             }
-            // it runs once a worker takes it
-            JobAction::Resume if job.kind == JobKind::Encode && job.state != JobState::Running => {
+            // Such a job runs only once a worker takes it.
+            JobAction::Resume if job.kind.is_for_workers() && job.state != JobState::Running => {
                 (JobState::Waiting, JobNote::Resumed)
             }
             JobAction::Resume => (self.state_when_resumed(&job)?, JobNote::Resumed),
         };
+
         if job.state == state { Ok(job_response(&job)) } else { self.change_job(job, state, note) }
     }
 
+    /// Cancels an open job, and changes the state that would otherwise start it again.
     fn job_cancel(&mut self, job: JobRecord) -> ApplyResult {
         let id = job.id;
         match (job.kind, job.node) {
             (JobKind::Repair, _) => return reject(Reason::JobIsRepair { job: id }),
+            (JobKind::Shrink, _) => return reject(Reason::JobIsShrink { job: id }),
             (JobKind::Move, _) => {
                 let current = self.view().current_epoch()?.unwrap_or_default();
+                // This also cancels the job.
                 self.moves_stop(current)?;
             }
             (JobKind::Migrate, _) => {
                 if let Some(asset) = self.live_asset(job.asset)? {
                     let no_migration_until = self.now.plus_ms(MIGRATION_HOLD_MS);
                     let asset = AssetRecord { no_migration_until, ..asset };
+
+                    // A pending version with a lease adds a track. It is not the migration's, so it
+                    // stays.
                     if asset.track_lease().is_some() {
                         self.txn.put::<Assets>(&asset.id, &asset);
                     } else {
@@ -109,21 +122,26 @@ impl ApplyContext<'_, '_> {
                 self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
             }
             (JobKind::Drain | JobKind::Remove, Some(node)) => {
+                // This also cancels the node's jobs.
                 self.node_set_desired_state(node, DesiredState::In)?;
             }
-            (JobKind::Drain | JobKind::Remove, None) | (JobKind::Encode, _) => {
+            (JobKind::Drain | JobKind::Remove, None)
+            | (JobKind::Encode | JobKind::Reprocess | JobKind::Probe, _) => {
                 self.stop_encoding(&job)?;
                 self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
             }
         }
+
         Ok(job_response(&self.require_job(id)?))
     }
 
+    /// Opens a failed or cancelled job again under a new id, unless an equal job is open.
     fn job_retry(&mut self, job: &JobRecord) -> ApplyResult {
         let id = job.id;
         if !matches!(job.state, JobState::Failed | JobState::Cancelled) {
             return reject(Reason::JobNotRetryable { job: id });
         }
+
         let state = match (job.kind, job.node) {
             (JobKind::Drain, Some(node)) => {
                 return self.node_set_desired_state(node, DesiredState::Draining);
@@ -144,16 +162,24 @@ impl ApplyContext<'_, '_> {
             (JobKind::Encode, _) => {
                 return self.encode_request(job.asset.unwrap_or_default(), &job.renditions, false);
             }
+            (JobKind::Reprocess | JobKind::Probe, _) => {
+                let is_automatic = job.kind == JobKind::Probe;
+                return self.open_reprocess(job.asset.unwrap_or_default(), is_automatic);
+            }
             (JobKind::Move, _) => {
                 self.moves_start()?;
                 JobState::Running
             }
-            (JobKind::Repair | JobKind::Drain | JobKind::Remove, _) => JobState::Running,
+            (JobKind::Repair | JobKind::Drain | JobKind::Remove | JobKind::Shrink, _) => {
+                JobState::Running
+            }
         };
-        let is_same = |other: &JobRecord| (other.kind, other.asset) == (job.kind, job.asset);
+
+        let is_same = |other: &JobRecord| other.kind == job.kind && other.asset == job.asset;
         if let Some(open) = self.open_jobs()?.into_iter().find(is_same) {
             return Ok(job_response(&open));
         }
+
         let log = vec![(self.wall_ms, JobNote::RetryOf { job: id })];
         let again = JobRecord {
             asset: job.asset,
@@ -163,27 +189,29 @@ impl ApplyContext<'_, '_> {
         self.open_job(again).map(|job| job_response(&job))
     }
 
+    /// The asset with this id, if there is an id and the asset is live.
     pub(crate) fn live_asset(
         &self,
         id: Option<AssetId>,
     ) -> Result<Option<AssetRecord>, ApplyError> {
-        let asset = id.map_or(Ok(None), |id| self.view().asset(id))?;
-        Ok(asset.filter(|asset| asset.state == AssetState::Live))
+        let Some(id) = id else { return Ok(None) };
+        Ok(self.view().asset(id)?.filter(|asset| asset.state == AssetState::Live))
     }
 
     /// The state of an open job that is not paused.
     fn state_when_resumed(&self, job: &JobRecord) -> Result<JobState, ApplyError> {
-        let after = job.depends_on.map_or(Ok(None), |after| self.view().job(after))?;
-        Ok(if after.is_some_and(|after| !after.state.is_over()) {
-            JobState::Waiting
-        } else {
-            JobState::Running
-        })
+        let Some(dependency) = job.depends_on else { return Ok(JobState::Running) };
+        let must_wait = self.view().job(dependency)?.is_some_and(|other| !other.state.is_over());
+        Ok(if must_wait { JobState::Waiting } else { JobState::Running })
     }
 
-    /// Checks the final state that an executor reports. Jobs of a node end only when it is empty or removed.
+    /// Checks the final state that an executor reports. Jobs of a node end only when it is empty or
+    /// removed.
     fn check_end_state(&self, job: &JobRecord, state: JobState) -> Result<JobState, ApplyError> {
-        let placing = job.node.map_or(Ok(None), |node| self.view().first_epoch_placing_on(node))?;
+        let placing = match job.node {
+            Some(node) => self.view().first_epoch_placing_on(node)?,
+            None => None,
+        };
         match (job.kind, placing) {
             (JobKind::Drain, Some(epoch)) if state == JobState::Done => {
                 reject(Reason::JobNodeInUse { job: job.id, epoch })
@@ -223,11 +251,13 @@ impl ApplyContext<'_, '_> {
         self.put_job(JobRecord { state, ..job }).map(|job| job_response(&job))
     }
 
+    /// Stores a job with the current time, and records an event if its state has changed.
     pub(crate) fn put_job(&mut self, job: JobRecord) -> Result<JobRecord, ApplyError> {
         let is_over = job.state.is_over();
         let ended_ms = is_over.then_some(self.wall_ms);
         let job =
             JobRecord { updated_ms: self.wall_ms, ended_ms, log: newest_lines(job.log), ..job };
+
         if self.view().job(job.id)?.is_none_or(|known| known.state != job.state) {
             self.event(EventKind::JobChanged { job: job.id, state: job.state })?;
         }
@@ -243,8 +273,12 @@ impl ApplyContext<'_, '_> {
         let mut over: Vec<_> =
             self.all_jobs()?.into_iter().filter(|job| job.state.is_over()).collect();
         if self.view().upgrade()?.has_track_changes() {
-            // somebody may be waiting for a long job that has ended after many short ones
-            over.sort_by_key(|job| (job.id == just_ended, job.ended_ms));
+            // The jobs that ended last are kept, not those with the highest ids. Somebody may be
+            // waiting for a long job that has ended after many short ones.
+            // Probes that went well go first, because a library has one for each video.
+            let is_routine =
+                |job: &JobRecord| (job.kind, job.state) == (JobKind::Probe, JobState::Done);
+            over.sort_by_key(|job| (job.id == just_ended, !is_routine(job), job.ended_ms));
         }
         for job in over.iter().rev().skip(JOBS_ENDED_MAX) {
             self.txn.delete::<Jobs>(&job.id);
@@ -268,7 +302,8 @@ impl ApplyContext<'_, '_> {
     }
 }
 
-/// Each line once, oldest first. Both operators and the executor add lines, so the lists of both are merged.
+/// The newest lines of a log, each once and oldest first. Both operators and the executor add
+/// lines, so their lists have to be merged.
 fn newest_lines(mut log: Vec<(u64, JobNote)>) -> Vec<(u64, JobNote)> {
     log.sort();
     log.dedup();

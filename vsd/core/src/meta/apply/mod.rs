@@ -1,13 +1,19 @@
-//! The rules: applies one entry of the log, atomically.
+//! Applies one entry of the log to the state, atomically.
 //!
-//! Each command is a method of [`ApplyContext`] that checks it, changes the transaction and returns the answer. If it
-//! is rejected, its changes are dropped.
+//! Each command is a method of [`ApplyContext`] that checks it, changes the transaction and returns
+//! the answer. If it is rejected, its changes are dropped. A method may therefore change the state
+//! first and check the result afterwards.
+//!
+//! Every replica must get the same bytes from the same log (CON-2), also while nodes run different
+//! releases. So the order of checks and of events is part of the format: it decides which rejection
+//! is stored, and which number an event gets.
 
 mod access;
 mod accounts;
 pub(crate) mod clients;
 pub(crate) mod cluster;
 pub(crate) mod context;
+mod derived;
 pub(crate) mod duplicates;
 pub(crate) mod housekeep;
 pub(crate) mod jobs;
@@ -19,9 +25,12 @@ pub(crate) mod parts;
 pub(crate) mod placed;
 pub(crate) mod publish;
 pub(crate) mod rejoin;
+mod reprocess;
+mod restore;
 mod tokens;
 pub(crate) mod tracks;
 pub(crate) mod upgrade;
+mod upload_changes;
 pub(crate) mod uploads;
 pub(crate) mod versions;
 pub(crate) mod videos;
@@ -42,18 +51,21 @@ pub use housekeep::{has_pending_expiry, is_housekeeping_due};
 pub use jobs::MIGRATION_HOLD_MS;
 pub use upgrade::{blocked_by_old_node, held_upgrade_step, next_upgrade_step};
 
-/// Applies one entry.
+/// Applies one entry. If it is a retry in a client session, returns the earlier answer (CON-3).
 ///
 /// # Errors
 /// When the tables cannot be read; the transaction is then not to be used.
 pub fn apply(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Response, TableError> {
     let Some((client, seq)) = entry.client else { return apply_once(txn, index, entry) };
+
     if seq == ClientRecord::CLOSED {
         return Ok(Response::Rejected(Reason::InvalidSequence { seq }.into()));
     }
     let Some(session) = txn.load::<Clients>(&client)?.filter(|session| !session.is_closed()) else {
         return Ok(Response::SessionExpired);
     };
+
+    // Only the answer to the last command is kept, so an older command can only be refused.
     if seq == session.seq
         && let Some(response) = session.response
     {
@@ -62,12 +74,14 @@ pub fn apply(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Resp
     if seq <= session.seq {
         return Ok(Response::Rejected(Reason::OldSequence { seq, last: session.seq }.into()));
     }
+
+    // A rejection is recorded too, so that a retry gets it again even if the state has changed.
     let response = apply_once(txn, index, entry)?;
     clients::record_response(txn, client, seq, &response)?;
     Ok(response)
 }
 
-/// Whether this state accepts a command.
+/// Whether this state accepts a command. Nothing is changed.
 pub(crate) fn would_accept(view: &View<'_>, command: Command) -> bool {
     let answer = apply_once(
         &mut Txn::new(view.tables),
@@ -80,11 +94,13 @@ pub(crate) fn would_accept(view: &View<'_>, command: Command) -> bool {
 /// Applies the command of an entry that is no retry.
 fn apply_once(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Response, TableError> {
     let now = View::new(txn).cluster_time()?;
-    let mut over = Txn::new(txn);
-    let mut step = ApplyContext { txn: &mut over, index, wall_ms: entry.wall_ms, now };
+
+    // The command runs in a transaction of its own, so that a rejection leaves nothing behind.
+    let mut command_txn = Txn::new(txn);
+    let mut step = ApplyContext { txn: &mut command_txn, index, wall_ms: entry.wall_ms, now };
     match step.apply_command(&entry.command) {
         Ok(response) => {
-            let writes = over.into_writes();
+            let writes = command_txn.into_writes();
             txn.merge_writes(writes);
             Ok(response)
         }
@@ -94,112 +110,130 @@ fn apply_once(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Res
 }
 
 impl ApplyContext<'_, '_> {
+    /// Applies a command. Until the cluster exists, only the bootstrap is accepted.
     fn apply_command(&mut self, command: &Command) -> ApplyResult {
         if self.view().cluster()?.is_none() && !matches!(command, Command::Bootstrap { .. }) {
             return reject(Reason::NotBootstrapped);
         }
+        self.dispatch(command)
+    }
+
+    /// Passes a command to the method that applies it.
+    fn dispatch(&mut self, command: &Command) -> ApplyResult {
+        use Command::*;
+
         match command {
-            Command::Bootstrap { cluster, node, dirs } => self.bootstrap(*cluster, node, dirs),
-            Command::NodeUpdate { node, spec, dirs } => self.node_update(*node, spec, dirs),
-            Command::Tick { term, elapsed_ms } => self.tick(*term, *elapsed_ms),
-            Command::NodeJoin { key, spec } => self.node_join(*key, spec),
-            Command::NodeSet { node, zone, weight_milli } => {
+            Bootstrap { cluster, node, dirs } => self.bootstrap(*cluster, node, dirs),
+            NodeUpdate { node, spec, dirs } => self.node_update(*node, spec, dirs),
+            Tick { term, elapsed_ms } => self.tick(*term, *elapsed_ms),
+            NodeJoin { key, spec } => self.node_join(*key, spec),
+            NodeSet { node, zone, weight_milli } => {
                 self.node_set(*node, zone.as_deref(), *weight_milli)
             }
-            Command::NodeSetDesiredState { node, desired_state } => {
+            NodeSetDesiredState { node, desired_state } => {
                 self.node_set_desired_state(*node, *desired_state)
             }
-            Command::NodeRemove { node, layout, lost, job } => {
+            NodeRemove { node, layout, lost, job } => {
                 self.node_remove(*node, layout.as_ref(), *lost, *job)
             }
-            Command::LayoutSet { layout } => self.layout_set(layout),
-            Command::NodeReadmit { node, addr, key } => self.node_readmit(*node, addr, *key),
-            Command::NodeRejoin { key, spec, previous } => self.node_rejoin(*key, spec, *previous),
-            Command::Upgrade { version } => self.upgrade(*version),
-            Command::Batch { entries } => {
-                let responses = entries.iter().map(|entry| apply(self.txn, self.index, entry));
-                Ok(Response::Batch(responses.collect::<Result<_, _>>()?))
-            }
-            Command::Mark => Ok(Response::Marked { index: self.index }),
-            Command::ClientOpen { client } => self.client_open(*client),
-            Command::ClientClose { client } => self.client_close(*client),
-            Command::UploadBegin(begin) => self.upload_begin(begin),
-            Command::UploadReceived { upload, ballot, sha256, bytes } => {
+            LayoutSet { layout } => self.layout_set(layout),
+            NodeReadmit { node, addr, key } => self.node_readmit(*node, addr, *key),
+            NodeRejoin { key, spec, previous } => self.node_rejoin(*key, spec, *previous),
+            Upgrade { version } => self.upgrade(*version),
+            Batch { entries } => self.batch(entries),
+            Mark => Ok(Response::Marked { index: self.index }),
+            ClientOpen { client } => self.client_open(*client),
+            ClientClose { client } => self.client_close(*client),
+
+            UploadBegin(begin) => self.upload_begin(begin),
+            UploadAmend(amendment) => self.upload_amend(amendment),
+            UploadRepin { upload } => self.upload_repin(*upload),
+            UploadReceived { upload, ballot, sha256, bytes } => {
                 self.upload_received(*upload, *ballot, *sha256, *bytes)
             }
-            Command::UploadTakeOver { upload, node } => self.upload_take_over(*upload, *node),
-            Command::LeaseRenew { upload, ballot } => self.lease_renew(*upload, *ballot),
-            Command::PartPut { asset, version, ballot, part } => {
+            UploadTakeOver { upload, node } => self.upload_take_over(*upload, *node),
+            LeaseRenew { upload, ballot } => self.lease_renew(*upload, *ballot),
+            PartPut { asset, version, ballot, part } => {
                 self.part_put(*asset, *version, *ballot, part)
             }
-            Command::OriginalStored { upload, ballot, source, track, sidecars } => {
+            OriginalStored { upload, ballot, source, track, sidecars } => {
                 self.original_stored(*upload, *ballot, source, track, sidecars)
             }
-            Command::IndexPut { asset, pages } => self.index_put(*asset, pages),
-            Command::Commit { upload, ballot, tracks, source, failure } => {
+            IndexPut { asset, pages } => self.index_put(*asset, pages),
+            Commit { upload, ballot, tracks, source, failure } => {
                 self.commit(*upload, *ballot, tracks, source.as_ref(), failure.as_deref())
             }
-            Command::UploadFail { upload, ballot, code, reason } => {
+            CommitDerived { upload, ballot, source, original, tracks } => {
+                self.commit_derived(*upload, *ballot, source, original, tracks)
+            }
+            OriginalNotDerivable { asset } => self.original_not_derivable(*asset),
+            UploadFail { upload, ballot, code, reason } => {
                 self.upload_fail(*upload, *ballot, code, reason)
             }
-            Command::UploadAbort { upload } => self.upload_abort(*upload),
-            Command::VideoEdit {
-                video,
-                expected_revision: expected,
-                title,
-                description,
-                tags_set,
-                tags_unset,
-            } => {
+            UploadAbort { upload } => self.upload_abort(*upload),
+
+            VideoEdit { video, expected_revision, title, description, tags_set, tags_unset } => {
                 let edit = videos::VideoChanges { title, description, tags_set, tags_unset };
-                self.video_edit(*video, *expected, &edit)
+                self.video_edit(*video, *expected_revision, &edit)
             }
-            Command::VideoTrash { video } => self.video_trash(*video),
-            Command::VideoRestore { video } => self.video_restore(*video),
-            Command::VideoPurge { video } => self.video_purge(*video),
-            Command::AssetPlaced { asset, version, epoch, term } => {
+            VideoTrash { video } => self.video_trash(*video),
+            VideoRestore { video } => self.video_restore(*video),
+            VideoPurge { video } => self.video_purge(*video),
+
+            AssetPlaced { asset, version, epoch, term } => {
                 self.asset_placed(*asset, *version, *epoch, *term)
             }
-            Command::AssetDamaged { asset, version, damaged, term } => {
+            AssetDamaged { asset, version, damaged, term } => {
                 self.asset_damaged(*asset, *version, *damaged, *term)
             }
-            Command::VersionBegin { asset, scheme, epoch, term } => {
+            VersionBegin { asset, scheme, epoch, term } => {
                 self.version_begin(*asset, *scheme, *epoch, *term)
             }
-            Command::VersionCommit { asset, version, tracks, term } => {
+            VersionCommit { asset, version, tracks, term } => {
                 self.version_commit(*asset, *version, tracks, *term)
             }
-            Command::VersionAbort { asset, version, term } => {
-                self.version_abort(*asset, *version, *term)
-            }
-            Command::EncodeRequest { asset, renditions, is_automatic } => {
+            VersionAbort { asset, version, term } => self.version_abort(*asset, *version, *term),
+
+            EncodeRequest { asset, renditions, is_automatic } => {
                 self.encode_request(*asset, renditions, *is_automatic)
             }
-            Command::TrackBegin { asset, node, job } => self.track_begin(*asset, *node, *job),
-            Command::TrackRenew { asset, version, bytes_done, bytes_total } => {
+            TrackBegin { asset, node, job } => self.track_begin(*asset, *node, *job),
+            TrackRenew { asset, version, bytes_done, bytes_total } => {
                 self.track_renew(*asset, *version, *bytes_done, *bytes_total)
             }
-            Command::TrackCommit { asset, version, track } => {
-                self.track_commit(*asset, *version, track)
-            }
-            Command::TrackAbort { asset, version, failure } => {
+            TrackCommit { asset, version, track } => self.track_commit(*asset, *version, track),
+            TrackAbort { asset, version, failure } => {
                 self.track_abort(*asset, *version, failure.as_deref())
             }
-            Command::TrackRemove { asset, track } => self.track_remove(*asset, track),
-            Command::RedundancySet { video, redundancy } => {
-                self.redundancy_set(*video, *redundancy)
-            }
-            Command::ViewsAdd { counts } => self.views_add(counts),
-            Command::JobPut { job, term } => self.job_put(job, *term),
-            Command::JobControl { job, action } => self.job_control(*job, *action),
-            Command::MovesStop { epoch } => self.moves_stop(*epoch),
-            Command::MovesStart => self.moves_start(),
-            Command::SettingSet { name, value } => self.setting_set(*name, *value),
-            Command::SettingReset { name } => self.setting_reset(*name),
-            Command::Access(command) => self.access(command),
-            Command::NodeHide { node } => self.node_hide(*node),
-            Command::BackupDone => self.backup_done(),
-            Command::Housekeep { limit } => self.housekeep(*limit),
+            TrackRemove { asset, track } => self.track_remove(*asset, track),
+            TrackDescribe { asset, track, details } => self.track_describe(*asset, track, details),
+            ReprocessRequest { asset, is_automatic } => self.open_reprocess(*asset, *is_automatic),
+            TracksReplace(replacement) => self.tracks_replace(replacement),
+
+            RedundancySet { video, redundancy } => self.redundancy_set(*video, *redundancy),
+            ViewsAdd { counts } => self.views_add(counts),
+
+            JobPut { job, term } => self.job_put(job, *term),
+            JobControl { job, action } => self.job_control(*job, *action),
+            MovesStop { epoch } => self.moves_stop(*epoch),
+            MovesStart => self.moves_start(),
+            SettingSet { name, value } => self.setting_set(*name, *value),
+            SettingReset { name } => self.setting_reset(*name),
+            Access(command) => self.access(command),
+            Restore(command) => self.restore_from_backup(command),
+            NodeHide { node } => self.node_hide(*node),
+            BackupDone => self.backup_done(),
+            SnapshotSaved { shrunk_ms } => self.snapshot_saved(*shrunk_ms),
+            Housekeep { limit } => self.housekeep(*limit),
         }
+    }
+
+    /// Applies the entries in order. Each is accepted or rejected on its own.
+    fn batch(&mut self, entries: &[CommandEntry]) -> ApplyResult {
+        let mut responses = Vec::with_capacity(entries.len());
+        for entry in entries {
+            responses.push(apply(self.txn, self.index, entry)?);
+        }
+        Ok(Response::Batch(responses))
     }
 }

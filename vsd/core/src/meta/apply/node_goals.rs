@@ -1,5 +1,5 @@
-//! Desired state of nodes (in, draining, out) and of rebalancing. A change opens or ends the node's jobs in the same
-//! step.
+//! Desired state of nodes (in, draining, out) and of rebalancing. A change opens or ends the node's
+//! jobs in the same step.
 
 use vs_core::{
     id::{Epoch, NodeId},
@@ -33,23 +33,28 @@ impl ApplyContext<'_, '_> {
             self.check_not_last_metadata_node(&node)?;
         }
         self.put_node(&NodeRecord { desired_state, ..node })?;
+
         let open = self.open_jobs_of(id)?;
-        let of = |kind| open.iter().find(|job| job.kind == kind);
-        if let Some(remove) = of(JobKind::Remove).filter(|_| desired_state != DesiredState::Out) {
+        let drain = open.iter().find(|job| job.kind == JobKind::Drain);
+        let remove = open.iter().find(|job| job.kind == JobKind::Remove);
+        if let Some(remove) = remove
+            && desired_state != DesiredState::Out
+        {
             self.change_job(remove.clone(), JobState::Cancelled, JobNote::Cancelled)?;
         }
-        match (desired_state, of(JobKind::Drain)) {
+
+        match (desired_state, drain) {
             (DesiredState::In, Some(drain)) => {
-                self.change_job(drain.clone(), JobState::Cancelled, JobNote::Cancelled).map(drop)?
+                self.change_job(drain.clone(), JobState::Cancelled, JobNote::Cancelled)?;
             }
             (DesiredState::In, None) => {}
             (DesiredState::Draining, Some(drain)) => return Ok(job_response(drain)),
             (DesiredState::Draining, None) if was == DesiredState::In => {
                 return self.open_drain(id).map(|job| job_response(&job));
             }
-            // it has been drained
+            // The node was not `In` and has no open drain job, so it has been drained already.
             (DesiredState::Draining, None) => {}
-            (DesiredState::Out, drain) => return self.open_remove(id, drain, of(JobKind::Remove)),
+            (DesiredState::Out, drain) => return self.open_remove(id, drain, remove),
         }
         Ok(Response::Done)
     }
@@ -61,6 +66,7 @@ impl ApplyContext<'_, '_> {
         })
     }
 
+    /// Opens a job that removes the node once it is drained, and a drain job if there is none.
     fn open_remove(
         &mut self,
         node: NodeId,
@@ -70,6 +76,7 @@ impl ApplyContext<'_, '_> {
         if let Some(remove) = remove {
             return Ok(job_response(remove));
         }
+
         let after = match drain {
             Some(drain) => drain.id,
             None => self.open_drain(node)?.id,
@@ -99,8 +106,8 @@ impl ApplyContext<'_, '_> {
         })
     }
 
-    /// Refuses a change after which no node would be left that counts. `reason` gets this node, and another one that
-    /// has the role but does not count, if there is one.
+    /// Refuses to take away the last node for which `counts` holds. `reason` gets this node, and
+    /// another one that has the role but does not count, if there is one.
     fn check_other_node_remains(
         &self,
         node: &NodeRecord,
@@ -113,11 +120,13 @@ impl ApplyContext<'_, '_> {
         if !counts(node) || others.iter().any(counts) {
             return Ok(());
         }
+
         let other = others.iter().find(|other| other.has_role(role)).map(|other| other.id);
         reject(reason(node.id, other))
     }
 
-    /// Ends the jobs of a node that was just removed. A drain is cancelled when the node's chunks were given up.
+    /// Ends the jobs of a node that was just removed. A drain is cancelled when the node's chunks
+    /// were given up.
     pub(crate) fn end_jobs_of_removed(
         &mut self,
         node: NodeId,
@@ -138,14 +147,14 @@ impl ApplyContext<'_, '_> {
         if epoch > current {
             return reject(Reason::EpochInFuture { epoch, current });
         }
+
         let Some(cluster) = self.view().cluster()? else { return Ok(Response::Done) };
         let moves_stopped_until = cluster.moves_stopped_until.max(epoch);
         self.txn.put::<Cluster>(&(), &ClusterRecord { moves_stopped_until, ..cluster });
-        for job in self
-            .open_jobs()?
-            .into_iter()
-            .filter(|job| job.kind == JobKind::Move && epoch == current)
-        {
+
+        // The move job works towards the current epoch, so stopping an older one leaves it alone.
+        let open = self.open_jobs()?;
+        for job in open.into_iter().filter(|job| job.kind == JobKind::Move && epoch == current) {
             self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
         }
         Ok(Response::Done)

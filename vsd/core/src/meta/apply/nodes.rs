@@ -3,7 +3,6 @@
 use uuid::Uuid;
 use vs_core::{
     id::{DirId, Epoch, JobId, NodeId},
-    injected,
     layout::Layout,
     limit::WEIGHT_MILLI_MAX,
 };
@@ -42,6 +41,7 @@ impl ApplyContext<'_, '_> {
                 self.event(EventKind::DirMissing { dir: absent.id, node })?;
             }
         }
+
         let mut ids = Vec::with_capacity(specs.len());
         for spec in specs {
             ids.push(self.update_dir(node, spec, known.iter().find(|dir| dir.key == spec.key))?);
@@ -49,6 +49,7 @@ impl ApplyContext<'_, '_> {
         Ok(ids)
     }
 
+    /// Stores what a node reports about one directory. `known` is its record so far.
     fn update_dir(
         &mut self,
         node: NodeId,
@@ -63,7 +64,8 @@ impl ApplyContext<'_, '_> {
                 id
             }
         };
-        // a failed sync is remembered although the directory looks well after a restart
+
+        // A failed sync is remembered even if the directory looks healthy after a restart (DSK-1).
         let remembered = known.and_then(DirRecord::uncleared_fault).filter(|_| !spec.fault_cleared);
         let fault = remembered.or(spec.fault.as_deref()).map(str::to_owned);
         let state = fault.clone().map_or(DirState::Ok, |reason| DirState::ReadOnly { reason });
@@ -71,6 +73,7 @@ impl ApplyContext<'_, '_> {
         if known == Some(&record) {
             return Ok(id);
         }
+
         if let Some(known) = known
             && known.uncleared_fault().is_some()
             && record.state == DirState::Ok
@@ -87,6 +90,7 @@ impl ApplyContext<'_, '_> {
     }
 }
 
+/// Rejects too many directories, too long texts, and a directory that is named twice.
 pub(crate) fn check_dirs(dirs: &[DirSpec]) -> Result<(), ApplyError> {
     check_count(Subject::Dirs, dirs.len(), DIRS_MAX)?;
     for (i, dir) in dirs.iter().enumerate() {
@@ -113,20 +117,15 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Node { node: node.id, dirs: vec![] })
     }
 
+    /// Adds a node under a new id.
     pub(crate) fn register(
         &mut self,
         spec: &NodeSpec,
         key: Option<Uuid>,
     ) -> Result<NodeRecord, ApplyError> {
         self.check_build(spec)?;
-        let reused = match injected!(NodeIdReused) {
-            true => nodes::all(self.txn)?.into_iter().find(|node| node.removed),
-            false => None,
-        };
-        let id = match reused {
-            Some(removed) => removed.id,
-            None => NodeId(counters::allocate(self.txn, Counter::Node)?),
-        };
+        let id = NodeId(counters::allocate(self.txn, Counter::Node)?);
+
         let incarnation = self.incarnation()?;
         let node =
             NodeRecord { incarnation, ..NodeRecord::new(id, spec.clone(), self.wall_ms, key) };
@@ -144,6 +143,7 @@ impl ApplyContext<'_, '_> {
         check_node(spec)?;
         check_dirs(dirs)?;
         self.check_build(spec)?;
+
         let node = self.require_registered_node(id)?;
         self.put_node(&NodeRecord { spec: spec.clone(), ..node })?;
         let dirs = self.update_dirs(id, dirs)?;
@@ -161,13 +161,17 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::NodeNotInIncarnation { node: id, incarnation });
         }
         let mut node = self.require_registered_node(id)?;
+
         if let Some(key) = key {
-            // it lost its votes once; losing them again could elect two leaders in one term
+            // The node has lost its votes once. Losing them again could elect two leaders in one
+            // term.
             if node.incarnation == incarnation && node.readmit_key != Some(key) {
                 return reject(Reason::NodeInIncarnation { node: id, incarnation });
             }
-            (node.incarnation, node.readmit_key) = (incarnation, Some(key));
+            node.incarnation = incarnation;
+            node.readmit_key = Some(key);
         }
+
         if !addr.is_empty() {
             node.spec.addr = addr.to_owned();
         }
@@ -187,6 +191,7 @@ impl ApplyContext<'_, '_> {
         weight_milli: Option<u32>,
     ) -> ApplyResult {
         let mut node = self.require_registered_node(id)?;
+
         if let Some(zone) = zone {
             check_text(Subject::Zone, zone, NODE_TEXT_CHARS_MAX)?;
             if zone.is_empty() {
@@ -200,6 +205,7 @@ impl ApplyContext<'_, '_> {
             }
             node.weight_milli_override = Some(weight_milli);
         }
+
         self.put_node(&node)?;
         Ok(Response::Done)
     }
@@ -224,13 +230,14 @@ impl ApplyContext<'_, '_> {
         if node.removed {
             return Ok(Response::Done);
         }
+
         if let Some(job) = job {
             self.check_remove_job_running(job, id)?;
         }
-        if nodes::all(self.txn)?
+        let is_metadata_elsewhere = nodes::all(self.txn)?
             .iter()
-            .all(|other| other.id == id || !other.has_role(Role::Metadata))
-        {
+            .any(|other| other.id != id && other.has_role(Role::Metadata));
+        if !is_metadata_elsewhere {
             return reject(Reason::LastMetadataNode { node: id, other: None });
         }
         let held = self.may_hold_chunks(id)?;
@@ -240,10 +247,14 @@ impl ApplyContext<'_, '_> {
         if !lost {
             self.check_not_last_storage_node(&node)?;
         }
+
+        // The node is recorded as lost only if it may really have held chunks.
         let lost = held.is_some();
         self.txn.put::<Nodes>(&id, &NodeRecord { removed: true, lost, ..node });
         self.event(EventKind::NodeRemoved { node: id })?;
-        // after the removal, so that a layout that still lists the node is refused
+
+        // The layout is checked after the removal, so that one that still lists the node is
+        // refused.
         match layout {
             Some(layout) => self.commit_layout(layout)?,
             None if self.view().current_layout()?.is_some_and(|layout| layout.contains(id)) => {
@@ -251,6 +262,7 @@ impl ApplyContext<'_, '_> {
             }
             None => {}
         }
+
         self.end_jobs_of_removed(id, lost)?;
         Ok(Response::Done)
     }
@@ -263,7 +275,8 @@ impl ApplyContext<'_, '_> {
         if runs { Ok(()) } else { reject(Reason::JobNotRemoving { job, node: id }) }
     }
 
-    /// The oldest epoch in use by which the node may hold chunks, as their place or as a handoff node.
+    /// The oldest epoch in use by which the node may hold chunks, as their place or as a handoff
+    /// node.
     fn may_hold_chunks(&self, id: NodeId) -> Result<Option<Epoch>, ApplyError> {
         Ok(layouts::first_placing_on(&layouts::layouts_in_use(self.txn)?, &self.view().ids_of(id)?))
     }
@@ -278,6 +291,7 @@ impl ApplyContext<'_, '_> {
     }
 }
 
+/// Rejects a node whose address, zone or version is too long.
 pub(crate) fn check_node(spec: &NodeSpec) -> Result<(), ApplyError> {
     for (what, text) in [
         (Subject::Address, &spec.addr),

@@ -1,4 +1,4 @@
-//! What operators tell the cluster.
+//! Notes from operators: nodes that are hidden from lists, the last backup, and snapshots.
 
 use vs_core::id::NodeId;
 
@@ -15,6 +15,7 @@ impl ApplyContext<'_, '_> {
         if !record.removed {
             return reject(Reason::NodeNotRemoved { node });
         }
+
         let mut notes = self.view().notes()?;
         notes.hidden_nodes.insert(node);
         self.txn.put::<Notes>(&(), &notes);
@@ -23,6 +24,14 @@ impl ApplyContext<'_, '_> {
 
     pub(crate) fn backup_done(&mut self) -> ApplyResult {
         let notes = OperatorNotes { backup_ms: Some(self.wall_ms), ..self.view().notes()? };
+        self.txn.put::<Notes>(&(), &notes);
+        Ok(Response::Done)
+    }
+
+    pub(crate) fn snapshot_saved(&mut self, shrunk_ms: u64) -> ApplyResult {
+        let mut notes = self.view().notes()?;
+        // If another original has shrunk meanwhile, the snapshot is out of date already.
+        notes.shrunk_ms.take_if(|last| *last == shrunk_ms);
         self.txn.put::<Notes>(&(), &notes);
         Ok(Response::Done)
     }

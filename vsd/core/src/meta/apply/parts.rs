@@ -5,9 +5,9 @@ use vs_core::{
     hash::{Hash, Hasher},
     id::{AssetId, Ballot, Version},
     layout::Scheme,
-    limit::{INIT_BYTES_MAX, STRIPE_DATA, STRIPE_PARITY},
-    manifest::{ChunkRef, Part, PartRef, StripeParity, Track},
-    media::index::IndexPage,
+    limit::{CAPTION_CHARS_MAX, INIT_BYTES_MAX, STRIPE_DATA, STRIPE_PARITY},
+    manifest::{ChunkRef, Part, PartRecipes, PartRef, StripeParity, Track},
+    media::{details::TrackDetails, index::IndexPage},
 };
 
 use super::{
@@ -34,7 +34,8 @@ struct TrackTotals {
     chunks: u64,
     stripes: u64,
     parity_bytes: u64,
-    /// Over the times and chunks of its segments.
+    recipe_bytes: u64,
+    /// The hash of the times and chunks of its segments.
     content_hash: Hasher,
 }
 
@@ -56,10 +57,13 @@ impl ApplyContext<'_, '_> {
         if version != record.version && !is_pending {
             return reject(Reason::VersionNotPending { asset, version });
         }
+
         let Ok(part) = Part::decode(bytes) else { return reject(Reason::InvalidPart) };
         if !is_track_name(&part.track) || part.segments.is_empty() {
             return reject(Reason::IncompletePart);
         }
+
+        // A retry of a stored part succeeds, even if the checks below would reject it by now.
         let id = (asset, version, ballot, part.track.clone(), part.index);
         let hash = Hash::of(bytes);
         match self.txn.load::<Parts>(&id)? {
@@ -67,6 +71,7 @@ impl ApplyContext<'_, '_> {
             Some(_) => return reject(Reason::PartExists { track: part.track, part: part.index }),
             None => {}
         }
+
         if is_pending && record.track_lease().is_none() && !part.misplaced.is_empty() {
             return reject(Reason::MisplacedReplacement);
         }
@@ -75,8 +80,9 @@ impl ApplyContext<'_, '_> {
         {
             return reject(Reason::AssetComplete { asset });
         }
+
         self.txn.put::<Parts>(&id, &PartBytes(bytes.to_vec()));
-        // those of an added track count from its commit on
+        // The misplaced replicas of an added track are recorded by `track_commit`.
         if !is_pending {
             self.record_misplaced(record, &part)?;
         }
@@ -87,13 +93,14 @@ impl ApplyContext<'_, '_> {
         if self.view().asset(asset)?.is_none_or(|asset| asset.state == AssetState::Dead) {
             return reject(Reason::AssetDead { asset });
         }
-        pages
-            .iter()
-            .for_each(|page| self.txn.put::<IndexPages>(&(asset, page.track, page.no), page));
+        for page in pages {
+            self.txn.put::<IndexPages>(&(asset, page.track, page.no), page);
+        }
         Ok(Response::Done)
     }
 
-    /// Refuses a track that does not match its stored parts of a version. Returns the hash of what it plays.
+    /// Refuses a track that does not match its stored parts of a version. Returns the hash of what
+    /// it plays.
     pub(crate) fn check_track(
         &self,
         asset: &AssetRecord,
@@ -105,6 +112,7 @@ impl ApplyContext<'_, '_> {
         if track.ballot > asset.ballot {
             return reject(Reason::UnknownBallot { ballot: track.ballot });
         }
+
         let sum = self.sum_parts(asset.id, version, scheme, track)?;
         if (sum.bytes, sum.segments, sum.chunks) != (track.bytes, track.segments, track.chunks) {
             return reject(Reason::TrackBytes {
@@ -114,8 +122,11 @@ impl ApplyContext<'_, '_> {
             });
         }
         if sum.parity_bytes != track.parity_bytes {
-            let (bytes, expected) = (sum.parity_bytes, track.parity_bytes);
-            return reject(Reason::TrackParityBytes { track: track.name.clone(), bytes, expected });
+            return reject(Reason::TrackParityBytes {
+                track: track.name.clone(),
+                bytes: sum.parity_bytes,
+                expected: track.parity_bytes,
+            });
         }
         Ok(sum.content_hash.finish())
     }
@@ -129,6 +140,8 @@ impl ApplyContext<'_, '_> {
         Ok(self.sum_parts(asset.id, asset.version, asset.scheme, track)?.content_hash.finish())
     }
 
+    /// Adds up the stored parts of a track. Rejects one that is missing, leaves a gap, or has the
+    /// wrong parity.
     fn sum_parts(
         &self,
         asset: AssetId,
@@ -145,6 +158,10 @@ impl ApplyContext<'_, '_> {
             if part.first_segment != sum.segments || named.first_segment != sum.segments {
                 return reject(Reason::PartGap { track: track.name.clone(), part: no });
             }
+            let recipes_offset = part.recipes.as_ref().map(|recipes| recipes.offset);
+            if recipes_offset != track.is_derived().then_some(sum.recipe_bytes) {
+                return reject(Reason::PartRecipes { track: track.name.clone(), part: no });
+            }
             if !has_its_parity(&part, scheme, sum.stripes) {
                 return reject(Reason::PartParity { track: track.name.clone(), part: no });
             }
@@ -159,6 +176,7 @@ impl TrackTotals {
         self.segments =
             self.segments.saturating_add(u32::try_from(part.segments.len()).unwrap_or(u32::MAX));
         self.stripes = self.stripes.saturating_add(count(part.parity.len()));
+        self.recipe_bytes = part.recipes.as_ref().map_or(0, PartRecipes::end);
         for parity in part.parity.iter().flat_map(|stripe| &stripe.chunks) {
             self.parity_bytes = self.parity_bytes.saturating_add(parity.bytes.into());
         }
@@ -170,20 +188,29 @@ impl TrackTotals {
     }
 }
 
-/// Whether a part names the right parity for its chunks: stripes numbered from `first_stripe`, each parity chunk as
-/// long as the longest data chunk.
+/// Whether a part names the right parity for its chunks: stripes numbered from `first_stripe`, each
+/// parity chunk as long as the longest data chunk.
 fn has_its_parity(part: &Part, scheme: Scheme, first_stripe: u64) -> bool {
-    if !scheme.is_erasure_coded() {
+    if !scheme.is_erasure_coded() || part.is_derived() {
         return part.parity.is_empty();
     }
-    let chunks: Vec<_> = part.segments.iter().flat_map(|segment| &segment.chunks).collect();
+
+    let chunks: Vec<_> = part.chunks().collect();
     let stripes = chunks.chunks(STRIPE_DATA);
-    let fits = |((data, parity), stripe): ((&[&ChunkRef], &StripeParity), u64)| {
-        let longest = data.iter().map(|chunk| chunk.bytes).max();
-        let as_long = parity.chunks.iter().all(|chunk| Some(chunk.bytes) == longest);
-        parity.stripe == stripe && parity.chunks.len() == STRIPE_PARITY && as_long
-    };
-    part.parity.len() == stripes.len() && stripes.zip(&part.parity).zip(first_stripe..).all(fits)
+    if part.parity.len() != stripes.len() {
+        return false;
+    }
+    stripes
+        .zip(&part.parity)
+        .zip(first_stripe..)
+        .all(|((data, parity), stripe)| is_parity_of(parity, data, stripe))
+}
+
+/// Whether `parity` fits the stripe with this number and these data chunks.
+fn is_parity_of(parity: &StripeParity, data: &[&ChunkRef], stripe: u64) -> bool {
+    let longest = data.iter().map(|chunk| chunk.bytes).max();
+    let as_long = parity.chunks.iter().all(|chunk| Some(chunk.bytes) == longest);
+    parity.stripe == stripe && parity.chunks.len() == STRIPE_PARITY && as_long
 }
 
 fn count(items: usize) -> u64 {
@@ -197,6 +224,7 @@ fn decode_if_matching(named: &PartRef, bytes: &[u8]) -> Option<Part> {
     (u32::try_from(part.segments.len()) == Ok(named.segments)).then_some(part)
 }
 
+/// Rejects a track with an invalid name, or one that exceeds a limit.
 fn check_track_form(track: &Track) -> Result<(), ApplyError> {
     if !is_track_name(&track.name) {
         return reject(Reason::InvalidTrackName);
@@ -210,5 +238,12 @@ fn check_track_form(track: &Track) -> Result<(), ApplyError> {
     if track.init.len() > INIT_BYTES_MAX || track.parts.len() > TRACK_PARTS_MAX {
         return reject(Reason::TrackTooLarge { track: track.name.clone() });
     }
-    Ok(())
+    check_details(&track.details)
+}
+
+pub(super) fn check_details(details: &TrackDetails) -> Result<(), ApplyError> {
+    let title = details.title.as_deref().unwrap_or_default();
+    let language_tag = details.language_tag.as_deref().unwrap_or_default();
+    check_text(Subject::Caption, title, CAPTION_CHARS_MAX)?;
+    check_text(Subject::TrackText, language_tag, TRACK_TEXT_CHARS_MAX)
 }

@@ -1,10 +1,10 @@
-//! Placement of an asset: the layout epoch that its chunks follow, and whether any of them is damaged.
+//! Placement of an asset: the layout epoch that its chunks follow, and whether any of them is
+//! damaged.
 
 use std::collections::BTreeSet;
 
 use vs_core::{
     id::{AssetId, Epoch, NodeId, Version},
-    injected,
     layout::{DesiredState, Layout, Scheme},
 };
 
@@ -29,16 +29,20 @@ impl ApplyContext<'_, '_> {
         self.check_term(term)?;
         let mut asset = self.require_current_version(id, version)?;
         self.check_finished(&asset)?;
+
         let was_misplaced = asset.has_misplaced_replicas();
         if asset.placement_epoch == epoch && !was_misplaced {
             return Ok(Response::Done);
         }
         self.check_target_layout(&asset, asset.scheme, epoch)?;
+
         layouts::add_epoch_ref(self.txn, epoch)?;
         layouts::drop_epoch_ref(self.txn, asset.placement_epoch)?;
         asset.placement_epoch = epoch;
         asset.clear_misplaced();
         self.txn.put::<Assets>(&id, &asset);
+
+        // Housekeeping removes the rows of the misplaced replicas.
         if was_misplaced {
             self.txn.put::<Cleanup>(&id, &CleanupCursor::default());
             self.event(EventKind::AssetFullyPlaced { asset: id })?;
@@ -64,7 +68,7 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Done)
     }
 
-    /// A live asset.
+    /// The asset, or a rejection if it is not live.
     pub(crate) fn require_live_asset(&self, id: AssetId) -> Result<AssetRecord, ApplyError> {
         match self.view().asset(id)? {
             Some(asset) if asset.state == AssetState::Live => Ok(asset),
@@ -72,7 +76,7 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    /// The same, if this is its current version.
+    /// The live asset, or a rejection if `version` is not its current version.
     fn require_current_version(
         &self,
         id: AssetId,
@@ -91,7 +95,6 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::AssetUnfinished { asset: asset.id });
         }
         match asset.pending {
-            Some(_) if injected!(PlacedWhilePending) => Ok(()),
             Some(pending) => {
                 reject(Reason::VersionPending { asset: asset.id, version: pending.version })
             }
@@ -99,8 +102,10 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    /// The layout of an epoch, if it can place the asset from now on: it is not older, all its nodes are registered,
-    /// and it has room for as many members. After an operator removed nodes, enough members to read the data will do.
+    /// The layout of an epoch, if it can place the asset from now on. It must not be older than the
+    /// asset's layout, all its nodes must be registered, and it must have room for as many members.
+    /// If an operator has drained or removed the missing nodes, room for enough members to read the
+    /// data is sufficient.
     pub(crate) fn check_target_layout(
         &self,
         asset: &AssetRecord,
@@ -111,15 +116,17 @@ impl ApplyContext<'_, '_> {
         if epoch < since {
             return reject(Reason::PlacedByNewerLayout { asset: asset.id, since, epoch });
         }
-        let (Some(from), Some(to)) = (self.view().layout(since)?, self.view().layout(epoch)?)
-        else {
+        let from = self.view().layout(since)?;
+        let to = self.view().layout(epoch)?;
+        let (Some(from), Some(to)) = (from, to) else {
             return reject(Reason::NoLayout { epoch });
         };
         for listed in &to.nodes {
             self.require_registered_node(listed.id)?;
         }
-        let members = |layout: &Layout| scheme.width().min(layout.width());
-        let (before, members) = (members(&from), members(&to));
+
+        let before = scheme.width().min(from.width());
+        let members = scheme.width().min(to.width());
         if members < scheme.data_count() {
             return reject(Reason::TooFewMembers { epoch, members, needed: scheme.data_count() });
         }
@@ -131,7 +138,8 @@ impl ApplyContext<'_, '_> {
         Ok(to)
     }
 
-    /// A node that has slots in one layout and none in the other, and that no operator drained or removed.
+    /// A node that has slots in one layout and none in the other, and that no operator drained or
+    /// removed.
     fn missing_node(&self, from: &Layout, to: &Layout) -> Result<Option<NodeId>, ApplyError> {
         for node in nodes_with_slots(from).difference(&nodes_with_slots(to)) {
             let is_leaving = to

@@ -1,12 +1,17 @@
-//! Making an upload visible: the original, then the tracks.
+//! Making an upload visible: a stored original and then the tracks, or everything at once if the
+//! original is derived or not kept.
 
 use vs_core::{
     hash::Hash,
     id::{Ballot, UploadId, VideoId},
+    limit::{CAPTION_CHARS_MAX, CHAPTERS_MAX},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
 
-use super::context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject};
+use super::{
+    context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
+    derived::check_self_contained,
+};
 use crate::meta::table::{
     assets::{
         AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, IngestStatus,
@@ -22,6 +27,8 @@ use crate::meta::table::{
 pub(crate) const SOURCE_TEXT_CHARS_MAX: usize = 500;
 
 impl ApplyContext<'_, '_> {
+    /// Makes the asset live and lists its video, now that the original is stored. If the library
+    /// already has this content, the upload ends as a duplicate.
     pub(crate) fn original_stored(
         &mut self,
         id: UploadId,
@@ -43,18 +50,17 @@ impl ApplyContext<'_, '_> {
             }
             _ => return reject(Reason::OriginalNotExpected),
         };
+
         check_source(source)?;
-        if track.kind != TrackKind::Original || track.name != ORIGINAL_TRACK {
-            return reject(Reason::NotOriginal);
-        }
-        if (track.sha256, track.bytes) != (sha256, bytes) {
-            return reject(Reason::OriginalMismatch);
-        }
-        self.check_track(&asset, asset.version, asset.scheme, track)?;
+        check_self_contained(std::slice::from_ref(track))?;
+        self.check_original(&asset, track, sha256, bytes)?;
         self.check_new_tracks(&asset, sidecars)?;
+
+        // Another upload of the same file may have gone live since this one was received.
         if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
             return self.end_as_duplicate(upload, duplicate);
         }
+
         asset.status = IngestStatus::Processing;
         asset.tracks = std::iter::once(track).chain(sidecars).cloned().collect();
         upload.video = self.go_live(&upload, &mut asset, source.clone(), sha256, bytes)?;
@@ -64,6 +70,7 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Listed { video: upload.video, asset: asset.id })
     }
 
+    /// Adds the tracks to the asset, or records why there are none, and ends the upload.
     pub(crate) fn commit(
         &mut self,
         id: UploadId,
@@ -77,24 +84,28 @@ impl ApplyContext<'_, '_> {
         }
         let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
         self.check_tracks(&asset, tracks, failure)?;
+
         asset.status = match failure {
             Some(reason) => IngestStatus::Failed { reason: reason.to_owned() },
             None => IngestStatus::Ready,
         };
-        // between the original and its sidecars
+        // The tracks go between the original and its sidecars.
         let at = asset.tracks.len().min(1);
         asset.tracks.splice(at..at, tracks.iter().cloned());
+
         match (&upload.phase, source) {
             (UploadPhase::Stored { .. }, None) => {}
-            // making the tracks revealed more about the streams than the probe did
+            // Making the tracks has revealed more about the streams than the probe did.
             (UploadPhase::Stored { .. }, Some(source)) => {
                 check_source(source)?;
                 asset.source = Some(source.clone());
             }
+            // Without an original, the asset goes live only now (DUR-1).
             (UploadPhase::Received { sha256, bytes }, Some(source))
                 if !upload.options.keep_original =>
             {
-                let (sha256, bytes) = (*sha256, *bytes);
+                let sha256 = *sha256;
+                let bytes = *bytes;
                 check_source(source)?;
                 if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
                     return self.end_as_duplicate(upload, duplicate);
@@ -103,7 +114,65 @@ impl ApplyContext<'_, '_> {
             }
             _ => return reject(Reason::NotCommittable),
         }
+
         self.finish_upload(upload, &asset, failure)
+    }
+
+    /// Makes the asset live with all its tracks and a derived original, and ends the upload.
+    pub(crate) fn commit_derived(
+        &mut self,
+        id: UploadId,
+        ballot: Ballot,
+        source: &SourceInfo,
+        original: &Track,
+        tracks: &[Track],
+    ) -> ApplyResult {
+        if let Some(answer) = self.repeated_response(id, ballot)? {
+            return Ok(answer);
+        }
+        let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
+        let UploadPhase::Received { sha256, bytes } = upload.phase else {
+            return reject(Reason::NotCommittable);
+        };
+        let Some((rest, played)) = tracks.split_last() else {
+            return reject(Reason::TracksMissing);
+        };
+        if !upload.options.keep_original || !original.is_derived() {
+            return reject(Reason::OriginalNotExpected);
+        }
+
+        check_source(source)?;
+        self.check_original(&asset, original, sha256, bytes)?;
+        asset.tracks = vec![original.clone()];
+        self.check_new_tracks(&asset, played)?;
+        asset.tracks.extend_from_slice(played);
+        self.check_added_tracks(&asset, std::slice::from_ref(rest))?;
+        asset.tracks.push(rest.clone());
+        self.check_ingredients(asset.id, asset.version, &asset.tracks)?;
+
+        if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
+            return self.end_as_duplicate(upload, duplicate);
+        }
+        asset.status = IngestStatus::Ready;
+        upload.video = self.go_live(&upload, &mut asset, source.clone(), sha256, bytes)?;
+        self.finish_upload(upload, &asset, None)
+    }
+
+    /// Refuses a track that is not the received file, or does not match its parts.
+    pub(super) fn check_original(
+        &self,
+        asset: &AssetRecord,
+        track: &Track,
+        sha256: Hash,
+        bytes: u64,
+    ) -> Result<(), ApplyError> {
+        if track.kind != TrackKind::Original || track.name != ORIGINAL_TRACK {
+            return reject(Reason::NotOriginal);
+        }
+        if (track.sha256, track.bytes) != (sha256, bytes) {
+            return reject(Reason::OriginalMismatch);
+        }
+        self.check_track(asset, asset.version, asset.scheme, track).map(drop)
     }
 
     /// Makes an asset live and lists its video.
@@ -120,11 +189,14 @@ impl ApplyContext<'_, '_> {
         asset.sha256 = Some(sha256);
         asset.bytes = bytes;
         self.txn.put::<Assets>(&asset.id, asset);
+
+        // This looks for an older asset of the same content, so the index must still point to that.
         let video = self.show_or_replace(upload, asset, &sha256)?;
         self.txn.put::<Dedup>(&dedup_key(&sha256, &asset.options), &asset.id);
         Ok(video)
     }
 
+    /// Stores the finished asset, records an event for each of its videos, and ends the upload.
     fn finish_upload(
         &mut self,
         upload: UploadRecord,
@@ -133,6 +205,7 @@ impl ApplyContext<'_, '_> {
     ) -> ApplyResult {
         self.txn.put::<Assets>(&asset.id, asset);
         self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());
+
         for shown in self.view().videos_of(asset.id, u32::MAX)? {
             self.event(match failure {
                 Some(reason) => {
@@ -141,6 +214,7 @@ impl ApplyContext<'_, '_> {
                 None => EventKind::VideoReady { video: shown.id },
             })?;
         }
+
         let video = upload.video;
         let end = match failure {
             Some(reason) => UploadEnd::Unplayable { reason: reason.to_owned() },
@@ -166,7 +240,18 @@ impl ApplyContext<'_, '_> {
         self.check_new_tracks(asset, tracks)
     }
 
+    /// Rejects ordinary tracks that cannot be added to the asset's current version.
     pub(crate) fn check_new_tracks(
+        &self,
+        asset: &AssetRecord,
+        tracks: &[Track],
+    ) -> Result<(), ApplyError> {
+        check_self_contained(tracks)?;
+        self.check_added_tracks(asset, tracks)
+    }
+
+    /// The same for tracks of any kind.
+    pub(super) fn check_added_tracks(
         &self,
         asset: &AssetRecord,
         tracks: &[Track],
@@ -176,6 +261,7 @@ impl ApplyContext<'_, '_> {
             asset.tracks.len().saturating_add(tracks.len()),
             self.view().upgrade()?.tracks_max(),
         )?;
+
         for (i, track) in tracks.iter().enumerate() {
             if track.kind == TrackKind::Original || track.name == ORIGINAL_TRACK {
                 return reject(Reason::OriginalAmongTracks);
@@ -189,14 +275,24 @@ impl ApplyContext<'_, '_> {
     }
 }
 
-fn check_source(source: &SourceInfo) -> Result<(), ApplyError> {
+pub(super) fn check_source(source: &SourceInfo) -> Result<(), ApplyError> {
     check_count(Subject::Streams, source.streams.len(), SOURCE_STREAMS_MAX)?;
-    let texts = source.streams.iter().flat_map(|stream| {
-        [Some(&stream.kind), Some(&stream.codec), stream.language.as_ref(), stream.note.as_ref()]
-            .into_iter()
-            .flatten()
-    });
-    std::iter::once(&source.container)
-        .chain(texts)
-        .try_for_each(|text| check_text(Subject::SourceText, text, SOURCE_TEXT_CHARS_MAX))
+    check_text(Subject::SourceText, &source.container, SOURCE_TEXT_CHARS_MAX)?;
+    for stream in &source.streams {
+        let texts = [
+            Some(&stream.kind),
+            Some(&stream.codec),
+            stream.language.as_ref(),
+            stream.note.as_ref(),
+        ];
+        for text in texts.into_iter().flatten() {
+            check_text(Subject::SourceText, text, SOURCE_TEXT_CHARS_MAX)?;
+        }
+    }
+
+    check_count(Subject::Chapters, source.chapters.len(), CHAPTERS_MAX)?;
+    for chapter in &source.chapters {
+        check_text(Subject::Caption, &chapter.title, CAPTION_CHARS_MAX)?;
+    }
+    Ok(())
 }

@@ -18,32 +18,52 @@ impl ApplyContext<'_, '_> {
                 reject(Reason::TokenExists)
             };
         }
+
         check_text(Subject::Label, &token.label, TITLE_CHARS_MAX)?;
-        token.account.map(|account| self.require_account(account)).transpose()?;
-        let (now_ms, mut others) = (self.wall_ms, self.view().tokens()?);
-        let is_old = |other: &mut TokenRecord| {
-            other.ended_ms(now_ms).is_some_and(|at| now_ms.saturating_sub(at) > ENDED_KEEP_MS)
-        };
-        others.extract_if(.., is_old).for_each(|old| self.txn.delete::<Tokens>(&old.hash));
-        let own = others.iter().filter(|other| other.account == token.account);
-        if own.clone().count() < ACCOUNT_TOKENS_MAX {
-            check_count(Subject::Tokens, others.len() + 1, TOKENS_MAX)?;
-        } else {
-            let replaceable = own
-                .filter(|other| other.ended_ms(now_ms).is_some() || other.grant == Grant::Session);
-            match replaceable
-                .min_by_key(|other| (other.ended_ms(now_ms).is_none(), other.created_ms))
-            {
-                Some(oldest) => self.txn.delete::<Tokens>(&oldest.hash),
-                None => {
-                    return reject(Reason::TooMany {
-                        what: Subject::Tokens,
-                        limit: ACCOUNT_TOKENS_MAX,
-                    });
-                }
-            }
+        if let Some(account) = token.account {
+            self.require_account(account)?;
         }
-        self.txn.put::<Tokens>(&token.hash, &TokenRecord { created_ms: now_ms, ..token.clone() });
+
+        // The maker may have been revoked while its request was on the way.
+        if let Some(maker) = token.made_by
+            && self.view().token(maker)?.is_none_or(|maker| maker.revoked_ms.is_some())
+        {
+            return reject(Reason::TokenRevoked);
+        }
+
+        self.make_room_for_token(token.account)?;
+        let record = TokenRecord { created_ms: self.wall_ms, ..token.clone() };
+        self.txn.put::<Tokens>(&token.hash, &record);
+        Ok(())
+    }
+
+    /// Deletes the tokens that ended long ago. If the account is at its limit, also deletes one of
+    /// its own.
+    fn make_room_for_token(&mut self, account: Option<AccountId>) -> Result<(), ApplyError> {
+        let now_ms = self.wall_ms;
+        let mut tokens = self.view().tokens()?;
+        let is_old = |token: &mut TokenRecord| {
+            token.ended_ms(now_ms).is_some_and(|at| now_ms.saturating_sub(at) > ENDED_KEEP_MS)
+        };
+        for old in tokens.extract_if(.., is_old) {
+            self.txn.delete::<Tokens>(&old.hash);
+        }
+
+        let own: Vec<&TokenRecord> =
+            tokens.iter().filter(|token| token.account == account).collect();
+        if own.len() < ACCOUNT_TOKENS_MAX {
+            return check_count(Subject::Tokens, tokens.len() + 1, TOKENS_MAX);
+        }
+
+        // The oldest token that has ended goes first, and otherwise the oldest session.
+        let oldest = own
+            .into_iter()
+            .filter(|token| token.ended_ms(now_ms).is_some() || token.grant == Grant::Session)
+            .min_by_key(|token| (token.ended_ms(now_ms).is_none(), token.created_ms));
+        let Some(oldest) = oldest else {
+            return reject(Reason::TooMany { what: Subject::Tokens, limit: ACCOUNT_TOKENS_MAX });
+        };
+        self.txn.delete::<Tokens>(&oldest.hash);
         Ok(())
     }
 
@@ -54,21 +74,36 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
+    pub(super) fn token_revoke_with_links(&mut self, hash: Hash) -> Result<(), ApplyError> {
+        self.token_revoke(hash)?;
+
+        let tokens = self.view().tokens()?;
+        for link in tokens.iter().filter(|token| token.made_by == Some(hash)) {
+            self.token_revoke(link.hash)?;
+        }
+        Ok(())
+    }
+
+    /// Revokes the account's tokens for which `is_meant` holds.
     pub(super) fn revoke_tokens_of(
         &mut self,
         account: AccountId,
         is_meant: impl Fn(&TokenRecord) -> bool,
     ) -> Result<(), ApplyError> {
-        let mut meant = self
-            .view()
-            .tokens()?
-            .into_iter()
-            .filter(|token| token.account == Some(account) && is_meant(token));
-        meant.try_for_each(|token| self.token_revoke(token.hash))
+        let tokens = self.view().tokens()?;
+        for token in &tokens {
+            if token.account == Some(account) && is_meant(token) {
+                self.token_revoke(token.hash)?;
+            }
+        }
+        Ok(())
     }
 
     pub(super) fn token_use(&mut self, hash: Hash, key: Uuid) -> Result<(), ApplyError> {
         let Some(mut token) = self.view().token(hash)? else { return reject(Reason::NoToken) };
+
+        // A token for one node belongs to the first join request that uses it. A retry has the same
+        // key.
         if let Grant::Join { is_reusable: false, used_by } = &mut token.grant
             && *used_by.get_or_insert(key) != key
         {

@@ -1,21 +1,26 @@
 //! Adds tracks to a finished asset and removes them, and opens the jobs that encode renditions.
 //!
 //! Invariants:
-//! - A new track is a pending version by the asset's own scheme and epoch. Its number fences earlier writers.
-//! - Every change raises the version, so a placement that was verified without the track is refused.
-//! - The other tracks keep their parts byte for byte. The original and the main track are never removed.
+//! - A new track is a pending version by the asset's own scheme and epoch. Its number fences
+//!   earlier writers.
+//! - Every change raises the version, so a placement that was verified without the track is
+//!   refused.
+//! - The other tracks keep their parts byte for byte. The original and the main track are never
+//!   removed.
+//! - A track that a derived original needs is hidden instead of removed (DUR-3).
 //! - An asset with a pending version cannot move, so an encoding gives way when its asset should.
 
 use vs_core::{
     id::{AssetId, JobId, NodeId, Version},
     limit::TRACKS_MAX,
     manifest::{Track, TrackKind},
-    media::rendition::Rendition,
+    media::{details::TrackDetails, rendition::Rendition},
 };
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, reject},
     jobs::job_response,
+    parts::check_details,
 };
 use crate::meta::{
     table::{
@@ -30,8 +35,8 @@ use crate::meta::{
     table_def::{key, page},
 };
 
-/// The other half is for repairs and moves.
-const ENCODE_JOBS_MAX: usize = JOBS_OPEN_MAX / 2;
+/// Jobs for workers may take half of the open jobs. The other half is for repairs and moves.
+const WORKER_JOBS_MAX: usize = JOBS_OPEN_MAX / 2;
 
 impl ApplyContext<'_, '_> {
     pub(crate) fn encode_request(
@@ -45,6 +50,8 @@ impl ApplyContext<'_, '_> {
         if !renditions.iter().all(|name| is_track_name(name)) {
             return reject(Reason::InvalidTrackName);
         }
+
+        // An asset gets only one automatic job, so that a rendition that was removed stays away.
         if is_automatic && asset.has_automatic_job {
             return Ok(Response::Done);
         }
@@ -52,25 +59,38 @@ impl ApplyContext<'_, '_> {
             &id,
             &AssetRecord { has_automatic_job: asset.has_automatic_job || is_automatic, ..asset },
         );
-        let open = self.open_encode_jobs()?;
-        if let Some(same) =
-            open.iter().find(|job| job.asset == Some(id) && job.renditions == renditions)
-        {
+
+        self.open_worker_job(id, JobKind::Encode, renditions)
+    }
+
+    /// Opens a job for workers, unless the same one is open.
+    pub(super) fn open_worker_job(
+        &mut self,
+        asset: AssetId,
+        kind: JobKind,
+        renditions: &[String],
+    ) -> ApplyResult {
+        let open = self.open_worker_jobs()?;
+        let is_same = |job: &&JobRecord| {
+            job.asset == Some(asset) && job.kind == kind && job.renditions == renditions
+        };
+        if let Some(same) = open.iter().find(is_same) {
             return Ok(job_response(same));
         }
-        if open.len() >= ENCODE_JOBS_MAX {
-            return reject(Reason::JobLimit { limit: ENCODE_JOBS_MAX });
+        if open.len() >= WORKER_JOBS_MAX {
+            return reject(Reason::JobLimit { limit: WORKER_JOBS_MAX });
         }
-        let title =
-            self.view().videos_of(id, 1)?.pop().map(|video| video.title).unwrap_or_default();
+
+        let title = self.view().videos_of(asset, 1)?.pop().map(|video| video.title);
         let job = JobRecord {
-            asset: Some(id),
+            asset: Some(asset),
             renditions: renditions.to_vec(),
-            ..JobRecord::new(JobKind::Encode, JobState::Waiting, title)
+            ..JobRecord::new(kind, JobState::Waiting, title.unwrap_or_default())
         };
         self.open_job(job).map(|job| job_response(&job))
     }
 
+    /// Gives `node` the lease for adding a track to the asset, and starts its job if it has one.
     pub(crate) fn track_begin(
         &mut self,
         id: AssetId,
@@ -79,27 +99,34 @@ impl ApplyContext<'_, '_> {
     ) -> ApplyResult {
         self.require_registered_node(node)?;
         let asset = self.require_changeable_asset(id)?;
-        // a worker that has restarted does not wait for its own lease
+
+        // An expired lease gives way. So does the worker's own lease for the same job, so that it
+        // does not have to wait after a restart.
         let is_over = |lease: TrackLease| {
-            lease.until < self.now || (job.is_some() && (lease.node, lease.job) == (node, job))
+            let is_own = job.is_some() && lease.node == node && lease.job == job;
+            lease.until < self.now || is_own
         };
         if asset.track_lease().is_some_and(is_over) {
             self.drop_pending(asset)?;
         }
         let mut asset = self.require_live_asset(id)?;
         self.check_finished(&asset)?;
-        // rows that wait for housekeeping would count again with the first new one
+
+        // Old rows of misplaced replicas must be cleaned up first. They would become valid again
+        // with the first new one.
         if !asset.has_misplaced_replicas()
             && !page::<MisplacedRows>(self.txn, &key::<MisplacedRows>(&id), None, 1)?.is_empty()
         {
             return reject(Reason::AssetMoving { asset: id });
         }
+
         if let Some(job) = job {
             let job = self.require_job(job)?;
-            if (job.kind, job.asset, job.state) != (JobKind::Encode, Some(id), JobState::Waiting) {
+            if !job.kind.is_for_workers() || job.asset != Some(id) || job.state != JobState::Waiting
+            {
                 return reject(Reason::JobNotWaiting { job: job.id });
             }
-            if has_renditions(&asset, &job) {
+            if job.kind == JobKind::Encode && has_renditions(&asset, &job) {
                 return self
                     .put_job(JobRecord { state: JobState::Done, ..job })
                     .map(|job| job_response(&job));
@@ -111,8 +138,10 @@ impl ApplyContext<'_, '_> {
                 JobNote::TakenBy { node },
             )?;
         }
-        let (version, scheme, epoch) =
-            (asset.highest_version.next(), asset.scheme, asset.placement_epoch);
+
+        let version = asset.highest_version.next();
+        let scheme = asset.scheme;
+        let epoch = asset.placement_epoch;
         asset.highest_version = version;
         asset.pending = Some(PendingVersion {
             version,
@@ -137,6 +166,7 @@ impl ApplyContext<'_, '_> {
             self.check_staying(&asset)?;
             self.put_job(JobRecord { bytes_done, bytes_total, ..self.require_job(job)? })?;
         }
+
         let lease = Some(self.new_lease(lease.node, lease.job)?);
         asset.pending = asset.pending.map(|pending| PendingVersion { lease, ..pending });
         self.txn.put::<Assets>(&id, &asset);
@@ -149,14 +179,18 @@ impl ApplyContext<'_, '_> {
         version: Version,
         track: &Track,
     ) -> ApplyResult {
+        // A retry finds its track already there.
         let current = self.require_live_asset(id)?;
         if current.version >= version && current.tracks.contains(track) {
             return Ok(Response::Done);
         }
+
         let (mut asset, lease) = self.require_track_writer(id, version)?;
         self.raise_version(&mut asset, version)?;
         self.check_new_tracks(&asset, std::slice::from_ref(track))?;
         asset.tracks.push(track.clone());
+
+        // A job with more renditions to make waits for a worker again.
         if let Some(job) = lease.job {
             let mut job = self.require_job(job)?;
             let state =
@@ -166,13 +200,28 @@ impl ApplyContext<'_, '_> {
             }
             self.change_job(job, state, JobNote::TrackAdded { track: track.name.clone() })?;
         }
+
+        // This stores the asset with its new track.
         self.drop_pending(asset)?;
+
+        self.record_misplaced_of(id, version, track)?;
+        Ok(Response::Done)
+    }
+
+    /// Records the misplaced replicas of a track that the stored asset has got.
+    pub(super) fn record_misplaced_of(
+        &mut self,
+        id: AssetId,
+        version: Version,
+        track: &Track,
+    ) -> Result<(), ApplyError> {
+        // Each call changes the stored asset, so it is loaded again for every part.
         for no in 0..track.parts.len() {
             if let Some(part) = self.view().verified_part(id, version, track, no)? {
                 self.record_misplaced(self.require_live_asset(id)?, &part)?;
             }
         }
-        Ok(Response::Done)
+        Ok(())
     }
 
     pub(crate) fn track_abort(
@@ -193,25 +242,26 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn track_remove(&mut self, id: AssetId, name: &str) -> ApplyResult {
         let mut asset = self.require_changeable_asset(id)?;
         self.check_finished(&asset)?;
-        let Some(at) = asset.tracks.iter().position(|track| track.name == name) else {
+        let is_meant = |track: &Track| track.name == name && track.kind != TrackKind::Hidden;
+        let Some(at) = asset.tracks.iter().position(is_meant) else {
             return reject(if is_track_name(name) {
                 Reason::NoTrack { track: name.to_owned() }
             } else {
                 Reason::InvalidTrackName
             });
         };
-        let first = |kind| asset.tracks.iter().position(|track| track.kind == kind);
-        if [first(TrackKind::Original), first(TrackKind::Video).or(first(TrackKind::Audio))]
-            .contains(&Some(at))
-        {
+        if is_essential_track(&asset, at) {
             return reject(Reason::TrackNeeded { track: name.to_owned() });
         }
-        asset.tracks.remove(at);
-        let made_of_it = Rendition::Aac { source: name.to_owned() }.to_string();
-        for mut job in self.open_encode_jobs()?.into_iter().filter(|job| job.asset == Some(id)) {
-            job.renditions.retain(|rendition| *rendition != made_of_it);
-            self.put_job(job)?;
+
+        if asset.is_source(name) {
+            asset.tracks[at].kind = TrackKind::Hidden;
+        } else {
+            asset.tracks.remove(at);
         }
+
+        self.forget_aac_rendition(id, name)?;
+
         let version = asset.highest_version.next();
         self.raise_version(&mut asset, version)?;
         self.txn.put::<Assets>(&id, &asset);
@@ -219,22 +269,60 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Done)
     }
 
+    pub(crate) fn track_describe(
+        &mut self,
+        id: AssetId,
+        name: &str,
+        details: &TrackDetails,
+    ) -> ApplyResult {
+        let mut asset = self.require_changeable_asset(id)?;
+        self.check_finished(&asset)?;
+        check_details(details)?;
+
+        let Some(track) = asset.tracks.iter_mut().find(|track| track.name == name) else {
+            return reject(Reason::InvalidTrackName);
+        };
+        track.details.clone_from(details);
+
+        // Gateways keep their playlists until the version changes.
+        let version = asset.highest_version.next();
+        self.raise_version(&mut asset, version)?;
+        self.txn.put::<Assets>(&id, &asset);
+        self.txn.put::<Cleanup>(&id, &CleanupCursor::default());
+        Ok(Response::Done)
+    }
+
+    /// Keeps open jobs from making the AAC rendition of a track that is gone.
+    pub(super) fn forget_aac_rendition(
+        &mut self,
+        id: AssetId,
+        track: &str,
+    ) -> Result<(), ApplyError> {
+        let aac_rendition = Rendition::Aac { source: track.to_owned() }.to_string();
+        for mut job in self.open_worker_jobs()?.into_iter().filter(|job| job.asset == Some(id)) {
+            job.renditions.retain(|rendition| *rendition != aac_rendition);
+            self.put_job(job)?;
+        }
+        Ok(())
+    }
+
     /// Drops what a job was writing.
     pub(crate) fn stop_encoding(&mut self, job: &JobRecord) -> Result<(), ApplyError> {
         let is_written = |asset: &AssetRecord| {
             asset.track_lease().is_some_and(|lease| lease.job == Some(job.id))
         };
-        self.live_asset(job.asset)?
-            .filter(is_written)
-            .map_or(Ok(()), |asset| self.drop_pending(asset))
+        match self.live_asset(job.asset)?.filter(is_written) {
+            Some(asset) => self.drop_pending(asset),
+            None => Ok(()),
+        }
     }
 
-    pub(crate) fn open_encode_jobs(&self) -> Result<Vec<JobRecord>, ApplyError> {
-        Ok(self.open_jobs()?.into_iter().filter(|job| job.kind == JobKind::Encode).collect())
+    pub(crate) fn open_worker_jobs(&self) -> Result<Vec<JobRecord>, ApplyError> {
+        Ok(self.open_jobs()?.into_iter().filter(|job| job.kind.is_for_workers()).collect())
     }
 
     /// Stores the parts of the asset's tracks under a new version.
-    fn raise_version(
+    pub(super) fn raise_version(
         &mut self,
         asset: &mut AssetRecord,
         version: Version,
@@ -248,11 +336,14 @@ impl ApplyContext<'_, '_> {
                 self.txn.put::<Parts>(&id(version), &part);
             }
         }
-        (asset.version, asset.highest_version) = (version, version);
+
+        asset.version = version;
+        asset.highest_version = version;
         Ok(())
     }
 
-    /// Refuses an asset that can move to the current layout.
+    /// Refuses an asset that should move to the current layout, which a pending version would
+    /// prevent.
     fn check_staying(&self, asset: &AssetRecord) -> Result<(), ApplyError> {
         let current = self.view().current_epoch()?.unwrap_or_default();
         let is_stopped =
@@ -260,12 +351,13 @@ impl ApplyContext<'_, '_> {
         if asset.placement_epoch == current || is_stopped || asset.damaged {
             return Ok(());
         }
+
         let members = |epoch| {
             self.view()
                 .layout(epoch)
                 .map(|layout| layout.map_or(0, |layout| layout.width().min(asset.scheme.width())))
         };
-        // repair does not move it to fewer nodes
+        // Repair does not move an asset to a layout with room for fewer members.
         if members(current)? < members(asset.placement_epoch)? {
             Ok(())
         } else {
@@ -281,7 +373,8 @@ impl ApplyContext<'_, '_> {
         })
     }
 
-    fn require_changeable_asset(&self, id: AssetId) -> Result<AssetRecord, ApplyError> {
+    /// The asset, if tracks can be added to it or removed from it.
+    pub(super) fn require_changeable_asset(&self, id: AssetId) -> Result<AssetRecord, ApplyError> {
         if !self.view().upgrade()?.has_track_changes() {
             return reject(Reason::UpgradeUnfinished);
         }
@@ -289,7 +382,8 @@ impl ApplyContext<'_, '_> {
         if asset.is_finished() { Ok(asset) } else { reject(Reason::AssetUnfinished { asset: id }) }
     }
 
-    fn require_track_writer(
+    /// The asset and its lease, if `version` is pending and adds a track.
+    pub(super) fn require_track_writer(
         &self,
         id: AssetId,
         version: Version,
@@ -306,6 +400,15 @@ impl ApplyContext<'_, '_> {
     }
 }
 
+/// Whether the track at `at` is the original or the main track. That is the first video track, or
+/// the first audio track if there is no video track.
+fn is_essential_track(asset: &AssetRecord, at: usize) -> bool {
+    let first = |kind: TrackKind| asset.tracks.iter().position(|track| track.kind == kind);
+    let main = first(TrackKind::Video).or(first(TrackKind::Audio));
+    first(TrackKind::Original) == Some(at) || main == Some(at)
+}
+
+/// Whether the asset has all the renditions that the job is to make.
 fn has_renditions(asset: &AssetRecord, job: &JobRecord) -> bool {
     job.renditions.iter().all(|name| asset.tracks.iter().any(|track| track.name == *name))
 }

@@ -6,6 +6,7 @@ use vs_core::{
     error::ErrorCode,
     hash::Hash,
     id::{AssetId, Ballot, NodeId, UploadId, Version},
+    layout::Scheme,
     limit::{DESCRIPTION_CHARS_MAX, SLOT_NODES_MAX, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX},
 };
 
@@ -27,8 +28,8 @@ use crate::meta::{
         settings::SettingName,
         uploads::{
             FILE_NAME_CHARS_MAX, OnDuplicate, REASON_CHARS_MAX, RENDITION_CHARS_MAX,
-            RENDITIONS_MAX, Redundancy, TrackOptions, UploadEnd, UploadPhase, UploadRecord,
-            Uploads,
+            RENDITIONS_MAX, Redundancy, TUS_METADATA_CHARS_MAX, TrackOptions, UploadEnd,
+            UploadPhase, UploadRecord, Uploads,
         },
     },
 };
@@ -39,28 +40,34 @@ const FIRST_BALLOT: Ballot = Ballot(1);
 
 impl ApplyContext<'_, '_> {
     pub(crate) fn upload_begin(&mut self, begin: &UploadBegin) -> ApplyResult {
+        // A retry gets the upload as it is now.
         if let Some(known) = self.view().upload(begin.upload)? {
             return match &known.phase {
                 UploadPhase::Ended(end) => Ok(ended_upload_response(&known, end)),
                 _ => self.opened_response(&known),
             };
         }
+
         check_begin(begin)?;
         let mut upload = self.new_upload(begin)?;
+
+        // An offered hash ends the upload only if there is a video that it may be told of. Knowing
+        // a hash does not prove that the client has the file, so it never creates a video.
         if let Some(offered) = &begin.offered_sha256
             && let Some(duplicate) = self.find_duplicate(offered, &upload)?
-// knowing a hash is not having the file
-&& let Some(video) = duplicate.video
+            && let Some(video) = duplicate.video
         {
             if upload.on_duplicate == OnDuplicate::Error {
                 return reject(Reason::DuplicateOf { video });
             }
             return self.end_as_duplicate(upload, duplicate);
         }
+
         if self.view().video(begin.video)?.is_some() {
             return reject(Reason::VideoExists { video: begin.video });
         }
         self.reserve_quota(&upload, begin.size.unwrap_or(0))?;
+
         upload.asset = AssetId(counters::allocate(self.txn, Counter::Asset)?);
         self.create_asset(&upload)?;
         self.txn.put::<Uploads>(&upload.id, &upload);
@@ -75,10 +82,12 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::NotBootstrapped);
         };
         self.require_registered_node(begin.node)?;
+
         let has_dates = self.view().upgrade()?.has_media_details();
         let mut options = begin.options.clone();
         options.renditions.sort();
         options.renditions.dedup();
+
         Ok(UploadRecord {
             id: begin.upload,
             video: begin.video,
@@ -101,17 +110,12 @@ impl ApplyContext<'_, '_> {
             phase: UploadPhase::Receiving,
             file_modified_ms: begin.file_modified_ms.filter(|_| has_dates),
             access: begin.access.clone(),
+            tus_metadata: begin.tus_metadata.clone(),
         })
     }
 
+    /// Creates the open asset that the upload writes.
     fn create_asset(&mut self, upload: &UploadRecord) -> Result<(), ApplyError> {
-        // decoding a layout costs more than all else of an upload's commands, and only stripes depend on its width
-        let layout = if upload.redundancy == Redundancy::Erasure {
-            self.view().layout(upload.since)?
-        } else {
-            None
-        };
-        let room = layout.map_or(0, |layout| layout.width());
         let asset = AssetRecord {
             id: upload.asset,
             state: AssetState::Open,
@@ -121,7 +125,7 @@ impl ApplyContext<'_, '_> {
             highest_version: upload.version,
             pending: None,
             placement_epoch: upload.since,
-            scheme: upload.redundancy.initial_scheme(room),
+            scheme: self.initial_scheme(upload)?,
             redundancy: upload.redundancy,
             options: upload.options.clone(),
             upload: upload.id,
@@ -136,10 +140,24 @@ impl ApplyContext<'_, '_> {
             missing_bytes: 0,
             no_migration_until: ClusterTime::default(),
             has_automatic_job: false,
+            is_not_derivable: false,
         };
+
         layouts::add_epoch_ref(self.txn, upload.since)?;
         self.txn.put::<Assets>(&asset.id, &asset);
         Ok(())
+    }
+
+    /// The scheme by which the upload's chunks are written.
+    pub(super) fn initial_scheme(&self, upload: &UploadRecord) -> Result<Scheme, ApplyError> {
+        // The layout is read only for stripes, which depend on its width. Decoding it costs more
+        // than everything else in an upload's commands.
+        let layout = if upload.redundancy == Redundancy::Erasure {
+            self.view().layout(upload.since)?
+        } else {
+            None
+        };
+        Ok(upload.redundancy.initial_scheme(layout.map_or(0, |layout| layout.width())))
     }
 
     fn opened_response(&self, upload: &UploadRecord) -> ApplyResult {
@@ -167,6 +185,7 @@ impl ApplyContext<'_, '_> {
         if let Some(answer) = self.repeated_response(id, ballot)? {
             return Ok(answer);
         }
+
         let (mut upload, _) = self.require_upload_writer(id, ballot)?;
         if upload.phase == (UploadPhase::Received { sha256, bytes }) {
             return Ok(Response::Done);
@@ -177,9 +196,11 @@ impl ApplyContext<'_, '_> {
         if let Some(announced) = upload.size.filter(|size| *size != bytes) {
             return reject(Reason::SizeMismatch { announced, received: bytes });
         }
+
         if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
             return self.end_as_duplicate(upload, duplicate);
         }
+
         self.reserve_quota(&upload, bytes)?;
         upload.phase = UploadPhase::Received { sha256, bytes };
         upload.last_active = self.now;
@@ -190,6 +211,9 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn upload_take_over(&mut self, id: UploadId, node: NodeId) -> ApplyResult {
         let (mut upload, mut asset) = self.require_open_upload(id)?;
         self.require_registered_node(node)?;
+
+        // Another node can continue only if the original is stored and the lease has run out. Until
+        // it is stored, only the upload's own node has the bytes.
         if node != upload.node {
             if !matches!(upload.phase, UploadPhase::Stored { .. }) {
                 return reject(Reason::UploadOnOtherNode { node: upload.node });
@@ -198,11 +222,14 @@ impl ApplyContext<'_, '_> {
                 return reject(Reason::UploadInProgress { node: upload.node });
             }
         }
+
+        // The higher ballot makes every later command of the old writer fail.
         asset.ballot = asset.ballot.next();
         upload.ballot = asset.ballot;
         upload.node = node;
         upload.lease_until = self.now.plus_ms(self.view().setting(SettingName::UploadLease)?);
         upload.last_active = self.now;
+
         self.txn.put::<Assets>(&asset.id, &asset);
         self.txn.put::<Uploads>(&id, &upload);
         self.event(EventKind::UploadTakenOver { upload: id, node })?;
@@ -230,11 +257,8 @@ impl ApplyContext<'_, '_> {
         check_text(Subject::FailureReason, reason, REASON_CHARS_MAX)?;
         let end =
             UploadEnd::Failed { code: code.to_owned(), reason: Reason::Text(reason.to_owned()) };
-        if self
-            .view()
-            .upload(id)?
-            .is_some_and(|upload| upload.phase == UploadPhase::Ended(end.clone()))
-        {
+
+        if self.has_ended_as(id, &end)? {
             return Ok(Response::Done);
         }
         let (upload, asset) = self.require_upload_writer(id, ballot)?;
@@ -242,15 +266,19 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(crate) fn upload_abort(&mut self, id: UploadId) -> ApplyResult {
-        if self
-            .view()
-            .upload(id)?
-            .is_some_and(|upload| upload.phase == UploadPhase::Ended(UploadEnd::Aborted))
-        {
+        if self.has_ended_as(id, &UploadEnd::Aborted)? {
             return Ok(Response::Done);
         }
         let (upload, asset) = self.require_open_upload(id)?;
         self.discard_upload(upload, asset, UploadEnd::Aborted)
+    }
+
+    /// Whether the upload has already ended in this way, so that the command is a retry.
+    fn has_ended_as(&self, id: UploadId, end: &UploadEnd) -> Result<bool, ApplyError> {
+        let upload = self.view().upload(id)?;
+        Ok(upload.is_some_and(
+            |upload| matches!(&upload.phase, UploadPhase::Ended(known) if known == end),
+        ))
     }
 
     /// Ends an upload and deletes its asset.
@@ -285,7 +313,7 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    /// The same for its current writer, which has the highest ballot.
+    /// An open upload and its asset, if `ballot` is that of its current writer.
     pub(crate) fn require_upload_writer(
         &self,
         id: UploadId,
@@ -310,6 +338,7 @@ impl ApplyContext<'_, '_> {
     }
 }
 
+/// Rejects every ballot except the highest that was granted.
 pub(crate) fn check_ballot(asset: &AssetRecord, ballot: Ballot) -> Result<(), ApplyError> {
     match ballot.cmp(&asset.ballot) {
         std::cmp::Ordering::Less => reject(Reason::WriterReplaced { ballot: asset.ballot }),
@@ -323,6 +352,7 @@ fn check_begin(begin: &UploadBegin) -> Result<(), ApplyError> {
     check_title(&begin.title)?;
     check_text(Subject::Description, &begin.description, DESCRIPTION_CHARS_MAX)?;
     check_tags(&begin.tags)?;
+    check_text(Subject::TusMetadata, &begin.tus_metadata, TUS_METADATA_CHARS_MAX)?;
     check_options(&begin.options)?;
     check_redundancy(begin.redundancy)
 }
@@ -336,12 +366,12 @@ pub(crate) fn check_redundancy(redundancy: Redundancy) -> Result<(), ApplyError>
     }
 }
 
-fn check_options(options: &TrackOptions) -> Result<(), ApplyError> {
+pub(super) fn check_options(options: &TrackOptions) -> Result<(), ApplyError> {
     check_count(Subject::Renditions, options.renditions.len(), RENDITIONS_MAX)?;
-    options
-        .renditions
-        .iter()
-        .try_for_each(|name| check_text(Subject::RenditionName, name, RENDITION_CHARS_MAX))
+    for name in &options.renditions {
+        check_text(Subject::RenditionName, name, RENDITION_CHARS_MAX)?;
+    }
+    Ok(())
 }
 
 pub(crate) fn check_title(title: &str) -> Result<(), ApplyError> {

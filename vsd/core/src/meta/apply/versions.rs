@@ -1,10 +1,11 @@
-//! Versions: the same content is written by another scheme or layout, and replaces the current version in one step.
+//! Versions: the same content is written by another scheme or layout, or with a derived original,
+//! and replaces the current version in one step.
 
 use vs_core::{
     id::{AssetId, Epoch, Version},
     layout::Scheme,
     limit::SLOT_NODES_MAX,
-    manifest::Track,
+    manifest::{REST_TRACK, Track, TrackKind},
 };
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
@@ -33,6 +34,7 @@ impl ApplyContext<'_, '_> {
         if self.now < asset.no_migration_until {
             return reject(Reason::MigrationOnHold { asset: id });
         }
+
         let room = self.check_target_layout(&asset, scheme, epoch)?.width();
         if scheme.is_erasure_coded() && room < scheme.width() {
             return reject(Reason::TooFewNodes {
@@ -42,6 +44,7 @@ impl ApplyContext<'_, '_> {
                 nodes: room,
             });
         }
+
         let version = asset.highest_version.next();
         asset.highest_version = version;
         asset.pending = Some(PendingVersion { version, scheme, epoch, lease: None });
@@ -59,6 +62,8 @@ impl ApplyContext<'_, '_> {
     ) -> ApplyResult {
         self.check_term(term)?;
         let mut asset = self.require_live_asset(id)?;
+
+        // A retry finds its version already current.
         if asset.version == version && asset.tracks == tracks {
             return Ok(Response::Done);
         }
@@ -67,20 +72,30 @@ impl ApplyContext<'_, '_> {
         else {
             return reject(Reason::VersionNotPending { asset: id, version });
         };
-        self.check_same_content(&asset, pending, tracks)?;
-        // the pending version's reference to its epoch becomes the asset's
+        let shrinks = asset.derived_original().is_none() && tracks.iter().any(Track::is_derived);
+        self.check_same_content(&asset, pending, tracks, shrinks)?;
+        self.check_ingredients(id, version, tracks)?;
+
+        // The pending version's reference to its epoch becomes the asset's, so only the old one is
+        // dropped.
         layouts::drop_epoch_ref(self.txn, asset.placement_epoch)?;
-        let (has_new_scheme, was_damaged) = (asset.scheme != pending.scheme, asset.damaged);
+        let has_new_scheme = asset.scheme != pending.scheme;
+        let was_damaged = asset.damaged;
         asset.pending = None;
-        (asset.version, asset.scheme, asset.placement_epoch) =
-            (version, pending.scheme, pending.epoch);
+        asset.version = version;
+        asset.scheme = pending.scheme;
+        asset.placement_epoch = pending.epoch;
         asset.tracks = tracks.to_vec();
         asset.damaged = false;
         asset.clear_misplaced();
         self.txn.put::<Assets>(&id, &asset);
         self.txn.put::<Cleanup>(&id, &CleanupCursor::default());
+
         if has_new_scheme {
             self.event(EventKind::SchemeChanged { asset: id, scheme: asset.scheme })?;
+        }
+        if shrinks {
+            self.note_shrunk(id)?;
         }
         if was_damaged {
             self.event(EventKind::AssetDamaged { asset: id, damaged: false })?;
@@ -106,46 +121,61 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Done)
     }
 
-    /// Stores an asset without its pending version.
+    /// Stores an asset without its pending version. A job that was writing that version waits
+    /// again.
     pub(crate) fn drop_pending(&mut self, mut asset: AssetRecord) -> Result<(), ApplyError> {
         let dropped = asset.pending.take();
         self.txn.put::<Assets>(&asset.id, &asset);
-        if let Some(pending) = dropped {
-            let job = pending
-                .lease
-                .and_then(|lease| lease.job)
-                .map_or(Ok(None), |job| self.view().job(job))?;
-            if let Some(job) = job.filter(|job| job.state == JobState::Running) {
-                self.put_job(JobRecord { state: JobState::Waiting, ..job })?;
-            }
-            layouts::drop_epoch_ref(self.txn, pending.epoch)?;
-            self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());
-            layouts::prune_unused(self.txn)?;
+        let Some(pending) = dropped else { return Ok(()) };
+
+        let job = match pending.lease.and_then(|lease| lease.job) {
+            Some(job) => self.view().job(job)?,
+            None => None,
+        };
+        if let Some(job) = job.filter(|job| job.state == JobState::Running) {
+            self.put_job(JobRecord { state: JobState::Waiting, ..job })?;
         }
+
+        layouts::drop_epoch_ref(self.txn, pending.epoch)?;
+        self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());
+        layouts::prune_unused(self.txn)?;
         Ok(())
     }
 
-    /// Refuses tracks whose content differs from the current version.
+    /// Refuses tracks whose content differs from the current version. If the asset `shrinks`, its
+    /// original names sources, and the track `rest` is added.
     fn check_same_content(
         &self,
         asset: &AssetRecord,
         pending: PendingVersion,
         tracks: &[Track],
+        shrinks: bool,
     ) -> Result<(), ApplyError> {
-        if tracks.len() != asset.tracks.len() {
+        if tracks.len() != asset.tracks.len() + usize::from(shrinks) {
             return reject(Reason::TrackCount { asset: asset.id, tracks: asset.tracks.len() });
         }
+
         for (old, new) in asset.tracks.iter().zip(tracks) {
+            // Only these fields may differ between the versions.
+            let becomes_derived = shrinks && old.kind == TrackKind::Original;
             let kept = Track {
                 ballot: old.ballot,
                 parts: old.parts.clone(),
                 parity_bytes: old.parity_bytes,
+                sources: if becomes_derived { Vec::new() } else { new.sources.clone() },
                 ..new.clone()
             };
-            let plays = self.check_track(asset, pending.version, pending.scheme, new)?;
-            if kept != *old || plays != self.track_content_hash(asset, old)? {
+            let content_hash = self.check_track(asset, pending.version, pending.scheme, new)?;
+            if kept != *old || content_hash != self.track_content_hash(asset, old)? {
                 return reject(Reason::TrackChanged { track: new.name.clone() });
             }
+        }
+
+        for added in &tracks[asset.tracks.len()..] {
+            if added.name != REST_TRACK || added.is_derived() {
+                return reject(Reason::TrackChanged { track: added.name.clone() });
+            }
+            self.check_track(asset, pending.version, pending.scheme, added)?;
         }
         Ok(())
     }

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
     id::{AccountId, VideoId},
-    injected,
     limit::{DESCRIPTION_CHARS_MAX, PAGE_ITEMS_MAX},
 };
 
@@ -45,11 +44,13 @@ impl ApplyContext<'_, '_> {
         if before.trashed.is_some() {
             return reject(Reason::VideoTrashed);
         }
+
         let mut video = before.clone();
         video.title.clone_from(edit.title.as_ref().unwrap_or(&before.title));
         video.description.clone_from(edit.description.as_ref().unwrap_or(&before.description));
         video.tags.retain(|key, _| !edit.tags_unset.contains(key));
         video.tags.extend(edit.tags_set.clone());
+
         check_title(&video.title)?;
         check_text(Subject::Description, &video.description, DESCRIPTION_CHARS_MAX)?;
         check_tags(&video.tags)?;
@@ -70,6 +71,37 @@ impl ApplyContext<'_, '_> {
         }
         video.access.viewers = viewers.cloned();
         self.store_video_change(video, EventKind::VideoEdited { video: id })
+    }
+
+    pub(super) fn owner_set(&mut self, id: VideoId, owner: AccountId) -> ApplyResult {
+        let mut video = self.require_video(id)?;
+        if video.access.owner == Some(owner) {
+            return Ok(unchanged(&video));
+        }
+
+        self.change_owner(&mut video, Some(owner))?;
+        self.store_video_change(video, EventKind::VideoEdited { video: id })
+    }
+
+    /// Moves the size of the video from the usage of one account to that of the other. The caller
+    /// stores the video.
+    pub(super) fn change_owner(
+        &mut self,
+        video: &mut VideoRecord,
+        owner: Option<AccountId>,
+    ) -> Result<(), ApplyError> {
+        if let Some(owner) = owner.filter(|owner| video.access.owner != Some(*owner)) {
+            self.require_account(owner)?;
+        }
+        let bytes = self.view().asset(video.asset)?.map_or(0, |asset| asset.bytes);
+
+        self.update_usage(&video.access, |old| {
+            old.video_bytes = old.video_bytes.saturating_sub(bytes)
+        })?;
+        video.access.owner = owner;
+        self.update_usage(&video.access, |new| {
+            new.video_bytes = new.video_bytes.saturating_add(bytes)
+        })
     }
 
     pub(crate) fn video_trash(&mut self, id: VideoId) -> ApplyResult {
@@ -114,10 +146,9 @@ impl ApplyContext<'_, '_> {
             owner.video_bytes = owner.video_bytes.saturating_sub(bytes)
         })?;
         self.event(EventKind::VideoPurged { video: video.id, title: video.title })?;
+
         let is_last = self.view().videos_of(video.asset, 1)?.is_empty();
-        if (is_last || injected!(SharedAssetPurged))
-            && let Some(asset) = self.view().asset(video.asset)?
-        {
+        if is_last && let Some(asset) = self.view().asset(video.asset)? {
             self.fail_open_upload(&asset, Reason::VideoRemoved)?;
             self.delete_asset(asset)?;
         }
@@ -132,7 +163,9 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::VideoTrashed);
         }
         if let Some(asset) = self.view().asset(video.asset)? {
-            let (before, no_migration_until) = (asset.redundancy, ClusterTime::default());
+            let before = asset.redundancy;
+            // A new choice ends the hold that follows a cancelled migration.
+            let no_migration_until = ClusterTime::default();
             self.txn.put::<Assets>(
                 &video.asset,
                 &AssetRecord { redundancy, no_migration_until, ..asset },
@@ -150,24 +183,27 @@ impl ApplyContext<'_, '_> {
             counts.len(),
             usize::try_from(PAGE_ITEMS_MAX).unwrap_or(usize::MAX),
         )?;
+
         let viewed_ms = self.view().upgrade()?.has_track_changes().then_some(self.wall_ms);
         for (id, count) in counts {
             if let Some(mut video) = self.view().video(*id)? {
                 video.views = video.views.saturating_add(*count);
                 video.viewed_ms = viewed_ms;
+                // Views change neither the revision nor an index, so the record is stored directly.
                 self.txn.put::<Videos>(id, &video);
             }
         }
         Ok(Response::Done)
     }
 
-    fn require_video(&self, id: VideoId) -> Result<VideoRecord, ApplyError> {
+    pub(super) fn require_video(&self, id: VideoId) -> Result<VideoRecord, ApplyError> {
         match self.view().video(id)? {
             Some(video) => Ok(video),
             None => reject(Reason::NoVideo { video: id }),
         }
     }
 
+    /// Stores a changed video under its next revision, and records the event.
     fn store_video_change(&mut self, mut video: VideoRecord, kind: EventKind) -> ApplyResult {
         video.revision += 1;
         videos::put(self.txn, &video)?;

@@ -16,11 +16,12 @@ use crate::meta::table_def::TableDef;
 
 pub const ACCOUNTS_MAX: usize = 1_000;
 pub const NAME_CHARS_MAX: usize = 64;
-/// Of one account.
+/// The most unfinished uploads of one account.
 pub const OPEN_UPLOADS_MAX: usize = 1_000;
-/// The account that a cluster gets with its authority.
+/// The name of the account that a cluster gets together with its certificate authority.
 pub const FIRST_ACCOUNT: &str = "admin";
 
+/// Defines an enum whose variants are stored, printed and parsed as the given words.
 macro_rules! words {
     ($(#[$doc:meta])* $type:ident, $noun:literal: $($name:ident = $text:literal),*) => {
         $(#[$doc])*
@@ -39,7 +40,8 @@ macro_rules! words {
             fn from_str(text: &str) -> Result<Self, Failure> {
                 match text {
                     $($text => Ok(Self::$name),)*
-                    _ => Err(Failure::new(ErrorCode::Invalid, format!("`{text}` is no {}", $noun)).hint([$($text),*].join(", "))),
+                    _ => Err(Failure::new(ErrorCode::Invalid, format!("`{text}` is no {}", $noun))
+                        .hint([$($text),*].join(", "))),
                 }
             }
         }
@@ -48,9 +50,21 @@ macro_rules! words {
 
 words!(
     /// A permission. A token has those of its scopes that the role of its account has too.
-    Scope, "scope": Read = "read", Upload = "upload", Metrics = "metrics", Operate = "operate", Admin = "admin"
+    Scope, "scope":
+        Read = "read",
+        Upload = "upload",
+        Metrics = "metrics",
+        Operate = "operate",
+        Admin = "admin"
 );
-words!(AccountRole, "role": Viewer = "viewer", Uploader = "uploader", Operator = "operator", Admin = "admin");
+words!(
+    /// What an account may do. Each role has the scopes of those before it.
+    AccountRole, "role":
+        Viewer = "viewer",
+        Uploader = "uploader",
+        Operator = "operator",
+        Admin = "admin"
+);
 
 impl AccountRole {
     #[must_use]
@@ -72,6 +86,7 @@ impl Scope {
     }
 }
 
+/// An account, and how much of its quota it uses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountRecord {
     pub id: AccountId,
@@ -81,31 +96,34 @@ pub struct AccountRecord {
     pub password_hash: Option<String>,
     pub quota_bytes: Option<u64>,
     pub created_ms: u64,
-    /// Of the uploaded files of its videos.
+    /// The total size of the uploaded files of its videos.
     pub video_bytes: u64,
-    /// Of each of its uploads that is no video yet.
+    /// The bytes reserved for each of its uploads that is not a video yet.
     pub upload_bytes: BTreeMap<UploadId, u64>,
 }
 
 impl AccountRecord {
+    /// The bytes that count against its quota.
     #[must_use]
     pub fn used_bytes(&self) -> u64 {
         self.upload_bytes.values().fold(self.video_bytes, |sum, bytes| sum.saturating_add(*bytes))
     }
 }
 
-/// Whose a video or an upload is.
+/// Who owns a video or an upload, and who may see it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VideoAccess {
     pub owner: Option<AccountId>,
-    /// Who sees it besides its owner and operators. None: every account.
+    /// Who sees it besides its owner and operators. `None` means every account.
     pub viewers: Option<BTreeSet<AccountId>>,
-    /// Of an upload: only a video of its owner can be its duplicate, so that it neither reveals nor restores another's.
+    /// For an upload: only a video of the same owner can be its duplicate, so that the upload
+    /// neither reveals nor restores another account's video.
     pub is_confined: bool,
 }
 
 impl VideoAccess {
-    /// Then it is not stored, as before command version 8.
+    /// Whether it has the default value. That is not stored, so such records look as they did
+    /// before command version 8.
     #[must_use]
     pub fn is_default(&self) -> bool {
         *self == Self::default()

@@ -1,8 +1,9 @@
 //! Expiry queue, sorted by last activity: the first entry of each kind is the next to expire.
 //!
-//! An entry may be older than its record's last activity, because a lease that is renewed every few seconds does not
-//! move it. So whoever finds a due entry checks the record, and inserts the entry again if there was later activity.
-//! Entries store the time of the activity, not the due time, so a changed setting also applies to existing records.
+//! An entry may be older than its record's last activity, because a lease that is renewed every few
+//! seconds does not move it. So whoever finds a due entry checks the record, and inserts the entry
+//! again if there was later activity. Entries store the time of the activity, not the due time, so
+//! a changed setting also applies to existing records.
 
 use uuid::Uuid;
 

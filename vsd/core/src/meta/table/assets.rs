@@ -1,18 +1,21 @@
 //! Assets: the stored content of uploads.
 //!
-//! An asset goes from open to live to dead, or from open to dead, and never back. The record of a dead asset is removed
-//! once its parts are; its id was allocated, so it still counts as dead ([`AssetIdState`]).
+//! An asset goes from open to live to dead, or from open to dead, and never back. The record of a
+//! dead asset is removed once its parts are; its id was allocated, so it still counts as dead
+//! ([`AssetIdState`]).
 //!
-//! Two more tables belong to assets. [`Dedup`] finds the live asset with a given content. [`Cleanup`] lists assets with
-//! records that are no longer needed: parts of dead assets, of replaced writers and of dropped versions, and misplaced
-//! replicas that are in their place by now. Housekeeping removes those in bounded steps, and then the entry.
+//! Two more tables belong to assets. [`Dedup`] finds the live asset with a given content.
+//! [`Cleanup`] lists assets with records that are no longer needed: parts of dead assets, of
+//! replaced writers and of dropped versions, and misplaced replicas that are in their place by now.
+//! Housekeeping removes those in bounded steps, and then the entry.
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, Epoch, JobId, NodeId, UploadId, Version},
     layout::Scheme,
-    manifest::{ManifestHead, Track},
+    manifest::{ManifestHead, Track, TrackKind},
+    media::details::Chapter,
 };
 
 use super::{
@@ -23,7 +26,10 @@ use crate::meta::table_def::TableDef;
 
 /// Most streams of a source that are stored.
 pub const SOURCE_STREAMS_MAX: usize = 200;
+/// Raise this when a probe finds out more than before. Stored videos are then probed again.
+pub const PROBE_REVISION: u32 = 1;
 
+/// The stage of an asset's life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AssetState {
@@ -41,8 +47,8 @@ pub enum AssetIdState {
     Open,
     Live,
     Dead,
-    /// An earlier incarnation may have allocated this id in lost entries: whether the asset is live is unknown, so its
-    /// chunks are kept.
+    /// An earlier incarnation may have allocated this id in lost entries: whether the asset is live
+    /// is unknown, so its chunks are kept.
     Unknown,
     /// This id was not allocated yet.
     Unallocated,
@@ -91,8 +97,19 @@ pub struct SourceInfo {
     /// How much earlier the file ends than its header says.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missing_us: Option<u64>,
+    /// In the order of their starts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub chapters: Vec<Chapter>,
+    /// When the container says that it was recorded, in wall time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_ms: Option<u64>,
+    /// The [`PROBE_REVISION`] that has described it. None stands for a probe that kept no chapters,
+    /// no date and no details of tracks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub probe_revision: Option<u32>,
 }
 
+/// One stream of the uploaded file.
 #[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct SourceStream {
     /// `video`, `audio`, `subtitle`, `data` or `attachment`
@@ -115,6 +132,7 @@ pub struct SourceStream {
     pub note: Option<String>,
 }
 
+/// The stored content of an upload: its tracks, its redundancy and its placement.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AssetRecord {
     pub id: AssetId,
@@ -134,7 +152,8 @@ pub struct AssetRecord {
     #[serde(rename = "since")]
     pub placement_epoch: Epoch,
     pub scheme: Scheme,
-    /// The redundancy that the user chose. A replicated asset with `erasure` is converted once there are enough nodes.
+    /// The redundancy that the user chose. A replicated asset with `erasure` is converted once
+    /// there are enough nodes.
     pub redundancy: Redundancy,
     pub options: TrackOptions,
     /// The upload that writes it.
@@ -167,9 +186,13 @@ pub struct AssetRecord {
     #[serde(default)]
     #[serde(rename = "left_alone_until")]
     pub no_migration_until: ClusterTime,
-    /// The job for the renditions of its upload, and those that browsers need, was opened.
+    /// Whether the automatic encode job was opened. It makes the renditions that the upload asked
+    /// for, and those that browsers need.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_automatic_job: bool,
+    /// Deriving its original was tried and is of no use, so it is not tried again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_not_derivable: bool,
 }
 
 impl AssetRecord {
@@ -197,10 +220,13 @@ impl AssetRecord {
 
     /// Records that all replicas are where they belong.
     pub(crate) fn clear_misplaced(&mut self) {
-        (self.handoffs, self.missing_replicas, self.missing_bytes) = (0, 0, 0);
+        self.handoffs = 0;
+        self.missing_replicas = 0;
+        self.missing_bytes = 0;
     }
 
-    /// Disk space that the asset uses, if its epoch can place a key on `room` nodes. A pending version does not count.
+    /// Disk space that the asset uses, if its epoch can place a key on `room` nodes. A pending
+    /// version does not count.
     #[must_use]
     pub fn physical_bytes(&self, room: usize) -> u64 {
         let all = match self.scheme {
@@ -212,7 +238,7 @@ impl AssetRecord {
         all.saturating_sub(self.missing_bytes)
     }
 
-    /// Disk space of as many copies as there are nodes for.
+    /// Disk space of the copies that `scheme` asks for, but of at most `room` copies.
     #[must_use]
     pub fn replicated_bytes(&self, scheme: Scheme, room: usize) -> u64 {
         self.track_bytes().saturating_mul(u64::try_from(scheme.width().min(room)).unwrap_or(0))
@@ -224,10 +250,60 @@ impl AssetRecord {
         self.source.as_ref().and_then(|source| source.missing_us).unwrap_or(0) / 1_000
     }
 
-    /// The size of one copy of all tracks.
+    /// Its tracks without a derived original, which takes no space.
+    pub fn stored_tracks(&self) -> impl Iterator<Item = &Track> {
+        self.tracks.iter().filter(|track| !track.is_derived())
+    }
+
+    /// The uploaded file, if it was kept.
+    #[must_use]
+    pub fn original(&self) -> Option<&Track> {
+        self.tracks.first().filter(|track| track.kind == TrackKind::Original)
+    }
+
+    #[must_use]
+    pub fn track(&self, name: &str) -> Option<&Track> {
+        self.tracks.iter().find(|track| track.name == name)
+    }
+
+    #[must_use]
+    pub fn chapters(&self) -> &[Chapter] {
+        self.source.as_ref().map_or(&[], |source| &source.chapters)
+    }
+
+    /// Whether this build would find out more about its original than is stored.
+    #[must_use]
+    pub fn needs_probe(&self) -> bool {
+        let revision = self.source.as_ref().and_then(|source| source.probe_revision);
+        self.status == IngestStatus::Ready
+            && self.original().is_some()
+            && revision < Some(PROBE_REVISION)
+    }
+
+    /// Its original, if that is rebuilt from the other tracks.
+    #[must_use]
+    pub fn derived_original(&self) -> Option<&Track> {
+        self.tracks.iter().find(|track| track.is_derived())
+    }
+
+    /// Whether a derived original copies bytes from the track of this name.
+    #[must_use]
+    pub fn is_source(&self, track: &str) -> bool {
+        self.tracks.iter().flat_map(|track| &track.sources).any(|source| source.name == track)
+    }
+
+    /// The size of one copy of all stored tracks.
     #[must_use]
     pub fn track_bytes(&self) -> u64 {
-        self.tracks.iter().map(|track| track.bytes).sum()
+        self.stored_tracks().map(|track| track.bytes).sum()
+    }
+
+    /// The part of [`track_bytes`](Self::track_bytes) that is stored only for the original.
+    #[must_use]
+    pub fn original_bytes(&self) -> u64 {
+        let is_for_original =
+            |track: &&Track| matches!(track.kind, TrackKind::Original | TrackKind::Hidden);
+        self.stored_tracks().filter(is_for_original).map(|track| track.bytes).sum()
     }
 
     /// Whether its current version is complete.
@@ -274,7 +350,8 @@ impl TableDef for Dedup {
     type Value = AssetId;
 }
 
-/// The key for this content with these options. Redundancy is not part of it, because it does not change the tracks.
+/// The key for this content with these options. Redundancy is not part of it, because it does not
+/// change the tracks.
 #[must_use]
 pub fn dedup_key(content: &Hash, options: &TrackOptions) -> Hash {
     let mut bytes = content.0.to_vec();
@@ -293,6 +370,7 @@ mod tests {
 
     use super::*;
     use crate::meta::table_def::test::round_trip;
+    use vs_core::media::details::{TrackDetails, TrackFlag};
 
     fn asset(id: u64, text: &str, number: u64, init: Vec<u8>) -> AssetRecord {
         let track = Track {
@@ -315,6 +393,8 @@ mod tests {
             sha256: Hash::of(text.as_bytes()),
             ballot: Ballot(number),
             parts: vec![],
+            sources: Vec::new(),
+            details: TrackDetails::new(text, None, [TrackFlag::Forced].into()),
         };
         AssetRecord {
             has_automatic_job: true,
@@ -341,6 +421,9 @@ mod tests {
             bytes: number,
             source: Some(SourceInfo {
                 container: text.to_owned(),
+                chapters: vec![Chapter { title: text.to_owned(), start_us: number }],
+                recorded_ms: Some(number),
+                probe_revision: Some(PROBE_REVISION),
                 duration_us: number,
                 streams: vec![SourceStream {
                     note: Some(text.to_owned()),
@@ -353,6 +436,7 @@ mod tests {
             missing_replicas: number,
             missing_bytes: number,
             no_migration_until: ClusterTime(number),
+            is_not_derivable: false,
         }
     }
 

@@ -6,9 +6,10 @@ use vs_core::id::NodeId;
 
 use crate::meta::table_def::TableDef;
 
-/// In one command.
+/// The most entries in one command.
 pub const AUDIT_BATCH_MAX: usize = 500;
 
+/// Who did what, and how it ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct AuditFacts {
     /// The name that the account had then.
@@ -23,6 +24,7 @@ pub struct AuditFacts {
     pub is_refusal: bool,
 }
 
+/// One entry of the audit log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuditEntry {
     /// Drawn by the node, so that a retry is the same entry.

@@ -1,4 +1,5 @@
-//! Client sessions (CON-3): the last command of each client and its answer, so that a retry gets the same answer.
+//! Client sessions (CON-3): the last command of each client and its answer, so that a retry gets
+//! the same answer.
 
 use std::fmt;
 
@@ -40,6 +41,7 @@ impl KeyPart for ClientId {
     }
 }
 
+/// A client's session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientRecord {
     /// Number of the last command applied; 0 before the first, [`Self::CLOSED`] once it is closed.
@@ -52,7 +54,7 @@ pub struct ClientRecord {
 }
 
 impl ClientRecord {
-    /// No command follows this one.
+    /// The sequence number that marks a closed session. No command can have it.
     pub(crate) const CLOSED: u64 = u64::MAX;
 
     pub(crate) fn closed(now: ClusterTime) -> Self {

@@ -1,7 +1,7 @@
 //! Cluster time: a clock that is part of the replicated state.
 //!
-//! Leases, trash and expiry use it. Only ticks of the leader advance it, so all replicas agree on what has expired, a
-//! wrong wall clock does no harm, and time stops while there is no leader.
+//! Leases, trash and expiry use it. Only ticks of the leader advance it, so all replicas agree on
+//! what has expired, a wrong wall clock does no harm, and time stops while there is no leader.
 
 use std::fmt;
 
@@ -10,7 +10,8 @@ use vs_core::id::NodeId;
 
 use crate::meta::table_def::{KeyPart, TableDef};
 
-/// The most that one tick adds: a leader that was frozen must not make everything expire at once when it wakes up.
+/// The most that one tick adds: a leader that was frozen must not make everything expire at once
+/// when it wakes up.
 pub const TICK_MS_MAX: u64 = 2_000;
 
 /// A point in cluster time, in milliseconds since the bootstrap.
@@ -43,7 +44,8 @@ impl KeyPart for ClusterTime {
 
 /// A leader and its term. They sort in the order in which they came to lead, as Raft votes do.
 ///
-/// openraft lets a node take over a term from its leader with a lower id, so a term alone does not identify a leader.
+/// openraft lets a node take over a term from its leader with a lower id, so a term alone does not
+/// identify a leader.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -100,7 +102,8 @@ pub struct Clock {
 }
 
 impl Clock {
-    /// The clock after a tick. One that was counted, or is of an earlier leader, changes nothing.
+    /// The clock after a tick. A tick that was already counted, or comes from an earlier leader,
+    /// changes nothing.
     #[must_use]
     pub fn after_tick(self, term: LeaderTerm, elapsed_ms: u64) -> Self {
         let counted_ms = match term.cmp(&self.term) {

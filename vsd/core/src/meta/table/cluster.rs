@@ -1,10 +1,12 @@
-//! The identity of the cluster, and the asset ids that its earlier incarnations may have allocated in lost entries.
+//! The identity of the cluster, and the asset ids that its earlier incarnations may have allocated
+//! in lost entries.
 
 use serde::{Deserialize, Serialize};
 use vs_core::id::{ClusterId, Epoch, INCARNATION_BIT};
 
 use crate::meta::table_def::TableDef;
 
+/// The one record that describes the cluster as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterRecord {
     /// Drawn at bootstrap. Nodes of other clusters are rejected.

@@ -1,10 +1,11 @@
 //! Codes with parameters, stored where command version 3 stored a sentence.
 //!
-//! A code is stored as a string of JSON, such as `{"no_node":{"node":2}}`, so that nodes of version 3 can decode it.
-//! One without parameters is stored as its bare name. A map, which some builds of version 3 wrote, is read too.
+//! A code is stored as a string of JSON, such as `{"no_node":{"node":2}}`, so that nodes of version
+//! 3 can decode it. One without parameters is stored as its bare name. A map, which some builds of
+//! version 3 wrote, is read too.
 
-/// Implements `Serialize` and `Deserialize` for an enum with `#[serde(remote = "Self")]` and a variant `Text`, which
-/// takes sentences and the codes of newer builds as they are.
+/// Implements `Serialize` and `Deserialize` for an enum with `#[serde(remote = "Self")]` and a
+/// variant `Text`, which takes sentences and the codes of newer builds as they are.
 macro_rules! stored_as_text {
     ($name:ident) => {
         impl serde::Serialize for $name {

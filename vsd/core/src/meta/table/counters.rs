@@ -1,6 +1,7 @@
 //! Counters from which ids are allocated. They only grow, so no id is allocated twice.
 //!
-//! A later incarnation of the cluster sets their high bits, so that ids of lost log entries stay unused.
+//! A later incarnation of the cluster sets their high bits, so that ids of lost log entries stay
+//! unused.
 
 use vs_core::id::INCARNATION_BIT;
 
@@ -39,6 +40,7 @@ pub(crate) fn peek_next(tables: &dyn KvStore, counter: Counter) -> Result<u64, T
     Ok(load::<Counters>(tables, &(counter as u8))?.unwrap_or(FIRST))
 }
 
+/// Takes the next number of a counter.
 pub(crate) fn allocate(txn: &mut Txn<'_>, counter: Counter) -> Result<u64, TableError> {
     let number = peek_next(txn, counter)?;
     txn.put::<Counters>(&(counter as u8), &number.saturating_add(1));
@@ -56,7 +58,7 @@ pub(crate) fn start_incarnation(
     Ok(())
 }
 
-/// Reverts one [`allocate`] of a counter that is no id.
+/// Reverts one [`allocate`]. It is only for the counters of sessions, never for ids.
 pub(crate) fn decrement(txn: &mut Txn<'_>, counter: Counter) -> Result<(), TableError> {
     let number = peek_next(txn, counter)?;
     txn.put::<Counters>(&(counter as u8), &number.saturating_sub(1).max(FIRST));

@@ -1,5 +1,5 @@
-//! Chunk directories of nodes. A wiped disk is a new directory. After a failed fsync a directory stays read-only until
-//! it was checked and repaired, also across restarts (DSK-1).
+//! Chunk directories of nodes. A wiped disk is a new directory. After a failed fsync a directory
+//! stays read-only until it was checked and repaired, also across restarts (DSK-1).
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -28,6 +28,7 @@ pub struct DirSpec {
     pub fault_cleared: bool,
 }
 
+/// Whether a chunk directory can be used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DirState {
@@ -36,10 +37,12 @@ pub enum DirState {
     ReadOnly {
         reason: String,
     },
-    /// Its node did not report it: its disk is not mounted, belongs to another node, or cannot be opened.
+    /// Its node did not report it: its disk is not mounted, belongs to another node, or cannot be
+    /// opened.
     Missing,
 }
 
+/// A chunk directory, as the cluster knows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DirRecord {
     pub id: DirId,
@@ -71,7 +74,7 @@ impl TableDef for Dirs {
     type Value = DirRecord;
 }
 
-/// Including missing ones.
+/// All chunk directories, including missing ones.
 pub(crate) fn all(tables: &dyn KvStore) -> Result<Vec<DirRecord>, TableError> {
     let all = page::<Dirs>(tables, &[Dirs::TAG], None, usize::MAX)?;
     Ok(all.into_iter().map(|(_, dir)| dir).collect())

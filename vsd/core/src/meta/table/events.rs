@@ -22,6 +22,7 @@ use crate::meta::{
 
 pub const EVENTS_MAX: u64 = 10_000;
 
+/// Something that happened in the cluster. `seq` numbers the events without gaps.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Event {
     pub seq: u64,
@@ -33,6 +34,7 @@ pub struct Event {
     pub kind: EventKind,
 }
 
+/// What an event reports.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EventKind {
@@ -133,6 +135,10 @@ pub enum EventKind {
         asset: AssetId,
         scheme: Scheme,
     },
+    /// Its original was stored until now, and is rebuilt from its tracks from now on.
+    OriginalDerived {
+        asset: AssetId,
+    },
     RedundancyChanged {
         video: VideoId,
         redundancy: Redundancy,
@@ -151,6 +157,7 @@ impl TableDef for Events {
     type Value = Event;
 }
 
+/// Appends an event, and removes the one that is no longer among the last [`EVENTS_MAX`].
 pub(crate) fn push(
     txn: &mut Txn<'_>,
     index: u64,

@@ -1,7 +1,8 @@
 //! Jobs: long tasks of the cluster that are running or ended lately, with their progress.
 //!
-//! Workers take their work from encode jobs. Other jobs only report: the leader plans from the state of the cluster, and
-//! reads whether they are paused. Drain and remove jobs follow the desired state of their node: both change in one step.
+//! Workers take their work from encode, reprocess and probe jobs. Other jobs only report: the
+//! leader plans from the state of the cluster, and reads whether they are paused. Drain and remove
+//! jobs follow the desired state of their node: both change in one step.
 
 use std::{borrow::Cow, fmt};
 
@@ -20,6 +21,7 @@ pub const JOB_TEXT_CHARS_MAX: usize = 500;
 /// Most lines in the log of a job; they are no longer than its description.
 pub const JOB_LOG_LINES_MAX: usize = 20;
 
+/// What a job does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JobKind {
@@ -35,18 +37,34 @@ pub enum JobKind {
     Remove,
     /// Workers make renditions of an asset.
     Encode,
+    /// The stored originals of the library become derived, one after the other.
+    Shrink,
+    /// A worker makes the tracks of an asset anew from its original.
+    Reprocess,
+    /// A worker probes the original of an asset that an earlier release has stored, and replaces
+    /// only the tracks that this release makes better.
+    Probe,
 }
 
+impl JobKind {
+    /// Whether workers take such jobs, under a lease on the asset.
+    #[must_use]
+    pub fn is_for_workers(self) -> bool {
+        matches!(self, Self::Encode | Self::Reprocess | Self::Probe)
+    }
+}
+
+/// Whether a job runs, or how it has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JobState {
-    /// Until another job is done, or the leader begins it.
+    /// It waits until another job is done, or until the leader or a worker begins it.
     Waiting,
     Running,
     Paused,
     Done,
     Failed,
-    /// By an operator.
+    /// An operator has cancelled it.
     Cancelled,
 }
 
@@ -57,7 +75,8 @@ impl JobState {
     }
 }
 
-/// A line in the log of a job. Those of commands of operators are stored as codes, those of the leader as text.
+/// A line in the log of a job. Lines that the state machine adds are stored as codes, and those
+/// from the leader as text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(remote = "Self", rename_all = "snake_case")]
 pub enum JobNote {
@@ -80,7 +99,7 @@ pub enum JobNote {
     TrackAdded {
         track: String,
     },
-    /// Also a code that only a newer build knows.
+    /// A sentence, or a code that only a newer build knows.
     #[serde(skip)]
     Text(String),
 }
@@ -105,6 +124,7 @@ impl fmt::Display for JobNote {
     }
 }
 
+/// A job and its progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JobRecord {
     /// 0 until the job is opened.
@@ -123,13 +143,14 @@ pub struct JobRecord {
     /// How often a node that was asked for a chunk returned none, or a damaged one.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub reads_failed: u64,
-    /// What the leader says of it, in one line. Drain and remove jobs have none: [`Self::title`] words them.
+    /// The leader's description of it, in one line. Drain and remove jobs have none;
+    /// [`Self::title`] makes one for them.
     #[serde(rename = "what")]
     pub description: String,
     /// The node that is drained or removed, or that encodes.
     #[serde(default)]
     pub node: Option<NodeId>,
-    /// The asset that is migrated or encoded.
+    /// The asset that is migrated, or that a worker changes.
     #[serde(default)]
     pub asset: Option<AssetId>,
     /// The job that it waits for.
@@ -182,6 +203,8 @@ impl JobRecord {
             (JobKind::Encode, _) => {
                 format!("{}: {}", self.renditions.join(", "), self.description).into()
             }
+            (JobKind::Reprocess, _) => format!("all tracks: {}", self.description).into(),
+            (JobKind::Probe, _) => format!("details of tracks: {}", self.description).into(),
             _ => self.description.as_str().into(),
         }
     }

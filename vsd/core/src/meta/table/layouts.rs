@@ -2,7 +2,6 @@
 
 use vs_core::{
     id::{Epoch, NodeId},
-    injected,
     layout::{DesiredState, Layout},
 };
 
@@ -23,8 +22,8 @@ impl TableDef for Layouts {
     type Value = Layout;
 }
 
-/// How many open and live assets and pending versions an epoch places. Its layout is removed when neither it nor an
-/// older epoch places any.
+/// How many open and live assets and pending versions an epoch places. Its layout is removed when
+/// neither it nor an older epoch places any.
 pub(crate) struct EpochRefCounts;
 
 impl TableDef for EpochRefCounts {
@@ -33,12 +32,14 @@ impl TableDef for EpochRefCounts {
     type Value = u64;
 }
 
+/// Counts one more asset or pending version that the epoch places.
 pub(crate) fn add_epoch_ref(txn: &mut Txn<'_>, epoch: Epoch) -> Result<(), TableError> {
     let uses = txn.load::<EpochRefCounts>(&epoch)?.unwrap_or(0);
     txn.put::<EpochRefCounts>(&epoch, &uses.saturating_add(1));
     Ok(())
 }
 
+/// Counts one fewer. The layout stays until [`prune_unused`] removes it.
 pub(crate) fn drop_epoch_ref(txn: &mut Txn<'_>, epoch: Epoch) -> Result<(), TableError> {
     let uses = txn.load::<EpochRefCounts>(&epoch)?.unwrap_or(0);
     txn.put::<EpochRefCounts>(&epoch, &uses.saturating_sub(1));
@@ -57,15 +58,15 @@ pub(crate) fn set_current(txn: &mut Txn<'_>, layout: &Layout) -> Result<(), Tabl
     Ok(())
 }
 
-/// The epochs that place assets or pending versions, oldest first, and how many. Chunks may also lie where a later
-/// epoch than the oldest places them.
+/// The epochs that place assets or pending versions, oldest first, and how many. Chunks may also
+/// lie where a later epoch than the oldest places them.
 pub(crate) fn epochs_in_use(tables: &dyn KvStore) -> Result<Vec<(Epoch, u64)>, TableError> {
     let uses = page::<EpochRefCounts>(tables, &[EpochRefCounts::TAG], None, usize::MAX)?;
     Ok(uses.into_iter().filter(|(_, uses)| *uses > 0).collect())
 }
 
-/// The layouts by which nodes may hold needed chunks: all since the oldest epoch in use, because nodes of a newer one
-/// can be handoff nodes.
+/// The layouts by which nodes may hold needed chunks: all since the oldest epoch in use, because
+/// nodes of a newer one can be handoff nodes.
 pub(crate) fn layouts_in_use(tables: &dyn KvStore) -> Result<Vec<Layout>, TableError> {
     let oldest = epochs_in_use(tables)?.first().map(|(epoch, _)| *epoch);
     oldest.map_or(Ok(Vec::new()), |oldest| layouts_from(tables, oldest))
@@ -93,12 +94,10 @@ pub(crate) fn first_placing_on(layouts: &[Layout], ids: &[NodeId]) -> Option<Epo
         .map(|layout| layout.epoch)
 }
 
-/// Removes the layouts of up to [`PRUNED_MAX`] epochs, oldest first, that are neither current nor needed by an asset.
+/// Removes the layouts of up to [`PRUNED_MAX`] epochs, oldest first, that are neither current nor
+/// needed by an asset.
 pub(crate) fn prune_unused(txn: &mut Txn<'_>) -> Result<(), TableError> {
-    let oldest = epochs_in_use(txn)?
-        .first()
-        .map(|(epoch, _)| *epoch)
-        .filter(|_| !injected!(EpochForgottenTooEarly));
+    let oldest = epochs_in_use(txn)?.first().map(|(epoch, _)| *epoch);
     let needed = oldest.or(current_epoch(txn)?).unwrap_or_default();
     for (epoch, _) in range::<Layouts>(txn, &[Layouts::TAG], &key::<Layouts>(&needed), PRUNED_MAX)?
     {

@@ -32,7 +32,8 @@ pub enum Role {
 impl Role {
     pub const ALL: [Self; 5] =
         [Self::Metadata, Self::Storage, Self::Uploader, Self::Gateway, Self::Worker];
-    /// The roles in the log. No rule depends on the others, and earlier builds cannot decode them: heartbeats tell them.
+    /// The roles that are stored in the log. The others are announced in heartbeats, because no
+    /// rule depends on them and earlier builds cannot decode them.
     pub const REGISTERED: [Self; 3] = [Self::Metadata, Self::Storage, Self::Uploader];
 
     #[must_use]
@@ -69,8 +70,8 @@ pub struct NodeSpec {
     /// Failure domain.
     pub zone: String,
     pub roles: BTreeSet<Role>,
-    /// Its release and its command version, as in `0.1.0+commands.4`. They share a field because older builds store it
-    /// unchanged, and would drop a new one.
+    /// Its release and its command version, as in `0.1.0+commands.4`. They share a field because
+    /// older builds store it unchanged, and would drop a new one.
     pub version: String,
 }
 
@@ -98,6 +99,7 @@ impl NodeSpec {
     }
 }
 
+/// A node that is registered, or was.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeRecord {
     pub id: NodeId,
@@ -159,7 +161,7 @@ impl NodeRecord {
         }
     }
 
-    /// Its failure domain: that of an operator, if set.
+    /// Its failure domain: the one that an operator has set, or else the one that it reports.
     #[must_use]
     pub fn zone(&self) -> &str {
         self.zone_override.as_deref().unwrap_or(&self.spec.zone)

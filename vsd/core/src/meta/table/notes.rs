@@ -1,18 +1,29 @@
-//! What operators have told the cluster. Nothing but reports depends on it.
+//! What operators have told the cluster: hidden nodes, and backups and snapshots that were
+//! made or restored.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
-use vs_core::id::NodeId;
+use vs_core::id::{ClusterId, NodeId};
 
 use crate::meta::table_def::TableDef;
 
+/// The one record that holds all notes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OperatorNotes {
     /// Removed nodes that lists leave out.
     pub hidden_nodes: BTreeSet<NodeId>,
     /// Wall time of the last complete backup.
     pub backup_ms: Option<u64>,
+    /// For each library whose accounts and links were restored here: when they were saved, by that
+    /// library's clock. If one of them is missing now, it was removed on purpose, so no later
+    /// restore adds it again.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub access_restored_ms: BTreeMap<ClusterId, u64>,
+    /// Wall time at which a stored original was last given up, unless a snapshot was saved since.
+    /// Earlier snapshots name chunks that are gone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shrunk_ms: Option<u64>,
 }
 
 pub(crate) struct Notes;

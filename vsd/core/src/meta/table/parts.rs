@@ -1,9 +1,10 @@
 //! Manifest parts, the misplaced replicas that they name, and fragment indexes.
 //!
-//! A part is stored under its writer's ballot, so a replaced writer cannot overwrite the parts of its successor.
+//! A part is stored under its writer's ballot, so a replaced writer cannot overwrite the parts of
+//! its successor.
 //!
-//! A misplaced replica is on a handoff node, or was not written yet. The rows are valid as long as the asset's record
-//! counts any; afterwards housekeeping removes them.
+//! A misplaced replica is on a handoff node, or was not written yet. The rows are valid as long as
+//! the asset's record counts any; afterwards housekeeping removes them.
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -54,8 +55,8 @@ pub(crate) struct MisplacedRows;
 
 impl TableDef for MisplacedRows {
     const TAG: u8 = 0x22;
-    /// Asset, chunk, the node it belongs on, the handoff node. A chunk of several stripes may have several handoff
-    /// nodes for one node.
+    /// Asset, chunk, the node it belongs on, the handoff node. A chunk of several stripes may have
+    /// several handoff nodes for one node.
     type Id = (AssetId, Hash, NodeId, NodeId);
     type Value = ();
 }
@@ -63,6 +64,7 @@ impl TableDef for MisplacedRows {
 /// Stands for no handoff node: no node has this id.
 const NO_HANDOFF: NodeId = NodeId(0);
 
+/// The id of the row that records a misplaced replica.
 pub(crate) fn to_row(
     asset: AssetId,
     replica: &MisplacedReplica,

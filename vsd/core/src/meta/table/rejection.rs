@@ -1,8 +1,10 @@
-//! Why a command is rejected: a code with parameters, which is worded where it is shown.
+//! Why a command is rejected: a code with parameters, which becomes a sentence only when it is
+//! shown.
 //!
-//! Rejections are stored with client sessions and ended uploads. Replicas that apply one log have to store the same, so
-//! no sentence is stored: its wording may change between two builds. What earlier builds stored as text reads back as
-//! [`Reason::Text`], and so does a reason that only a newer build knows.
+//! Rejections are stored with client sessions and ended uploads. Replicas that apply one log have
+//! to store the same, so no sentence is stored: its wording may change between two builds. What
+//! earlier builds stored as text reads back as [`Reason::Text`], and so does a reason that only a
+//! newer build knows.
 
 use std::fmt;
 
@@ -19,7 +21,8 @@ use super::{clock::LeaderTerm, coded::stored_as_text, settings::SettingName};
 
 macro_rules! reasons {
     ($($name:ident $({ $($field:ident: $type:ty),* })? = $code:ident, $text:literal;)*) => {
-        /// Stored by its name in snake case, with its parameters by theirs: neither changes, the wording may.
+        /// Why a command was rejected. A reason is stored by its name in snake case and the names
+        /// of its parameters, so these must never change. The wording may.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[serde(remote = "Self", rename_all = "snake_case")]
         pub enum Reason {
@@ -58,22 +61,28 @@ reasons! {
     OldTerm { term: LeaderTerm, current: LeaderTerm } = Fenced,
         "proposed by an earlier leader ({term}); the current one is {current}";
     Empty { what: Subject } = Invalid, "the {what} is empty";
-    TooLong { what: Subject, limit: usize } = Invalid, "the {what} is longer than {limit} characters";
+    TooLong { what: Subject, limit: usize } = Invalid,
+        "the {what} is longer than {limit} characters";
     TooMany { what: Subject, limit: usize } = Invalid, "more than {limit} {what}";
 
     // access
-    VersionNotRaised { has: u32, needed: u32 } = Conflict, "this needs cluster version {needed}, and the cluster has {has}";
+    VersionNotRaised { has: u32, needed: u32 } = Conflict,
+        "this needs cluster version {needed}, and the cluster has {has}";
     NotSecured = Conflict, "this library has no accounts";
     OtherAuthority = Conflict, "the cluster has another certificate authority";
     NoAccount = NotFound, "the account does not exist";
     AccountExists { name: String } = Conflict, "there is an account `{name}`";
-    InvalidAccountName { limit: usize } = Invalid, "a name has 1 to {limit} of the characters a-z, 0-9, `.`, `_`, `-`, `@`";
+    InvalidAccountName { limit: usize } = Invalid,
+        "a name has 1 to {limit} of the characters a-z, 0-9, `.`, `_`, `-`, `@`";
     LastAdmin = Conflict, "this is the last admin";
     NoToken = NotFound, "the token does not exist";
     TokenExists = Conflict, "there is a token with this secret";
+    TokenRevoked = Unauthenticated, "the token was revoked";
     TokenUsed = Unauthenticated, "another node has used this token";
-    OverQuota { used: u64, quota: u64 } = NoSpace, "the upload does not fit into the quota of its account";
-    NodeNotRemoved { node: NodeId } = Conflict, "{node} is a member: only a removed node can be hidden";
+    OverQuota { used: u64, quota: u64 } = NoSpace,
+        "the upload does not fit into the quota of its account";
+    NodeNotRemoved { node: NodeId } = Conflict,
+        "{node} is a member: only a removed node can be hidden";
 
     // client sessions
     SessionExpired = Conflict, "the client's session has expired";
@@ -85,14 +94,17 @@ reasons! {
 
     // the cluster, its layout and its settings
     OtherCluster { cluster: ClusterId } = Conflict, "this is already cluster {cluster}";
-    SettingOutOfRange { name: SettingName, min: u64, max: u64 } = Invalid, "{name} must lie between {min} and {max}";
+    SettingOutOfRange { name: SettingName, min: u64, max: u64 } = Invalid,
+        "{name} must lie between {min} and {max}";
     NoLayout { epoch: Epoch } = Conflict, "layout {epoch} does not exist";
     LayoutLost { epoch: Epoch } = Internal, "layout {epoch} is missing although an asset needs it";
-    EpochOutOfOrder { epoch: Epoch, next: Epoch } = Conflict, "layout {epoch} is out of order: expected {next}";
+    EpochOutOfOrder { epoch: Epoch, next: Epoch } = Conflict,
+        "layout {epoch} is out of order: expected {next}";
     EpochInFuture { epoch: Epoch, current: Epoch } = Conflict,
         "layout {epoch} does not exist yet: the current one is {current}";
     InvalidLayout = Invalid, "the layout has an invalid slot";
-    LayoutSize { slots: usize } = Invalid, "the layout must have {slots} slots and at least one node";
+    LayoutSize { slots: usize } = Invalid,
+        "the layout must have {slots} slots and at least one node";
     LayoutRepeatsNode { node: NodeId } = Invalid, "the layout lists {node} twice";
     NoStorageRole { node: NodeId } = Conflict, "{node} does not have the storage role";
 
@@ -110,12 +122,15 @@ reasons! {
     NodeInIncarnation { node: NodeId, incarnation: u64 } = Conflict,
         "{node} already belongs to incarnation {incarnation} of the cluster";
     WeightOutOfRange { max: u32 } = Invalid, "the weight must lie between 1 and {max} thousandths";
-    DirRepeated { path: String } = Invalid, "{path} is named twice, or is a copy of another directory";
+    DirRepeated { path: String } = Invalid,
+        "{path} is named twice, or is a copy of another directory";
     NodeHoldsChunks { node: NodeId, epoch: Epoch } = Conflict,
-        "{node} may still hold needed chunks (layout {epoch}): drain it first, or give them up with --lost";
+        "{node} may still hold needed chunks (layout {epoch}): drain it first, or give them up \
+         with --lost";
     NodeInLayout { node: NodeId } = Conflict,
         "the current layout still lists {node}: the removal must come with a layout without it";
-    LastStorageNode { node: NodeId, other: Option<NodeId> } = Conflict, "{node} is the last node that accepts chunks";
+    LastStorageNode { node: NodeId, other: Option<NodeId> } = Conflict,
+        "{node} is the last node that accepts chunks";
     LastMetadataNode { node: NodeId, other: Option<NodeId> } = Conflict,
         "{node} is the last node with the metadata role";
 
@@ -123,7 +138,17 @@ reasons! {
     UpgradeUnfinished = Busy, "the cluster has not finished its upgrade";
     AssetMoving { asset: AssetId } = Busy, "the chunks of {asset} move to other nodes first";
     NoTrack { track: String } = NotFound, "no track `{track}`";
-    TrackNeeded { track: String } = Conflict, "track {track} is the video itself, and goes only with it";
+    TrackNeeded { track: String } = Conflict,
+        "track {track} is the video itself, and goes only with it";
+
+    // derived originals
+    UnexpectedDerived { track: String } = Invalid, "track {track} cannot be derived or hidden here";
+    SourceMissing { track: String } = Invalid,
+        "the original is derived from track {track}, which the asset does not have";
+    RecipeBytes { bytes: u64, expected: u64 } = Invalid,
+        "the recipes of the original have {expected} bytes, and their track has {bytes}";
+    PartRecipes { track: String, part: u32 } = Invalid,
+        "the recipes of part {part} do not fit track {track}";
 
     // jobs
     JobNotWaiting { job: JobId } = Conflict, "job {job} does not wait for a worker";
@@ -133,15 +158,20 @@ reasons! {
     JobOfNode = Invalid, "drain and remove jobs are created by draining or removing the node";
     JobNotRemoving { job: JobId, node: NodeId } = Conflict, "job {job} no longer removes {node}";
     JobIsRepair { job: JobId } = Conflict, "job {job} is a repair and cannot be cancelled";
-    JobNotRetryable { job: JobId } = Conflict, "job {job} cannot be retried: it neither failed nor was cancelled";
+    JobIsShrink { job: JobId } = Conflict, "job {job} shrinks the library and cannot be cancelled";
+    JobNotRetryable { job: JobId } = Conflict,
+        "job {job} cannot be retried: it neither failed nor was cancelled";
     JobAssetGone { job: JobId } = Conflict, "the asset of job {job} no longer exists";
     JobNodeInUse { job: JobId, epoch: Epoch } = Conflict,
         "job {job} is not finished: layout {epoch} still places chunks on its node";
-    JobDrains { job: JobId } = Conflict, "job {job} ends only when its node is empty or an operator cancels it";
-    JobRemoves { job: JobId } = Conflict, "job {job} ends only when its node is removed or an operator cancels it";
+    JobDrains { job: JobId } = Conflict,
+        "job {job} ends only when its node is empty or an operator cancels it";
+    JobRemoves { job: JobId } = Conflict,
+        "job {job} ends only when its node is removed or an operator cancels it";
 
     // uploads
     NoUpload { upload: UploadId } = NotFound, "no upload {upload}";
+    UploadComplete = Conflict, "all bytes of this upload were received";
     UploadEnded = Conflict, "the upload has ended";
     UploadCancelled = Conflict, "the upload was cancelled";
     UploadExpired = Conflict, "the upload expired";
@@ -149,12 +179,14 @@ reasons! {
         "the upload can no longer be cancelled: its original is stored as video {video}";
     WriterReplaced { ballot: Ballot } = Fenced, "another writer has taken over with {ballot}";
     UnknownBallot { ballot: Ballot } = Invalid, "ballot {ballot} was never granted";
-    UploadOnOtherNode { node: NodeId } = Conflict, "only {node} can continue the upload: it has the received bytes";
+    UploadOnOtherNode { node: NodeId } = Conflict,
+        "only {node} can continue the upload: it has the received bytes";
     UploadInProgress { node: NodeId } = Busy, "{node} is still processing the upload";
     OtherBytesReceived = Conflict, "different bytes were already received for this upload";
     SizeMismatch { announced: u64, received: u64 } = Invalid,
         "{announced} bytes were announced, but {received} were received";
-    UnsupportedCopies { copies: u8, max: usize } = Invalid, "replicate({copies}) is not supported: keep 1 to {max} copies";
+    UnsupportedCopies { copies: u8, max: usize } = Invalid,
+        "replicate({copies}) is not supported: keep 1 to {max} copies";
     UnknownErrorCode = Invalid, "the failure has no known error code";
     OriginalNotExpected = Conflict, "this upload does not expect an original now";
     OriginalMismatch = Conflict, "the original does not match the received bytes";
@@ -163,7 +195,8 @@ reasons! {
     NotCommittable = Conflict, "the upload is not ready to be committed";
     FailureWithTracks = Invalid, "a failed upload cannot have tracks";
     TracksMissing = Invalid, "either tracks or a failure reason is required";
-    NothingStored = Conflict, "nothing of this upload is stored yet: report the whole upload as failed";
+    NothingStored = Conflict,
+        "nothing of this upload is stored yet: report the whole upload as failed";
     DuplicateOf { video: VideoId } = Conflict, "the library already has this file as video {video}";
     ReplacedByUpload = Conflict, "replaced by a new upload of the same file";
     VideoRemoved = Conflict, "its video was removed";
@@ -174,16 +207,19 @@ reasons! {
     VideoTrashed = Conflict, "the video is in the trash";
     OtherRevision { revision: u64, expected: u64 } = Conflict,
         "the video was changed meanwhile: it is at revision {revision}, not {expected}";
-    SharedTooOften { limit: u32 } = Conflict, "too many videos share this content: the limit is {limit}";
+    SharedTooOften { limit: u32 } = Conflict,
+        "too many videos share this content: the limit is {limit}";
 
     // assets, their versions and tracks
     AssetDead { asset: AssetId } = Conflict, "asset {asset} was deleted";
     AssetNotLive { asset: AssetId } = Conflict, "asset {asset} is not live";
     AssetUnfinished { asset: AssetId } = Conflict, "asset {asset} is still being written";
     AssetComplete { asset: AssetId } = Conflict, "asset {asset} is complete";
+    NoOriginal = Conflict, "its original was not kept, so the video is left as it is";
     OtherVersion { asset: AssetId, current: Version, version: Version } = Conflict,
         "asset {asset} is at version {current}, not {version}";
-    VersionPending { asset: AssetId, version: Version } = Conflict, "version {version} of asset {asset} is being written";
+    VersionPending { asset: AssetId, version: Version } = Conflict,
+        "version {version} of asset {asset} is being written";
     VersionNotPending { asset: AssetId, version: Version } = Conflict,
         "version {version} of asset {asset} is not being written";
     MigrationOnHold { asset: AssetId } = Conflict,
@@ -195,10 +231,13 @@ reasons! {
         "asset {asset} is already placed by layout {since}, which is newer than {epoch}";
     TooFewMembers { epoch: Epoch, members: usize, needed: usize } = Conflict,
         "layout {epoch} has room for {members} members, but {needed} are needed to read the data";
-    NodeMissing { node: NodeId, epoch: Epoch, members: usize, since: Epoch, before: usize } = Conflict,
-        "layout {epoch} has room for {members} members and {since} for {before}: {node} is missing and was not removed";
+    NodeMissing { node: NodeId, epoch: Epoch, members: usize, since: Epoch, before: usize }
+        = Conflict,
+        "layout {epoch} has room for {members} members and {since} for {before}: {node} is \
+         missing and was not removed";
     TrackCount { asset: AssetId, tracks: usize } = Conflict, "asset {asset} has {tracks} tracks";
-    TrackChanged { track: String } = Conflict, "track {track} does not have the same content as the current version";
+    TrackChanged { track: String } = Conflict,
+        "track {track} does not have the same content as the current version";
     TrackRepeated { track: String } = Invalid, "two tracks are named {track}";
     TrackTooLarge { track: String } = Invalid, "track {track} exceeds the size limit";
     InvalidTrackName = Invalid, "invalid track name";
@@ -214,24 +253,28 @@ reasons! {
         "part {part} of track {track} already exists with different content";
     PartMismatch { track: String, part: u32 } = Conflict,
         "part {part} of track {track} is missing or does not match its hash";
-    PartGap { track: String, part: u32 } = Conflict, "part {part} of track {track} does not continue the previous part";
-    PartParity { track: String, part: u32 } = Conflict, "part {part} of track {track} has wrong parity chunks";
+    PartGap { track: String, part: u32 } = Conflict,
+        "part {part} of track {track} does not continue the previous part";
+    PartParity { track: String, part: u32 } = Conflict,
+        "part {part} of track {track} has wrong parity chunks";
     MisplacedReplacement = Invalid, "a replacement version cannot have misplaced replicas";
     ChunkNotPlaced { epoch: Epoch, chunk: ChunkHash, node: NodeId } = Invalid,
         "layout {epoch} does not place chunk {chunk} of this part on {node}";
     HandoffNotInLayout { handoff: NodeId, epoch: Epoch } = Invalid,
         "handoff node {handoff} is not in layout {epoch} or a newer one";
     HandoffInGroup { handoff: NodeId, node: NodeId } = Invalid,
-        "{handoff} cannot be the handoff node for {node}: it already holds another chunk of the same group";
+        "{handoff} cannot be the handoff node for {node}: it already holds another chunk of the \
+         same group";
 }
 
 stored_as_text!(Reason);
 
 impl Reason {
-    /// What led to it, and a literal command that helps.
+    /// The cause, and a command that helps, for the reasons that have them.
     fn details(&self) -> Option<(String, String)> {
         let undrain = |other| format!("vsctl node undrain {other}");
         let add = || "vsctl node add HOST:PORT".to_owned();
+
         Some(match self {
             Self::LastStorageNode { other: Some(other), .. } => {
                 (format!("{other} is being drained"), undrain(other))
@@ -272,6 +315,10 @@ impl Reason {
                 "the next scan would start it again: pause it instead".to_owned(),
                 format!("vsctl job pause {}", job.0),
             ),
+            Self::JobIsShrink { .. } => (
+                "the next scan would start it again: pause it, or turn deriving off".to_owned(),
+                "vsctl settings set originals.derive off".to_owned(),
+            ),
             _ => return None,
         })
     }
@@ -279,7 +326,7 @@ impl Reason {
 
 macro_rules! subjects {
     ($($name:ident = $text:literal;)*) => {
-        /// What a text or a list of a command is.
+        /// Names the text or list of a command that a rejection is about.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[serde(rename_all = "snake_case")]
         pub enum Subject { $($name,)* }
@@ -297,12 +344,16 @@ subjects! {
     AuditEntries = "entries of the audit log";
     Label = "label";
     OpenUploads = "unfinished uploads";
+    PasswordHash = "hash of the password";
     Tokens = "tokens";
+    TusMetadata = "header Upload-Metadata";
     Address = "address";
+    Caption = "title of a track or chapter";
+    Chapters = "chapters";
     Description = "description";
-    DirFault = "fault of a data directory";
-    DirPath = "path of a data directory";
-    Dirs = "data directories";
+    DirFault = "fault of a chunk directory";
+    DirPath = "path of a chunk directory";
+    Dirs = "chunk directories";
     FailureReason = "failure reason";
     FileName = "file name";
     JobDescription = "description of the job";
@@ -331,7 +382,7 @@ pub struct Rejection {
     pub code: ErrorCode,
     #[serde(rename = "what")]
     pub reason: Reason,
-    /// Only of what an earlier build stored as text.
+    /// This and `hint` are set only in a rejection that is held as text.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     why: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -339,13 +390,13 @@ pub struct Rejection {
 }
 
 impl Rejection {
-    /// For a reason whose code the command named.
+    /// A rejection with this code instead of the reason's own.
     #[must_use]
     pub fn new(code: ErrorCode, reason: Reason) -> Self {
         Self { code, reason, why: Vec::new(), hint: None }
     }
 
-    /// The same as sentences, for a node that may not know the code.
+    /// The same rejection as sentences, for a node that may not know the reason's code.
     #[must_use]
     pub fn into_text(self) -> Self {
         let Failure { code, what, why, hint } = self.into();

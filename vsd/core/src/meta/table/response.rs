@@ -12,6 +12,7 @@ use super::{
     rejection::{Reason, Rejection},
 };
 
+/// The answer to a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Response {
     /// Applied; also the answer to log entries without a command.
@@ -50,7 +51,8 @@ pub enum Response {
     Video { video: VideoId, revision: u64, changed: bool },
     /// A setting as it is now.
     Setting { value: u64 },
-    /// This version of the asset is pending, to be written under `ballot` by this scheme and this epoch.
+    /// This version of the asset is pending, to be written under `ballot` by this scheme and this
+    /// epoch.
     Pending { asset: AssetId, version: Version, ballot: Ballot, scheme: Scheme, epoch: Epoch },
     /// The job as it is now.
     Job { id: JobId, state: JobState },

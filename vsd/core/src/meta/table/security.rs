@@ -1,4 +1,5 @@
-//! The cluster's certificate authority, and its way from plain connections to TLS. The authority's key is not in the state.
+//! The cluster's certificate authority, and its progress from plain connections to TLS. The
+//! authority's key is not in the state.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +8,8 @@ use vs_core::{hash::Hash, id::NodeId};
 
 use crate::meta::table_def::TableDef;
 
-/// A stage begins when all nodes have reached the one before, so no node is ever shut out. There is no way back.
+/// A step from plain connections to TLS. A stage begins when all nodes have reached the one before,
+/// so no node is ever shut out. The stage never goes back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TlsStage {
@@ -19,12 +21,14 @@ pub enum TlsStage {
     Required,
 }
 
+/// The certificate authority, and how far the cluster has switched to TLS.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SecurityRecord {
-    /// SHA-256 of its certificate.
+    /// SHA-256 of the authority's certificate.
     pub authority: Hash,
     pub stage: TlsStage,
     pub goal: TlsStage,
+    /// The highest stage that each node has reported.
     pub reached: BTreeMap<NodeId, TlsStage>,
 }
 

@@ -1,5 +1,5 @@
-//! Settings of the whole cluster: a closed list, each with a default and a range. Only what differs from the default is
-//! stored.
+//! Settings of the whole cluster: a closed list, each with a default and a range. Only those that
+//! were set are stored.
 
 use std::{fmt, str::FromStr};
 
@@ -25,10 +25,15 @@ pub enum SettingUnit {
     Milliseconds,
     Count,
     BytesPerSecond,
+    /// 1 for on, 0 for off.
+    Switch,
 }
 
 macro_rules! settings {
-    ($($name:ident = $text:literal, $unit:ident, default $default:expr, $min:expr => $max:expr, $about:literal;)*) => {
+    ($(
+        $name:ident = $text:literal, $unit:ident, default $default:expr, $min:expr => $max:expr,
+        $about:literal;
+    )*) => {
         /// A setting that exists.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         pub enum SettingName { $(#[serde(rename = $text)] $name,)* }
@@ -86,13 +91,16 @@ settings! {
     PolicyHotViews = "policy.hot_views", Count, default 1_000, 0 => VIEWS_MAX,
         "erasure-coded content with more views than this is replicated again";
     PolicyColdViews = "policy.cold_views", Count, default 800, 0 => VIEWS_MAX,
-        "replicated content older than policy.min_age is erasure-coded if it has no more views than this";
+        "replicated content older than policy.min_age is erasure-coded if it has no more views \
+         than this";
     PolicyMinAge = "policy.min_age", Milliseconds, default DAY, 0 => 3_650 * DAY,
         "how long new content is kept as whole copies, however few views it has";
     DropDelay = "drop.delay", Milliseconds, default 600 * SECOND, SECOND => 30 * DAY,
         "how long a node keeps an unneeded copy before it checks again and deletes it";
     AuditKeep = "audit.keep", Milliseconds, default 90 * DAY, SECOND => 3_650 * DAY,
         "how long entries of the audit log are kept";
+    OriginalsDerive = "originals.derive", Switch, default 1, 0 => 1,
+        "whether uploaded files are rebuilt from their tracks, and not stored a second time";
 }
 
 impl fmt::Display for SettingName {

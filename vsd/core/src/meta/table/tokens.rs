@@ -13,31 +13,27 @@ use super::accounts::Scope;
 use crate::meta::table_def::TableDef;
 
 pub const TOKENS_MAX: usize = 20_000;
-/// Further ones replace its ended tokens, and then its oldest sessions.
+/// The most tokens of one account. A further one replaces a token that has ended, or else the
+/// oldest session.
 pub const ACCOUNT_TOKENS_MAX: usize = 500;
-/// For so long a token that has ended is known, so that its holder is told why.
+/// How long a token is remembered after it has ended, so that its holder can be told why.
 pub const ENDED_KEEP_MS: u64 = 30 * 86_400_000;
 
+/// What a token allows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Grant {
-    Api {
-        scopes: BTreeSet<Scope>,
-    },
-    /// Given for a password, and ended with it. It has all scopes.
+    /// Calls to the API, within these scopes.
+    Api { scopes: BTreeSet<Scope> },
+    /// A login with a password, which ends when the password changes. It has all scopes.
     Session,
-    /// `used_by` is the key of a join request.
-    Join {
-        is_reusable: bool,
-        used_by: Option<Uuid>,
-    },
-    Link {
-        video: VideoId,
-        may_download: bool,
-    },
+    /// Lets a node join. `used_by` is the key of the join request that has used it.
+    Join { is_reusable: bool, used_by: Option<Uuid> },
+    /// Lets its holder play one video.
+    Link { video: VideoId, may_download: bool },
 }
 
-/// Its times are wall time: a token also expires while the cluster is off.
+/// A token. Its times are wall time, so it also expires while the cluster is off.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TokenRecord {
     pub hash: Hash,
@@ -48,6 +44,9 @@ pub struct TokenRecord {
     pub created_ms: u64,
     pub expires_ms: Option<u64>,
     pub revoked_ms: Option<u64>,
+    /// For a link, the token that made it. `None` before command version 9, and after a restore.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub made_by: Option<Hash>,
 }
 
 impl TokenRecord {
@@ -61,7 +60,14 @@ impl TokenRecord {
             created_ms: 0,
             expires_ms: None,
             revoked_ms: None,
+            made_by: None,
         }
+    }
+
+    /// Whether it is a link that still plays its video.
+    #[must_use]
+    pub fn is_open_link(&self, now_ms: u64) -> bool {
+        matches!(self.grant, Grant::Link { .. }) && self.ended_ms(now_ms).is_none()
     }
 
     /// When it was revoked or has expired.

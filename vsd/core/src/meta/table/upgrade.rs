@@ -6,17 +6,19 @@ use vs_core::{id::VideoId, limit::TRACKS_MAX};
 use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 8;
+pub const COMMAND_VERSION: u32 = 9;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
 pub(crate) const EARLIER_TRACKS_MAX: usize = 64;
 
+/// The command version of the cluster, which decides which rules apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UpgradeRecord {
     /// All nodes apply this version, and older builds cannot join.
     pub version: u32,
-    /// While existing videos are added to the indexes by age and file name: the last one that was.
+    /// The last video that was added to the indexes by age and file name, while that is in
+    /// progress.
     pub indexed_until: Option<VideoId>,
 }
 
@@ -27,19 +29,46 @@ impl Default for UpgradeRecord {
 }
 
 impl UpgradeRecord {
+    /// Whether an original can be derived from the other tracks.
+    #[must_use]
+    pub fn has_derived_originals(&self) -> bool {
+        self.version >= 9
+    }
+
+    /// Whether the state takes details of tracks, chapters and dates of recording, and tracks can
+    /// be made anew.
+    #[must_use]
+    pub fn has_track_details(&self) -> bool {
+        self.version >= 9
+    }
+
+    /// Whether a link names the token that has made it.
+    #[must_use]
+    pub fn has_link_makers(&self) -> bool {
+        self.version >= 9
+    }
+
+    /// Whether an open upload can be amended and repinned, and keeps its tus metadata.
+    #[must_use]
+    pub fn has_upload_changes(&self) -> bool {
+        self.version >= 9
+    }
+
     /// Whether tracks can be added and removed, and videos keep the time of their last view.
     #[must_use]
     pub fn has_track_changes(&self) -> bool {
         self.version >= 7
     }
 
-    /// Whether the log takes batches, and an edit leaves the indexes alone that it does not change.
+    /// Whether the log takes batches, and an edit leaves the indexes alone if it changes none of
+    /// their keys.
     #[must_use]
     pub fn has_batches(&self) -> bool {
         self.version >= 6
     }
 
-    /// Whether the state takes fragment indexes, posters, sidecars, dates of files and missing durations.
+    /// Whether the state takes fragment indexes, posters, sidecars, dates of files and missing
+    /// durations.
     #[must_use]
     pub fn has_media_details(&self) -> bool {
         self.version >= 5

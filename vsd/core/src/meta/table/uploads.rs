@@ -17,6 +17,9 @@ pub const FILE_NAME_CHARS_MAX: usize = 1_000;
 /// Most renditions of an upload, and the longest name of one in characters.
 pub const RENDITIONS_MAX: usize = 16;
 pub const RENDITION_CHARS_MAX: usize = 32;
+/// Longest `Upload-Metadata` of tus, in characters: the longest title, description and tags fit, in
+/// Base64.
+pub const TUS_METADATA_CHARS_MAX: usize = 256 << 10;
 /// Longest reason for a failure, in characters.
 pub const REASON_CHARS_MAX: usize = 2_000;
 
@@ -64,6 +67,7 @@ pub enum OnDuplicate {
     Error,
 }
 
+/// How far an upload has come.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum UploadPhase {
@@ -74,7 +78,8 @@ pub enum UploadPhase {
         sha256: Hash,
         bytes: u64,
     },
-    /// The original is stored on a quorum and the video is listed. The upload can no longer expire or be cancelled.
+    /// The original is stored on a quorum and the video is listed. The upload can no longer expire
+    /// or be cancelled.
     Stored {
         sha256: Hash,
         bytes: u64,
@@ -106,6 +111,7 @@ pub enum UploadEnd {
     Expired,
 }
 
+/// An upload session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UploadRecord {
     pub id: UploadId,
@@ -141,12 +147,21 @@ pub struct UploadRecord {
     pub file_modified_ms: Option<u64>,
     #[serde(default, skip_serializing_if = "VideoAccess::is_default")]
     pub access: VideoAccess,
+    /// The `Upload-Metadata` of tus, which a client gets back exactly as it sent it.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub tus_metadata: String,
 }
 
 impl UploadRecord {
     #[must_use]
     pub fn is_over(&self) -> bool {
         matches!(self.phase, UploadPhase::Ended(_))
+    }
+
+    /// Whether its bytes are in the spool of its node and nowhere else.
+    #[must_use]
+    pub fn is_only_spooled(&self) -> bool {
+        matches!(self.phase, UploadPhase::Receiving | UploadPhase::Received { .. })
     }
 }
 
@@ -177,6 +192,7 @@ mod tests {
             UploadPhase::Ended(UploadEnd::Duplicate { restored: true }),
         ];
         UploadRecord {
+            tus_metadata: text.to_owned(),
             access: Default::default(),
             id: UploadId::from_random(id),
             video: VideoId::from_random(id),

@@ -14,6 +14,9 @@ use crate::meta::{
     table_def::{TableDef, key, load, page},
 };
 
+/// The revision of a video that nobody has changed.
+pub const FIRST_REVISION: u64 = 1;
+
 /// When a video was put into the trash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TrashTime {
@@ -34,7 +37,8 @@ pub struct VideoRecord {
     pub file_name: String,
     /// Wall time of the listing, for display.
     pub created_ms: u64,
-    /// Counts the changes of this record, so that an edit that is based on an older one is rejected.
+    /// Counts the changes of this record, so that an edit that is based on an older one is
+    /// rejected.
     pub revision: u64,
     #[serde(default)]
     pub trashed: Option<TrashTime>,
@@ -55,6 +59,7 @@ pub struct VideoRecord {
 }
 
 impl VideoRecord {
+    /// Its place in the list by age.
     #[must_use]
     pub fn position(&self) -> ListPosition {
         ListPosition {
@@ -171,17 +176,16 @@ fn name_hash(name: &str) -> Hash {
 
 /// Stores a video in place of what was stored under its id.
 pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
-    let has_same_keys = |old: &VideoRecord| {
-        (old.position(), old.asset, &old.title, &old.file_name)
-            == (video.position(), video.asset, &video.title, &video.file_name)
-    };
     if let Some(old) = txn.load::<Videos>(&video.id)? {
-        if has_same_keys(&old) && txn.load::<Upgrade>(&())?.unwrap_or_default().has_batches() {
+        if has_same_index_keys(&old, video)
+            && txn.load::<Upgrade>(&())?.unwrap_or_default().has_batches()
+        {
             txn.put::<Videos>(&video.id, video);
             return Ok(());
         }
         remove_record(txn, &old)?;
     }
+
     txn.put::<Videos>(&video.id, video);
     txn.put::<ByTitle>(&(name_hash(&video.title), video.id), &());
     txn.put::<ByAsset>(&(video.asset, video.id), &());
@@ -191,6 +195,14 @@ pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableErr
     Ok(())
 }
 
+fn has_same_index_keys(old: &VideoRecord, new: &VideoRecord) -> bool {
+    old.position() == new.position()
+        && old.asset == new.asset
+        && old.title == new.title
+        && old.file_name == new.file_name
+}
+
+/// Removes a video and its entries in the indexes.
 pub(crate) fn remove(txn: &mut Txn<'_>, id: VideoId) -> Result<(), TableError> {
     txn.load::<Videos>(&id)?.map_or(Ok(()), |video| remove_record(txn, &video))
 }

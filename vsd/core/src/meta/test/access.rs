@@ -16,7 +16,7 @@ use crate::meta::{
 
 const AUTHORITY: Hash = Hash([9; 32]);
 
-fn account(n: u8) -> AccountId {
+pub(super) fn account(n: u8) -> AccountId {
     AccountId::from_random([n; 16])
 }
 
@@ -51,7 +51,7 @@ fn set_up() -> [AccessCommand; 4] {
     ]
 }
 
-fn secured() -> TestMeta {
+pub(super) fn secured() -> TestMeta {
     let mut meta = upgraded();
     set_up().into_iter().for_each(|command| assert_eq!(meta.run(command.into()), Response::Done));
     meta
@@ -112,10 +112,11 @@ fn the_next_version_is_held_and_its_commands_wait_for_it() {
     let is_blocked = |meta: &TestMeta, entry: &CommandEntry| {
         blocked_by_old_node(&meta.tables, &entry.command).expect("readable").is_some()
     };
-    assert!(entries()[1..].iter().all(|entry| is_blocked(&meta, entry)));
+    assert!(entries().iter().all(|entry| !is_blocked(&meta, entry)));
+    assert!(restore::entries()[1..].iter().all(|entry| is_blocked(&meta, entry)));
     let step = held_upgrade_step(&meta.tables).expect("readable").expect("all nodes are ready");
     assert_eq!(meta.run(step), Response::Done);
-    assert!(entries().iter().all(|entry| !is_blocked(&meta, entry)));
+    assert!(restore::entries().iter().all(|entry| !is_blocked(&meta, entry)));
 }
 
 #[test]

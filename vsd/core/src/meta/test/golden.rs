@@ -1,10 +1,10 @@
-//! Commands as earlier releases stored them. If this test fails, their logs can no longer be applied: change the code,
-//! not the files.
+//! Commands as earlier releases stored them. If this test fails, their logs can no longer be
+//! applied: change the code, not the files.
 //!
 //! `golden/commands-v1.bin` holds entries, each preceded by its length as four little-endian bytes;
-//! `golden/commands-v2.bin` those with fields that were added since, `golden/commands-v3.bin` what came with
-//! clusters of several nodes, `golden/commands-v4.bin` what came with repair, schemes and jobs, and
-//! `golden/commands-v5.bin` what came with the desired state of nodes, jobs and moves.
+//! `golden/commands-v2.bin` those with fields that were added since, `golden/commands-v3.bin` what
+//! came with clusters of several nodes, `golden/commands-v4.bin` what came with repair, schemes and
+//! jobs, and `golden/commands-v5.bin` what came with the desired state of nodes, jobs and moves.
 
 use crate::meta::table::{
     AssetIdState, ClientId, DirSpec, JobKind, JobNote, JobRecord, JobState, LeaderTerm,
@@ -36,7 +36,7 @@ fn entries() -> Vec<CommandEntry> {
             note: Some("kept".to_owned()),
             ..Default::default()
         }],
-        missing_us: None,
+        ..SourceInfo::default()
     };
     let client = ClientId(Uuid::from_u128(9));
     let title = || Some("Bunny".to_owned());
@@ -332,6 +332,30 @@ fn commands_of_all_releases_still_decode() {
         "it is what this build writes"
     );
     assert_eq!(unframed(version_8), access::entries());
+
+    let version_9 = include_bytes!("../golden/commands-v11.bin");
+    assert_eq!(
+        restore::entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        version_9,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(version_9), restore::entries());
+
+    let deriving = include_bytes!("../golden/commands-v12.bin");
+    assert_eq!(
+        derived::entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        deriving,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(deriving), derived::entries());
+
+    let reprocessing = include_bytes!("../golden/commands-v13.bin");
+    assert_eq!(
+        derived::reprocess_entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        reprocessing,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(reprocessing), derived::reprocess_entries());
 }
 
 #[test]
@@ -405,8 +429,8 @@ impl<'de> Visitor<'de> for TextVisitor {
     }
 }
 
-/// Builds that word something differently have to store the same: the only sentences in the state are those of
-/// commands.
+/// Builds that word something differently have to store the same: the only sentences in the state
+/// are those of commands.
 #[test]
 fn no_sentence_is_stored_that_no_command_has() {
     let client = ClientId(Uuid::from_u128(10));

@@ -208,7 +208,7 @@ fn an_encode_job_runs_exactly_while_it_has_a_lease(
     }
     for (id, job) in all::<Jobs>(tables)
         .iter()
-        .filter(|(_, job)| job.kind == JobKind::Encode && !job.state.is_over())
+        .filter(|(_, job)| job.kind.is_for_workers() && !job.state.is_over())
     {
         assert!(
             job.asset.and_then(|id| assets.get(&id)).is_some_and(AssetRecord::is_finished),
@@ -301,7 +301,8 @@ pub(crate) fn fates(tables: &MemKvStore, upto: u64) -> Vec<u8> {
         .collect()
 }
 
-/// Checks the state after everything has expired: only live assets, their parts and unfinished uploads are left.
+/// Checks the state after everything has expired: only live assets, their parts and unfinished
+/// uploads are left.
 pub(crate) fn nothing_is_left(tables: &MemKvStore) {
     let assets: BTreeMap<_, _> = all::<Assets>(tables).into_iter().collect();
     assert!(

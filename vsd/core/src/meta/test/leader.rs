@@ -11,7 +11,8 @@ use vs_core::id::JobId;
 use super::{invariant::all, node_goals, random::UPLOADS, *};
 use crate::{meta::table::assets::Assets, repair::drain::next_node_job_steps};
 
-/// A random command. `nth` picks an existing asset, `back` counts epochs back from the current one, and `late` terms.
+/// A random command. `nth` picks an existing asset, `back` counts epochs back from the current one,
+/// and `late` terms.
 #[derive(Clone, Debug)]
 pub(crate) enum LeaderAct {
     Placed {
@@ -236,7 +237,8 @@ fn plays(view: View<'_>, asset: &AssetRecord) -> Vec<(String, Hash, Vec<Segment>
 }
 
 impl PlaybackFingerprint {
-    /// Panics unless every asset that is still live plays the same, but for the one track that a command adds or removes.
+    /// Panics unless every asset that is still live plays the same, but for the one track that a
+    /// command adds or removes.
     pub(crate) fn assert_preserved(&self, after: &Self, command: &Command) {
         for (id, was) in &self.0 {
             let Some(is) = after.0.get(id) else { continue };

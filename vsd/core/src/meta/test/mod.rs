@@ -1,6 +1,7 @@
 //! Tests of the state machine as a whole.
 
 pub(crate) mod access;
+pub(crate) mod derived;
 pub(crate) mod golden;
 pub(crate) mod invariant;
 pub(crate) mod jobs;
@@ -9,7 +10,8 @@ pub(crate) mod node_goals;
 pub(crate) mod nodes;
 pub(crate) mod placement;
 pub(crate) mod random;
-pub(crate) mod rules;
+pub(crate) mod restore;
+mod rules;
 pub(crate) mod tracks;
 pub(crate) mod upgrade;
 pub(crate) mod versions;
@@ -130,7 +132,8 @@ pub(crate) fn layout(epoch: Epoch, ids: &[NodeId], slots: usize) -> Layout {
     Layout::new(epoch, ids.iter().map(node).collect(), vec![all; slots]).expect("valid")
 }
 
-/// The same by the desired state of nodes: those that are not `In` have no slots, unless none is `In`.
+/// The same by the desired state of nodes: those that are not `In` have no slots, unless none is
+/// `In`.
 pub(crate) fn desired_layout(view: View<'_>, epoch: Epoch, ids: &[NodeId]) -> Layout {
     let state =
         |id| view.node(id).expect("readable").map_or(DesiredState::In, |node| node.desired_state);
@@ -190,11 +193,12 @@ pub(crate) fn begin(n: u8) -> UploadBegin {
         on_duplicate: OnDuplicate::Skip,
         offered_sha256: None,
         file_modified_ms: None,
+        tus_metadata: String::new(),
     }
 }
 
-/// The part numbered `no` of a track whose bytes are all `content`, one segment of one chunk, of which one replica is
-/// missing.
+/// The part numbered `no` of a track whose bytes are all `content`, one segment of one chunk, of
+/// which one replica is missing.
 pub(crate) fn part(track: &str, no: u32, content: u8) -> Part {
     let chunk = Hash::of(&[content; 10]);
     Part {
@@ -212,12 +216,13 @@ pub(crate) fn part_of(track: &str, no: u32, chunks: Vec<ChunkRef>) -> Part {
         segments: vec![Segment { start_us: 0, duration_us: 1, chunks }],
         parity: vec![],
         misplaced: vec![],
+        recipes: None,
     }
 }
 
 /// The part with the parity of a scheme.
 pub(crate) fn coded(mut part: Part, scheme: Scheme, first_stripe: u64) -> Part {
-    let chunks: Vec<_> = part.segments.iter().flat_map(|segment| &segment.chunks).collect();
+    let chunks: Vec<_> = part.chunks().collect();
     let parity = |(stripe, data): (u64, &[&ChunkRef])| {
         let bytes = data.iter().map(|chunk| chunk.bytes).max().expect("not empty");
         let chunk = |no: u8| ChunkRef {
@@ -275,6 +280,8 @@ pub(crate) fn track_of(name: &str, ballot: Ballot, parts: &[Part], content: u8) 
         sha256: content_hash(content),
         ballot,
         parts: parts.iter().map(named).collect(),
+        sources: Vec::new(),
+        details: Default::default(),
     }
 }
 

@@ -1,9 +1,11 @@
 //! Desired state of nodes, jobs and moves: examples, and what must hold for every command.
 
-use crate::meta::apply::MIGRATION_HOLD_MS;
-use crate::meta::table::{
-    ClusterRecord, JobKind, JobNote, JobRecord, JobState, LeaderTerm, NodeRecord, NodeSpec,
-    Response, Role,
+use crate::meta::{
+    apply::MIGRATION_HOLD_MS,
+    table::{
+        ClusterRecord, JobKind, JobNote, JobRecord, JobState, LeaderTerm, NodeRecord, NodeSpec,
+        Response, Role,
+    },
 };
 use std::collections::{BTreeMap, BTreeSet};
 

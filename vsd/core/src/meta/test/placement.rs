@@ -1,9 +1,11 @@
 //! Placement of assets: missing replicas, handoff nodes and epochs, by example.
 
 use super::*;
-use crate::meta::table::{EventKind, LeaderTerm, Redundancy, Response, SourceInfo, VideoRecord};
 use crate::meta::{
-    table::{assets::Assets, parts::MisplacedRows},
+    table::{
+        EventKind, LeaderTerm, Redundancy, Response, SourceInfo, VideoRecord, assets::Assets,
+        parts::MisplacedRows,
+    },
     table_def::page,
 };
 
@@ -130,7 +132,8 @@ fn handoff_node_holds_one_member_of_a_stripe() {
         part.misplaced = misplaced.iter().map(row).collect();
         part
     };
-    // stripe 0 has chunks 1, 2, 3 on n1, n2, n3 and stripe 1 chunks 1, 4, 5 on the same; parity is on n4 and n5
+    // stripe 0 has chunks 1, 2, 3 on n1, n2, n3 and stripe 1 chunks 1, 4, 5 on the same; parity is
+    // on n4 and n5
     let part = coded_part(0, &[1, 2, 3, 1, 4, 5]);
     for bad in [
         [(2, 1, None), (1, 1, None)],

@@ -1,10 +1,15 @@
-//! Random histories: the invariants hold after every command, and the same log gives the same bytes (CON-2).
+//! Random histories: the invariants hold after every command, and the same log gives the same bytes
+//! (CON-2).
 
-use crate::catalog::Catalog;
-use crate::meta::apply::apply;
-use crate::meta::table::{
-    ClientId, DirSpec, LeaderTerm, NodeSpec, OnDuplicate, Redundancy, Response, Role, SettingName,
-    SourceInfo, TrackOptions,
+use crate::{
+    catalog::Catalog,
+    meta::{
+        apply::apply,
+        table::{
+            ClientId, DirSpec, LeaderTerm, NodeSpec, OnDuplicate, Redundancy, Response, Role,
+            SettingName, SourceInfo, TrackOptions,
+        },
+    },
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -59,6 +64,9 @@ enum Act {
         behind: u64,
     },
     Abort {
+        n: u8,
+    },
+    Repin {
         n: u8,
     },
     Trash {
@@ -164,6 +172,7 @@ fn act() -> impl Strategy<Value = Act> {
         1 => (n(), behind()).prop_map(|(n, behind)| Act::Renew { n, behind }),
         1 => (n(), behind()).prop_map(|(n, behind)| Act::Fail { n, behind }),
         1 => n().prop_map(|n| Act::Abort { n }),
+        1 => n().prop_map(|n| Act::Repin { n }),
         2 => n().prop_map(|n| Act::Trash { n }),
         1 => n().prop_map(|n| Act::Restore { n }),
         1 => n().prop_map(|n| Act::Purge { n }),
@@ -190,7 +199,8 @@ fn act() -> impl Strategy<Value = Act> {
     ]
 }
 
-/// Changes of tracks need an upgraded cluster and a finished asset, so they have histories of their own.
+/// Changes of tracks need an upgraded cluster and a finished asset, so they have histories of their
+/// own.
 fn act_among_tracks() -> impl Strategy<Value = Act> {
     prop_oneof![
         4 => tracks::track_act().prop_map(Act::Track),
@@ -240,6 +250,7 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             Command::UploadFail { upload: upload_id(n), ballot: ballot(n, behind), code, reason }
         }
         Act::Abort { n } => Command::UploadAbort { upload: upload_id(n) },
+        Act::Repin { n } => Command::UploadRepin { upload: upload_id(n) },
         Act::Trash { n } => Command::VideoTrash { video: video_id(n) },
         Act::Restore { n } => Command::VideoRestore { video: video_id(n) },
         Act::Purge { n } => Command::VideoPurge { video: video_id(n) },
@@ -300,8 +311,8 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
     vec![one]
 }
 
-/// A part that fits the asset's scheme and layout. With content 1 its first replica is missing, and with content 2 the
-/// last one is on a handoff node, if one is free.
+/// A part that fits the asset's scheme and layout. With content 1 its first replica is missing, and
+/// with content 2 the last one is on a handoff node, if one is free.
 pub(crate) fn written(view: View<'_>, asset: AssetId, name: &str, no: u32, content: u8) -> Part {
     let mut part = Part { misplaced: vec![], ..part(name, no, content) };
     let Some(asset) = view.asset(asset).expect("readable") else { return part };

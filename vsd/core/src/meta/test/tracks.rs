@@ -1,4 +1,5 @@
-//! Adding and removing tracks, and encode jobs: rules by example, and their commands for random histories.
+//! Adding and removing tracks, and encode jobs: rules by example, and their commands for random
+//! histories.
 
 use proptest::prelude::*;
 use vs_core::{id::JobId, state::NodeState};

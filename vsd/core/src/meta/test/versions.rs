@@ -1,8 +1,10 @@
 //! Replacement of the current version, by example.
 
 use super::*;
-use crate::meta::table::{AssetRecord, EventKind, LeaderTerm, Response};
-use crate::meta::{table::parts::Parts, table_def::page};
+use crate::meta::{
+    table::{AssetRecord, EventKind, LeaderTerm, Response, parts::Parts},
+    table_def::page,
+};
 
 fn begin_version(asset: AssetId, scheme: Scheme, epoch: u64) -> Command {
     Command::VersionBegin {

@@ -270,3 +270,63 @@ fn a_node_whose_log_is_behind_never_leads() {
         }
     }
 }
+
+/// Runs in steps of a heartbeat until this time.
+fn run_quietly(timer: &mut ElectionTimer, from_ms: u64, until_ms: u64) {
+    (from_ms..=until_ms).step_by(100).for_each(|now_ms| timer.record_running(now_ms));
+}
+
+#[test]
+fn a_stall_counts_against_no_leader() {
+    let mut timer = ElectionTimer::new(TIMING, 0, 0);
+    timer.record_running(5_000);
+
+    assert!(!timer.is_due(5_000 + TIMING.min_ms / 2));
+    assert!(!timer.would_grant_vote(5_000, 1, 1));
+    assert!(timer.has_just_stalled(5_000) && !timer.has_just_stalled(6_000));
+}
+
+#[test]
+fn a_process_that_stalls_again_and_again_still_misses_a_dead_leader() {
+    let mut timer = ElectionTimer::new(TIMING, 0, 0);
+    for now_ms in (0..60_000).step_by(600) {
+        timer.record_running(now_ms);
+        timer.record_leader_contact(now_ms, 0);
+    }
+
+    // From here on it runs for 300 ms between stalls of 600 ms.
+    let mut running_times = (60_000..70_000).step_by(100).filter(|now_ms| now_ms % 900 < 400);
+    assert!(running_times.any(|now_ms| {
+        timer.record_running(now_ms);
+        timer.is_due(now_ms)
+    }));
+}
+
+#[test]
+fn timeouts_double_up_to_a_limit_and_come_back_in_quiet_times() {
+    let mut timer = ElectionTimer::new(TIMING, 0, 0);
+    run_quietly(&mut timer, 0, 60_000);
+    timer.record_attempt(60_000, 0);
+    assert_eq!(timer.timeout(), TIMING, "neither time nor a failed poll changes them");
+
+    timer.record_failed_election(60_000);
+    assert_eq!(timer.timeout().min_ms, 2 * TIMING.min_ms);
+
+    (7..=16).for_each(|nth| timer.record_running(nth * 10_000));
+    assert_eq!(
+        timer.timeout(),
+        ElectionTimeout { min_ms: 16 * TIMING.min_ms, max_ms: 16 * TIMING.max_ms }
+    );
+
+    run_quietly(&mut timer, 160_000, 160_000 + QUIET_PERIOD_MS);
+    assert_eq!(timer.timeout().min_ms, 8 * TIMING.min_ms);
+    run_quietly(&mut timer, 160_000 + QUIET_PERIOD_MS, 160_000 + 4 * QUIET_PERIOD_MS);
+    assert_eq!(timer.timeout(), TIMING);
+}
+
+#[test]
+fn short_stalls_do_not_lengthen_the_timeouts_beyond_their_need() {
+    let mut timer = ElectionTimer::new(TIMING, 0, 0);
+    (1..=100).for_each(|nth| timer.record_running(nth * 600));
+    assert_eq!(timer.timeout().min_ms, 4 * TIMING.min_ms);
+}

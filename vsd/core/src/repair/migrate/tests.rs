@@ -8,6 +8,7 @@ use vs_core::{
 use super::*;
 use crate::{
     meta::{command::UploadBegin, test::begin},
+    repair::{migration_queue::MigrationHistory, shrink_queue::ShrinkHistory},
     testing::stage::TestCluster,
 };
 
@@ -61,9 +62,15 @@ fn a_scan_of_several_pages_pauses_between_them_and_misses_no_asset() {
     let leading = cluster.clone();
     let migrate_both = |leader: std::sync::Arc<Repairer<TestCluster>>| async move {
         let mut memory = MigrationHistory::default();
-        leader.migrate_one(&mut memory).await.expect("the last one migrates");
+        leader
+            .migrate_one(&mut memory, &mut ShrinkHistory::default())
+            .await
+            .expect("the last one migrates");
         leading.set_copies(1, 2);
-        leader.migrate_one(&mut memory).await.expect("the first one migrates");
+        leader
+            .migrate_one(&mut memory, &mut ShrinkHistory::default())
+            .await
+            .expect("the first one migrates");
     };
     cluster.run_leader(migrate_both, 60);
     assert_eq!([first, last].map(|video| cluster.asset(video).scheme), [Scheme::Replicate(2); 2]);

@@ -43,7 +43,8 @@ fn rank(task: &Task, failed: &HashSet<u64>) -> TaskPriority {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
-    /// An executor with a short queue, tasks of which some fail for a while or always, and many moves.
+    /// An executor with a short queue, tasks of which some fail for a while or always, and many
+    /// moves.
     #[test]
     fn repairs_run_before_moves_and_failed_ones_are_retried(
         repairs in tasks(TaskClass::Repair, 0, 60),

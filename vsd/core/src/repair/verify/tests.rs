@@ -8,8 +8,8 @@ use super::*;
 const PARTS: usize = 4;
 
 proptest! {
-    /// Nodes lose replicas at any time and report that their disks changed. A verification that ends with success never
-    /// relies on a lost replica.
+    /// Nodes lose replicas at any time and report that their disks changed. A verification that
+    /// ends with success never relies on a lost replica.
     #[test]
     fn verification_never_accepts_a_lost_replica(losses in prop::collection::vec((0usize..30, 0..PARTS), 0..6)) {
         let (mut held, mut disks): (BTreeSet<_>, _) = ((0..PARTS).collect(), 0u32);

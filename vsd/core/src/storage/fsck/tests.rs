@@ -320,7 +320,7 @@ fn inspect_lists_every_record_with_its_payload_status() {
     flip(&disk, 1, 5_000);
     let file = open_superblock(&disk, &file_name(1)).expect("sound");
     let contents = file.contents(&disk);
-    assert_eq!(contents.footer, FooterState::Sound { records: 3, quarantined_bytes: 0 });
+    assert_eq!(contents.footer, FooterState::Intact { records: 3, quarantined_bytes: 0 });
     let payloads: Vec<_> = contents.records.iter().map(|record| record.payload).collect();
     assert_eq!(payloads, [PayloadStatus::Punched, PayloadStatus::BadCrc, PayloadStatus::Good]);
     assert!(contents.bad.is_empty() && contents.complete);

@@ -223,8 +223,8 @@ pub(crate) fn case() -> impl Strategy<Value = Case> {
         })
 }
 
-/// The chunk with this number: always the same, from one byte to several blocks long. Some contain what looks like a
-/// record.
+/// The chunk with this number: always the same, from one byte to several blocks long. Some contain
+/// what looks like a record.
 pub(crate) fn chunk(content: u8) -> Bytes {
     let length = [1, 100, 3_967, 3_968, 3_969, 9_000, 20_000][usize::from(content) % 7];
     let byte = |i: usize| if i % 512 < 4 && length > 1 { b"VSRC"[i % 512] } else { content };

@@ -150,7 +150,8 @@ impl Model {
             return;
         }
         if self.disk.space().is_ok_and(|space| space.free < BLOCK_BYTES) {
-            // remaining headers can fill so small a disk, and tombstones stay if there is no space for a footer
+            // remaining headers can fill so small a disk, and tombstones stay if there is no space
+            // for a footer
             return self.count("filled by tombstones");
         }
         let left = self.engine().reader().superblocks();

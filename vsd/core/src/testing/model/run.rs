@@ -94,8 +94,8 @@ pub fn run(seed: u64, shrink: bool) -> Result<Coverage, Box<ModelFailure>> {
 fn describe(case: &Case) -> String {
     let Case { total_bytes, full_percent, reserve_blocks, can_allocate, steps } = case;
     let mut text = format!(
-        "total_bytes: {total_bytes:?}, full_percent: {full_percent}, reserve_blocks: {reserve_blocks}, \
-         can_allocate: {can_allocate}\n"
+        "total_bytes: {total_bytes:?}, full_percent: {full_percent}, reserve_blocks: \
+         {reserve_blocks}, can_allocate: {can_allocate}\n"
     );
     for step in steps {
         writeln!(text, "  {step:?}").expect("writing to a string");

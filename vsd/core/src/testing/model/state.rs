@@ -8,9 +8,9 @@ use std::{
 use vs_core::id::DirId;
 
 use super::case::{Case, CaseStep, ChunkChange, CompactionStep, KillPoint, NAMES};
-use crate::storage::cipher::{KeyRing, StorageKey};
 use crate::{
     storage::{
+        cipher::{KeyRing, StorageKey},
         compact::Compaction,
         disk::EngineConfig,
         engine::{Engine, RetireError},
@@ -183,13 +183,14 @@ impl Model {
             CaseStep::Kill { during, after, power, full } => {
                 self.kill(during, *after, *power, *full)
             }
-            // it could damage a record that is withheld or was not found, and the model would not know which
+            // it could damage a record that is withheld or was not found, and the model would not
+            // know which
             CaseStep::Flip { .. }
                 if self.expectations.iter().any(|expectation| expectation.is_unchecked) => {}
             CaseStep::Flip { target, platter_only, seed } => {
-                self.flip(*target, *platter_only, &mut SimRng(*seed))
+                self.flip(*target, *platter_only, &mut SimRng::new(*seed))
             }
-            CaseStep::Unreadable(seed) => self.make_unreadable(&mut SimRng(*seed)),
+            CaseStep::Unreadable(seed) => self.make_unreadable(&mut SimRng::new(*seed)),
             CaseStep::Enospc(bytes) => {
                 self.may_be_full = true;
                 self.disk.with_faults(|faults| faults.enospc_after = Some(*bytes));
@@ -217,8 +218,8 @@ impl Model {
 
     pub(super) fn heal(&mut self) {
         self.disk.clear_faults();
-        // also chunks that were written there since, because damaged chunks are rewritten even if they are readable
-        // again
+        // also chunks that were written there since, because damaged chunks are rewritten even if
+        // they are readable again
         for name in self.names_in(&self.unreadable, |_| true) {
             self.expectation(name).is_unchecked = true;
         }
@@ -239,7 +240,7 @@ impl Model {
 
     pub(super) fn reboot(&mut self, seed: u64) {
         self.stop(false);
-        self.disk.power_cycle(&mut SimRng(seed));
+        self.disk.power_cycle(&mut SimRng::new(seed));
         // the cache is empty, so a check would find everything that is missing on the device
         self.failed_fsync = false;
         self.count("power cuts");

@@ -57,8 +57,8 @@ fn group(scheme: Scheme) -> ChunkGroup {
     }
 }
 
-/// Whether this many groups can be written, each to a quorum of distinct nodes with room for this many chunks. Always
-/// uses the nodes with the most room, which is optimal.
+/// Whether this many groups can be written, each to a quorum of distinct nodes with room for this
+/// many chunks. Always uses the nodes with the most room, which is optimal.
 fn can_be_written(mut rooms: Vec<u64>, groups: u64, quorum: usize) -> bool {
     (0..groups).all(|_| {
         rooms.sort_unstable_by_key(|room| Reverse(*room));

@@ -1,7 +1,0 @@
-//! The JSON that `vsctl` and the HTTP API both give. Its keys are a contract with scripts and never change.
-
-pub mod cluster;
-pub mod filter;
-pub mod query;
-pub mod values;
-pub mod video;

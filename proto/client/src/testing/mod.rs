@@ -1,3 +1,0 @@
-//! Network faults, for `vsctl lab` and tests.
-
-pub mod faulty_link;

@@ -1,0 +1,234 @@
+//! Rebuilds chunks of a derived original from stored chunks. Downloads, the gateway and the proof
+//! before a commit all use this code.
+//!
+//! The cost of a chunk does not depend on where it is in the file.
+
+use std::{collections::BTreeMap, ops::Range};
+
+use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt, stream};
+
+use super::recipe::{self, CopiedRange, Recipe};
+use crate::{
+    error::{ErrorCode, Failure},
+    hash::{ChunkHash, Hash},
+    manifest::{ChunkRef, Part, REST_TRACK, Track},
+    read::{
+        cache::ChunkCache,
+        chunk_list::{ChunkList, ListedChunk},
+    },
+};
+
+/// Stored chunks that one rebuild reads at a time.
+const READS_AT_ONCE: usize = 4;
+/// Bounds of [`Ingredients::cache_bytes`].
+const CACHE_BYTES_MIN: u64 = 24 << 20;
+const CACHE_BYTES_MAX: u64 = 128 << 20;
+
+/// Reads the stored chunks of one asset.
+pub trait StoredChunks: Sync {
+    /// The checked bytes of a chunk.
+    fn read(&self, listed: &ListedChunk) -> impl Future<Output = Result<Bytes, Failure>> + Send;
+}
+
+/// Reads only what a cache does not have. Neighbouring chunks of an original are made of mostly the
+/// same stored chunks.
+#[derive(Debug)]
+pub struct Cached<'a, S> {
+    pub cache: &'a ChunkCache<ChunkHash>,
+    pub stored: &'a S,
+}
+
+impl<S: StoredChunks> StoredChunks for Cached<'_, S> {
+    async fn read(&self, listed: &ListedChunk) -> Result<Bytes, Failure> {
+        let ChunkRef { hash, bytes } = listed.chunk;
+        self.cache.get_or_load(hash, bytes, self.stored.read(listed)).await
+    }
+}
+
+/// The stored tracks that an original is rebuilt from.
+#[derive(Clone, Debug)]
+pub struct Ingredients {
+    /// The recipes.
+    pub rest: ChunkList,
+    /// In the order of [`Track::sources`].
+    pub sources: Vec<ChunkList>,
+}
+
+/// The bytes that a recipe gives. They have not been compared with a hash yet.
+#[derive(Clone, Debug)]
+pub struct Rebuilt(pub Bytes);
+
+impl Rebuilt {
+    /// The bytes, if they match the chunk's SHA-256.
+    ///
+    /// # Errors
+    /// `Integrity` if they do not.
+    pub fn verify(self, chunk: &ChunkRef) -> Result<Bytes, Failure> {
+        if Hash::of(&self.0) == chunk.hash {
+            return Ok(self.0);
+        }
+        Err(not_rebuilt(format!("the result does not match its hash {}", chunk.hash.short())))
+    }
+}
+
+impl Ingredients {
+    /// Rebuilds a chunk of this length from the recipe in this range of [`Self::rest`].
+    ///
+    /// # Errors
+    /// When a stored chunk cannot be read; `Integrity` when the recipe is invalid.
+    pub async fn rebuild(
+        &self,
+        recipe: Range<u64>,
+        chunk_bytes: u32,
+        stored: &impl StoredChunks,
+    ) -> Result<Rebuilt, Failure> {
+        let encoded = self.read_recipe(recipe, stored).await?;
+        let source_bytes: Vec<_> = self.sources.iter().map(ChunkList::bytes).collect();
+        let Recipe { mut frame, copies } =
+            recipe::decode(&encoded, chunk_bytes as usize, &source_bytes)
+                .map_err(|error| not_rebuilt(format!("its recipe is invalid: {error}")))?;
+
+        // Each source chunk is read once, and dropped when its bytes are copied.
+        let read = |((source, position), copies): ((usize, usize), Vec<CopiedRange>)| async move {
+            let listed = &self.sources[source].chunks()[position];
+            Ok::<_, Failure>((listed, stored.read(listed).await?, copies))
+        };
+        let mut reads =
+            stream::iter(self.by_source_chunk(&copies)).map(read).buffered(READS_AT_ONCE);
+
+        while let Some((listed, bytes, copies)) = reads.try_next().await? {
+            for copy in copies {
+                let from = slice(&bytes, listed.overlap(&copy.in_source()))?;
+                let in_earlier_chunks = listed.bytes.start.saturating_sub(copy.offset);
+                let at = copy.at + usize::try_from(in_earlier_chunks).unwrap_or(0);
+                frame[at..at + from.len()].copy_from_slice(from);
+            }
+        }
+        Ok(Rebuilt(frame.into()))
+    }
+
+    /// The size of a cache with which reading the original in order reads each stored chunk once.
+    #[must_use]
+    pub fn cache_bytes(&self) -> u64 {
+        let longest_chunk = |list: &ChunkList| {
+            list.chunks().iter().map(|listed| u64::from(listed.chunk.bytes)).max().unwrap_or(0)
+        };
+        let one_of_each: u64 = self.sources.iter().map(longest_chunk).sum();
+        (CACHE_BYTES_MIN + 2 * one_of_each).min(CACHE_BYTES_MAX)
+    }
+
+    async fn read_recipe(
+        &self,
+        range: Range<u64>,
+        stored: &impl StoredChunks,
+    ) -> Result<Vec<u8>, Failure> {
+        if range.end > self.rest.bytes() {
+            return Err(not_rebuilt(format!("its recipe is beyond the end of track {REST_TRACK}")));
+        }
+
+        let mut recipe = Vec::new();
+        for listed in &self.rest.chunks()[self.rest.covering(&range)] {
+            recipe.extend_from_slice(slice(&stored.read(listed).await?, listed.overlap(&range))?);
+        }
+        Ok(recipe)
+    }
+
+    /// The copies by their source and the position of the chunk there. A copy that spans several
+    /// chunks is listed under each.
+    fn by_source_chunk(
+        &self,
+        copies: &[CopiedRange],
+    ) -> BTreeMap<(usize, usize), Vec<CopiedRange>> {
+        let mut grouped: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for copy in copies {
+            for position in self.sources[copy.source].covering(&copy.in_source()) {
+                grouped.entry((copy.source, position)).or_default().push(*copy);
+            }
+        }
+        grouped
+    }
+}
+
+/// A derived original, ready to be read.
+#[derive(Clone, Debug)]
+pub struct DerivedOriginal {
+    pub ingredients: Ingredients,
+    /// Equal chunks need only one.
+    recipes: BTreeMap<ChunkHash, RecipePlace>,
+}
+
+/// Where the recipe of a chunk is, and how long the chunk is that it gives.
+#[derive(Clone, Debug)]
+struct RecipePlace {
+    in_rest: Range<u64>,
+    chunk_bytes: u32,
+}
+
+impl DerivedOriginal {
+    /// The tracks whose parts [`new`](Self::new) needs.
+    pub fn needed_tracks(original: &Track) -> impl Iterator<Item = &str> {
+        let sources = original.sources.iter().map(|source| source.name.as_str());
+        [original.name.as_str(), REST_TRACK].into_iter().chain(sources)
+    }
+
+    /// `lists` has the chunks of the asset's tracks by their names.
+    ///
+    /// # Errors
+    /// `Integrity` when a needed track is missing.
+    pub fn new(original: &Track, lists: &BTreeMap<String, ChunkList>) -> Result<Self, Failure> {
+        let list_of = |name: &str| {
+            lists.get(name).ok_or_else(|| not_rebuilt(format!("the video has no track {name}")))
+        };
+        let sources = original.sources.iter().map(|source| list_of(&source.name).cloned());
+        let sources = sources.collect::<Result<_, _>>()?;
+        let ingredients = Ingredients { rest: list_of(REST_TRACK)?.clone(), sources };
+
+        let by_part =
+            list_of(&original.name)?.chunks().chunk_by(|a, b| a.part.index == b.part.index);
+        let recipes = by_part.flat_map(|chunks| recipes_of(&chunks[0].part)).collect();
+        Ok(Self { ingredients, recipes })
+    }
+
+    /// The chunk of the original that has this hash.
+    #[must_use]
+    pub fn find(&self, hash: ChunkHash) -> Option<ChunkRef> {
+        self.recipes.get(&hash).map(|recipe| ChunkRef { hash, bytes: recipe.chunk_bytes })
+    }
+
+    /// Rebuilds one of its chunks.
+    ///
+    /// # Errors
+    /// As for [`Ingredients::rebuild`].
+    pub async fn rebuild(
+        &self,
+        chunk: &ChunkRef,
+        stored: &impl StoredChunks,
+    ) -> Result<Rebuilt, Failure> {
+        let Some(recipe) = self.recipes.get(&chunk.hash) else {
+            return Err(not_rebuilt(format!("chunk {} has no recipe", chunk.hash.short())));
+        };
+        self.ingredients.rebuild(recipe.in_rest.clone(), recipe.chunk_bytes, stored).await
+    }
+}
+
+fn recipes_of(part: &Part) -> Vec<(ChunkHash, RecipePlace)> {
+    let Some(recipes) = &part.recipes else { return Vec::new() };
+
+    let mut end = recipes.offset;
+    let locate = |(chunk, length): (&ChunkRef, &u32)| {
+        let start = end;
+        end = start.saturating_add((*length).into());
+        (chunk.hash, RecipePlace { in_rest: start..end, chunk_bytes: chunk.bytes })
+    };
+    part.chunks().zip(&recipes.lengths).map(locate).collect()
+}
+
+fn slice(chunk: &[u8], range: Range<usize>) -> Result<&[u8], Failure> {
+    chunk.get(range).ok_or_else(|| not_rebuilt("a stored chunk is shorter than its manifest says"))
+}
+
+fn not_rebuilt(why: impl Into<String>) -> Failure {
+    Failure::new(ErrorCode::Integrity, "a chunk of the original cannot be rebuilt")
+        .because(why.into())
+}

@@ -1,0 +1,45 @@
+//! Converts text subtitles to WebVTT. `vsctl` uses it for files beside a video, and `vsd` for
+//! SubStation Alpha inside one, so both give the same cues.
+
+mod cue;
+mod subrip;
+mod substation;
+
+pub use cue::{EMPTY_WEBVTT, escape};
+
+/// Converts SubRip, SubStation Alpha or WebVTT. `None` if the text has no cue.
+#[must_use]
+pub fn to_webvtt(text: &str) -> Option<String> {
+    let text = text.replace(['\0', '\u{1a}', '\u{feff}'], "");
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    if text.trim_start().starts_with("WEBVTT") {
+        return Some(text.trim_start().to_owned());
+    }
+
+    let mut cues = subrip::cues(&text);
+    if cues.is_empty() {
+        cues = substation::cues(&text);
+    }
+    (!cues.is_empty()).then(|| cue::write(cues))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_format_gives_the_same_cues() {
+        let subrip = "\u{feff}1\r\n00:00:01,500 --> 00:00:02,000 X1:4\r\n<font color=red>“Café”, 5 \
+                      €</font>\r\n1984\r\n\r\n2\r\n01:00:00,000 --> \
+                      01:00:01,000\r\n{\\an8}<I>a</I> --> <b & c";
+        let substation = "[Events]\nDialogue: 0,1:00:00.00,1:00:01.00,A,,0,0,0,,<i>a</i> --> <b & \
+                          c\nDialogue: 0,0:00:01.50,0:00:02.00,A,,0,0,0,,{\\fs9}“Café”, 5 \
+                          €\\N\\N1984\n";
+        let webvtt = "WEBVTT\n\n00:00:01.500 --> 00:00:02.000\n“Café”, 5 €\n1984\n\n01:00:00.000 \
+                      --> 01:00:01.000\n<i>a</i> --&gt; &lt;b &amp; c\n";
+        for text in [subrip, substation, webvtt] {
+            assert_eq!(to_webvtt(text).as_deref(), Some(webvtt), "{text}");
+        }
+        assert_eq!(to_webvtt("1 --> 2\nDialogue: none"), None);
+    }
+}

@@ -1,0 +1,417 @@
+//! `--filter 'status=ready,views>1000'` and `--sort -views`.
+//!
+//! A condition is KEY OP VALUE, `tag=K` or `tag=K=V`, and all must hold. `~` means "contains" and
+//! ignores case. Sizes and durations may have units. The server narrows a list by status and words;
+//! all conditions are checked here.
+
+use std::cmp::{Ordering, Reverse};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::{fold, is_same_text},
+    unit::{parse_bytes, parse_duration},
+};
+use vs_wire::v1::{self, VideoStatus};
+
+use super::{
+    cell::{Cell, Keyed},
+    values::{Timestamp, keys},
+    video::{STATUSES, VideoRow, status_names, tag_text},
+};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum CompareOp {
+    Is,
+    IsNot,
+    Above,
+    AtLeast,
+    Below,
+    AtMost,
+    Contains,
+}
+
+/// Longer ones first, because `>=` starts with `>`.
+const OPS: [(&str, CompareOp); 7] = [
+    ("!=", CompareOp::IsNot),
+    (">=", CompareOp::AtLeast),
+    ("<=", CompareOp::AtMost),
+    ("=", CompareOp::Is),
+    (">", CompareOp::Above),
+    ("<", CompareOp::Below),
+    ("~", CompareOp::Contains),
+];
+
+#[derive(Clone, Debug, PartialEq)]
+enum Operand {
+    Number(u64),
+    Text(String),
+    Time(Timestamp),
+}
+
+#[derive(Clone, Debug)]
+struct Condition {
+    key: String,
+    op: CompareOp,
+    operand: Operand,
+}
+
+/// The conditions of `--filter`.
+#[derive(Clone, Debug, Default)]
+pub struct Filter {
+    conditions: Vec<Condition>,
+    tags: Vec<(String, Option<String>)>,
+    /// Folded.
+    words: Vec<String>,
+}
+
+impl Filter {
+    /// Reads conditions that are separated by commas.
+    pub fn parse(text: &str) -> Result<Self, Failure> {
+        let mut filter = Self::default();
+        for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
+            filter.add(part)?;
+        }
+        Ok(filter)
+    }
+
+    fn add(&mut self, part: &str) -> Result<(), Failure> {
+        let (key, op, value) = split(part).ok_or_else(|| invalid(part, "it has no operator"))?;
+        if key == "tag" && op == CompareOp::Is {
+            self.tags.push(match value.split_once('=') {
+                Some((name, value)) => (name.to_owned(), Some(value.to_owned())),
+                None => (value.to_owned(), None),
+            });
+            return Ok(());
+        }
+
+        // A row without values still has their types.
+        let blank = VideoRow::default();
+        let cell = blank.get(key).ok_or_else(|| {
+            invalid(part, &format!("the keys are tag, {}", keys::<VideoRow>().join(", ")))
+        })?;
+        let operand = parse_operand(key, cell, value).map_err(|why| invalid(part, &why))?;
+
+        let names_a_status = key == "status" && matches!(op, CompareOp::Is | CompareOp::IsNot);
+        if names_a_status && !status_names().any(|name| name == value) {
+            let names = status_names().collect::<Vec<_>>().join(", ");
+            return Err(invalid(part, &format!("the statuses are {names}")));
+        }
+
+        self.conditions.push(Condition { key: key.to_owned(), op, operand });
+        Ok(())
+    }
+
+    /// The request for a page of what may match.
+    pub fn request(&self, limit: u32, page_token: String) -> v1::ListVideosRequest {
+        v1::ListVideosRequest {
+            limit,
+            page_token,
+            statuses: self.statuses(),
+            words: self.words(),
+            newest_first: true,
+            ..Default::default()
+        }
+    }
+
+    /// The statuses to ask the server for. Empty without a condition on the status, which means all
+    /// but trashed.
+    fn statuses(&self) -> Vec<i32> {
+        let conditions: Vec<_> =
+            self.conditions.iter().filter(|condition| condition.key == "status").collect();
+        if conditions.is_empty() {
+            return Vec::new();
+        }
+
+        let trashed = Operand::Text(VideoStatus::Trashed.name().to_owned());
+        let asks_for_trash = conditions
+            .iter()
+            .any(|condition| condition.op == CompareOp::Is && condition.operand == trashed);
+        let allows =
+            |name| conditions.iter().all(|condition| condition.holds(Cell::Text(Some(name))));
+
+        let is_wanted = |status: &VideoStatus| match status {
+            VideoStatus::Trashed => asks_for_trash && allows(status.name()),
+            // To the server a damaged video is a ready one.
+            VideoStatus::Ready => allows(status.name()) || allows(v1::Video::DAMAGED),
+            _ => allows(status.name()),
+        };
+        STATUSES.into_iter().filter(is_wanted).map(Into::into).collect()
+    }
+
+    /// Texts that every match has.
+    fn words(&self) -> Vec<String> {
+        let of_title = self.conditions.iter().filter_map(|condition| {
+            match (condition.key.as_str(), condition.op, &condition.operand) {
+                ("title", CompareOp::Is | CompareOp::Contains, Operand::Text(text)) => {
+                    Some(text.clone())
+                }
+                _ => None,
+            }
+        });
+        let of_tags = self
+            .tags
+            .iter()
+            .map(|(key, value)| tag_text(key, value.as_deref().unwrap_or_default()));
+        self.words.iter().cloned().chain(of_title).chain(of_tags).collect()
+    }
+
+    /// Whether to list a video.
+    pub fn matches(&self, video: &v1::Video) -> bool {
+        let row = VideoRow::new(video);
+        let holds = |condition: &Condition| {
+            row.get(&condition.key).is_some_and(|cell| condition.holds(cell))
+        };
+        let tagged = |(key, value): &(String, Option<String>)| {
+            video.tags.iter().any(|tag| {
+                is_same_text(&tag.key, key)
+                    && value.as_ref().is_none_or(|value| is_same_text(&tag.value, value))
+            })
+        };
+        self.conditions.iter().all(holds) && self.tags.iter().all(tagged) && self.has_words(video)
+    }
+
+    /// Also requires each of these words, in any case, in the title, the description, a tag or the
+    /// name of the file.
+    pub fn with_words(self, words: &[String]) -> Self {
+        Self {
+            words: words.iter().flat_map(|words| words.split_whitespace()).map(fold).collect(),
+            ..self
+        }
+    }
+
+    fn has_words(&self, video: &v1::Video) -> bool {
+        self.words.iter().all(|word| {
+            let has = |text: &String| fold(text).contains(word);
+            [&video.title, &video.description, &video.file_name].into_iter().any(has)
+                || video.tags.iter().any(|tag| has(&tag_text(&tag.key, &tag.value)))
+        })
+    }
+}
+
+impl Condition {
+    fn holds(&self, cell: Cell<'_>) -> bool {
+        let order = match (cell, &self.operand) {
+            (Cell::Number(number), Operand::Number(operand)) => number.unwrap_or(0).cmp(operand),
+            (Cell::Time(time), Operand::Time(operand)) if self.op == CompareOp::Contains => {
+                return time.is_some_and(|time| time.0.as_second() == operand.0.as_second());
+            }
+            (Cell::Time(time), Operand::Time(operand)) => time.cmp(&Some(*operand)),
+            (Cell::Text(text), Operand::Text(operand)) => {
+                let text = text.unwrap_or("");
+                if self.op == CompareOp::Contains {
+                    return fold(text).contains(&fold(operand));
+                }
+                if self.key == "title" { fold(text).cmp(&fold(operand)) } else { text.cmp(operand) }
+            }
+            // The operand was read as the type of its key.
+            _ => return false,
+        };
+
+        match self.op {
+            CompareOp::Is => order == Ordering::Equal,
+            CompareOp::IsNot => order != Ordering::Equal,
+            CompareOp::Above => order == Ordering::Greater,
+            CompareOp::AtLeast => order != Ordering::Less,
+            CompareOp::Below => order == Ordering::Less,
+            CompareOp::AtMost => order != Ordering::Greater,
+            CompareOp::Contains => false,
+        }
+    }
+}
+
+fn split(part: &str) -> Option<(&str, CompareOp, &str)> {
+    let at = part.find(|c| "!=<>~".contains(c))?;
+    let (op_text, op) = OPS.iter().find(|(text, _)| part[at..].starts_with(text))?;
+    Some((part[..at].trim(), *op, part[at + op_text.len()..].trim()))
+}
+
+/// Reads `value` as the type that `key` has, which is that of `cell`. The end of a key is its unit.
+fn parse_operand(key: &str, cell: Cell<'_>, value: &str) -> Result<Operand, String> {
+    match cell {
+        Cell::Text(_) => Ok(Operand::Text(value.to_owned())),
+        Cell::Time(_) => parse_time(value).map(Operand::Time),
+        Cell::Number(_) if key.ends_with("_bytes") => {
+            parse_bytes(value).map(Operand::Number).map_err(|error| error.to_string())
+        }
+        Cell::Number(_) => match value.parse() {
+            Ok(number) => Ok(Operand::Number(number)),
+            Err(_) if key.ends_with("_ms") => {
+                let duration = parse_duration(value).map_err(|error| error.to_string())?;
+                Ok(Operand::Number(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)))
+            }
+            Err(_) => Err(format!("`{value}` is not a number")),
+        },
+    }
+}
+
+/// A time, or a day, which begins at midnight UTC.
+fn parse_time(value: &str) -> Result<Timestamp, String> {
+    let moment = if value.contains('T') { value.to_owned() } else { format!("{value}T00:00:00Z") };
+    moment.parse().map(Timestamp).map_err(|_| {
+        format!("`{value}` is not a day like 2026-11-21 nor a time like 2026-11-21T08:00:00Z")
+    })
+}
+
+fn invalid(part: &str, why: &str) -> Failure {
+    Failure::new(ErrorCode::Invalid, format!("`{part}` is not a filter"))
+        .because(why)
+        .hint("write it like `--filter 'status=ready,views>1000'`")
+}
+
+/// The key of `--sort`; a leading `-` means descending. Equal rows keep the order of the server.
+#[derive(Clone, Debug)]
+pub struct Sort {
+    key: String,
+    descending: bool,
+}
+
+impl Sort {
+    /// Reads a key of a listed video, with or without its `-`.
+    pub fn parse(text: &str) -> Result<Self, Failure> {
+        let name = text.strip_prefix('-').unwrap_or(text);
+        let keys = keys::<VideoRow>();
+        match keys.iter().find(|key| *key == name) {
+            Some(key) => Ok(Self { key: key.clone(), descending: text.starts_with('-') }),
+            None => Err(Failure::new(ErrorCode::Invalid, format!("no key `{name}` to sort by"))
+                .because(format!("the keys are {}", keys.join(", ")))
+                .hint("the most viewed first: `vsctl ls --sort -views`")),
+        }
+    }
+
+    /// Sorts the videos.
+    pub fn apply(&self, videos: &mut [v1::Video]) {
+        if self.descending {
+            videos.sort_by_cached_key(|video| Reverse(self.rank(video)));
+        } else {
+            videos.sort_by_cached_key(|video| self.rank(video));
+        }
+    }
+
+    fn rank(&self, video: &v1::Video) -> Option<Rank> {
+        Some(match VideoRow::new(video).get(&self.key)? {
+            Cell::Number(number) => Rank::Number(number?),
+            Cell::Text(text) => Rank::Text(fold(text?)),
+            Cell::Time(time) => Rank::Time(time?),
+        })
+    }
+}
+
+/// What a video is sorted by. All videos have the same variant for one key.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    Number(u64),
+    Text(String),
+    Time(Timestamp),
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_key_of_a_listed_video_has_a_cell() {
+        let blank = VideoRow::default();
+        for key in keys::<VideoRow>() {
+            assert!(blank.get(&key).is_some(), "{key}");
+        }
+    }
+
+    fn video(title: &str, status: VideoStatus, views: u64, created_at_ms: u64) -> v1::Video {
+        let tags = vec![v1::Tag { key: "genre".to_owned(), value: "short".to_owned() }];
+        let title = title.to_owned();
+        v1::Video {
+            title,
+            status: status.into(),
+            views,
+            created_at_ms,
+            duration_ms: 600_000,
+            tags,
+            ..v1::Video::default()
+        }
+    }
+
+    fn matches(filter: &str, video: &v1::Video) -> bool {
+        Filter::parse(filter).expect("valid").matches(video)
+    }
+
+    #[test]
+    fn all_conditions_must_hold() {
+        let video = video("Big Buck Bunny", VideoStatus::Ready, 1001, 1_700_000_000_500);
+        for filter in [
+            "",
+            "status=ready,views>1000",
+            "title~buck",
+            "duration_ms<=10min",
+            "duration_ms=600000",
+            "logical_bytes<1GiB",
+            "created_at>2023-11-14",
+            "created_at<2023-11-15T00:00:00Z",
+            "created_at>=2023-11-14T22:13:20Z",
+            "created_at=2023-11-14T22:13:20.5Z",
+            "created_at<=2023-11-14T22:13:20.5Z",
+            "last_viewed_at<2000-01-01",
+            "tag=genre",
+            "tag=genre=short",
+            "title!=x",
+        ] {
+            assert!(matches(filter, &video), "{filter}");
+        }
+        for filter in [
+            "created_at>2023-11-14T22:13:20.5Z",
+            "status=failed",
+            "views>1001",
+            "views<1001",
+            "title~x",
+            "tag=other",
+            "tag=genre=long",
+        ] {
+            assert!(!matches(filter, &video), "{filter}");
+        }
+    }
+
+    #[test]
+    fn rejects_invalid_filters() {
+        for filter in
+            ["views", "views>many", "colour=red", "status=good", "created_at>soon", "=x", "tag>a"]
+        {
+            assert_eq!(
+                Filter::parse(filter).expect_err("invalid").code,
+                ErrorCode::Invalid,
+                "{filter}"
+            );
+        }
+        assert_eq!(Sort::parse("-colour").expect_err("invalid").code, ErrorCode::Invalid);
+    }
+
+    #[test]
+    fn trashed_videos_need_an_explicit_status() {
+        let statuses = |filter: &str| Filter::parse(filter).expect("valid").statuses();
+        assert_eq!(statuses("views>1"), Vec::<i32>::new());
+        assert_eq!(statuses("status=trashed"), [i32::from(VideoStatus::Trashed)]);
+        assert_eq!(statuses("status!=ready").len(), 4);
+    }
+
+    #[test]
+    fn a_video_without_a_value_comes_first() {
+        let mut videos = [640, 0, 320].map(|width| v1::Video { width, ..v1::Video::default() });
+        Sort::parse("width").expect("valid").apply(&mut videos);
+        assert_eq!(videos.map(|video| video.width), [0, 320, 640]);
+    }
+
+    #[test]
+    fn sorts_both_ways_by_value_type() {
+        let items = || -> Vec<v1::Video> {
+            let videos = [("b", 20, 3_000), ("A", 100, 3_500), ("c", 3, 1_000)];
+            videos.map(|(title, views, at)| video(title, VideoStatus::Ready, views, at)).to_vec()
+        };
+        let sorted = |by: &str| -> String {
+            let mut items = items();
+            Sort::parse(by).expect("valid").apply(&mut items);
+            items.iter().map(|item| item.title.as_str()).collect()
+        };
+        assert_eq!(sorted("views"), "cbA");
+        assert_eq!(sorted("-views"), "Abc");
+        assert_eq!(sorted("title"), "Abc");
+        assert_eq!(sorted("created_at"), "cbA");
+    }
+}

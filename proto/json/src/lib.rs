@@ -1,0 +1,9 @@
+//! The JSON that `vsctl` and the HTTP API both give. Its keys are a contract with scripts and never
+//! change.
+
+pub mod cell;
+pub mod cluster;
+pub mod filter;
+pub mod query;
+pub mod values;
+pub mod video;

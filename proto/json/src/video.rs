@@ -1,0 +1,300 @@
+//! Videos, their tracks and redundancy, and uploads.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::Serialize;
+use vs_core::manifest::TrackKind;
+use vs_wire::v1::{self, SessionState, VideoStatus};
+
+use super::{
+    cell::keyed_row,
+    values::{Timestamp, node_name, non_empty, row, scheme_name, timestamp},
+};
+
+/// Every status that a video is shown with.
+pub fn status_names() -> impl Iterator<Item = &'static str> {
+    STATUSES.into_iter().map(VideoStatus::name).chain([v1::Video::DAMAGED])
+}
+
+/// The statuses that the server knows. `damaged` is a ready video with chunks that are lost.
+pub const STATUSES: [VideoStatus; 5] = [
+    VideoStatus::Uploading,
+    VideoStatus::Processing,
+    VideoStatus::Ready,
+    VideoStatus::Failed,
+    VideoStatus::Trashed,
+];
+
+keyed_row! {
+    /// What `ls` and `show` both tell of a video.
+    #[derive(PartialEq, JsonSchema)]
+    pub struct VideoSummary(video: &v1::Video) {
+        id: String = video.id.clone(),
+        title: String = video.title.clone(),
+        status: &'static str = video.status_name(),
+        duration_ms: u64 = video.duration_ms,
+        views: u64 = video.views,
+        scheme: Option<String> = scheme_name(video.scheme),
+        logical_bytes: u64 = video.logical_bytes,
+        physical_bytes: u64 = video.physical_bytes,
+        created_at: Option<Timestamp> = timestamp(video.created_at_ms),
+    }
+}
+
+keyed_row! {
+    /// A video in a list.
+    #[derive(PartialEq, JsonSchema)]
+    pub struct VideoRow(video: &v1::Video) {
+        #[serde(flatten)]
+        summary: VideoSummary = VideoSummary::new(video),
+        tracks: u32 = video.tracks,
+        tags: BTreeMap<String, String> = tag_map(&video.tags),
+        #[serde(flatten)]
+        media: MediaSummary = MediaSummary::new(video),
+        last_viewed_at: Option<Timestamp> = timestamp(video.viewed_at_ms),
+        recorded_at: Option<Timestamp> = timestamp(video.recorded_at_ms),
+    }
+}
+
+keyed_row! {
+    /// The size of the picture as it is seen, and what is missing of a truncated file.
+    #[derive(PartialEq, JsonSchema)]
+    pub struct MediaSummary(video: &v1::Video) {
+        width: Option<u32> = Some(video.width).filter(|width| *width > 0),
+        height: Option<u32> = Some(video.height).filter(|height| *height > 0),
+        missing_ms: u64 = video.missing_ms,
+    }
+}
+
+fn tag_map(tags: &[v1::Tag]) -> BTreeMap<String, String> {
+    tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())).collect()
+}
+
+/// A tag as it is typed.
+pub fn tag_text(key: &str, value: &str) -> String {
+    if value.is_empty() { key.to_owned() } else { format!("{key}={value}") }
+}
+
+/// The state of an upload as JSON and pages name it.
+pub fn session_state_name(state: SessionState) -> &'static str {
+    match state {
+        SessionState::Unspecified => "unknown",
+        SessionState::Receiving => "receiving",
+        SessionState::Probing => "probing",
+        SessionState::Storing => "storing",
+        SessionState::Processing => "processing",
+        SessionState::Ready => "ready",
+        SessionState::Rejected => "rejected",
+        SessionState::Failed => "failed",
+        SessionState::Aborted => "aborted",
+    }
+}
+
+row! {
+    /// An upload in flight, or a finished one.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Upload")]
+    pub struct SessionRow(session: &v1::Session) {
+        id: String = session.upload.clone(),
+        state: &'static str = session_state_name(session.state()),
+        file_name: String = session.file_name.clone(),
+        title: String = session.title.clone(),
+        size_bytes: Option<u64> = Some(session.size).filter(|size| *size > 0),
+        durable_bytes: u64 = session.durable_offset,
+        video_id: Option<String> = non_empty(&session.video),
+        node: String = node_name(session.node),
+        created_at: Option<Timestamp> = timestamp(session.created_at_ms),
+        expires_at: Option<Timestamp> = timestamp(session.expires_at_ms),
+        code: Option<String> = session.failure.as_ref().map(|failure| failure.code.clone()),
+        error: Option<String> = session.failure.as_ref().map(error_text),
+        /// The video survives the loss of a node. Until then, keep the file.
+        stored: bool = is_stored(session),
+        /// What is damaged, or is in the original only.
+        warnings: Vec<String> = session.warnings.clone(),
+        /// What is still to be done although the video is ready.
+        notices: Vec<String> = session.notices.clone(),
+    }
+}
+
+/// Whether the client may delete its file. An earlier `vsd` does not say, but it too names the
+/// video only once that is listed.
+#[must_use]
+pub fn is_stored(session: &v1::Session) -> bool {
+    session.stored || !session.video.is_empty()
+}
+
+fn error_text(failure: &v1::Failure) -> String {
+    [std::slice::from_ref(&failure.what), &failure.why].concat().join(": ")
+}
+
+row! {
+    /// One video with its tracks and its source.
+    #[derive(JsonSchema)]
+    pub struct VideoDetailRow(detail: &v1::VideoDetail, video: v1::Video) {
+        #[serde(flatten)]
+        summary: VideoSummary = VideoSummary::new(&video),
+        tracks: Vec<TrackRow> = detail.tracks.iter().map(TrackRow::new).collect(),
+        description: String = video.description.clone(),
+        tags: BTreeMap<String, String> = tag_map(&video.tags),
+        file_name: String = video.file_name.clone(),
+        revision: u64 = video.revision,
+        note: Option<String> = non_empty(&video.note),
+        purge_at: Option<Timestamp> = timestamp(video.purge_at_ms),
+        asset: u64 = video.asset,
+        sha256: Option<String> = hash_text(&detail.sha256),
+        source: Option<SourceRow> = detail.source.as_ref().map(SourceRow::new),
+        redundancy: Option<ChunkHealthRow> = detail.redundancy.as_ref().map(ChunkHealthRow::new),
+        #[serde(flatten)]
+        media: MediaSummary = MediaSummary::new(&video),
+        file_modified_at: Option<Timestamp> = timestamp(video.file_modified_ms),
+        last_viewed_at: Option<Timestamp> = timestamp(video.viewed_at_ms),
+        owner: Option<String> = non_empty(&video.owner),
+        viewers: Option<Vec<String>> = video.private.then(|| video.viewers.clone()),
+        /// Tracks that are stored only because a derived original is rebuilt from them.
+        hidden_tracks: Vec<TrackRow> = detail.hidden.iter().map(TrackRow::new).collect(),
+        recorded_at: Option<Timestamp> = timestamp(video.recorded_at_ms),
+        chapters: Vec<ChapterRow> = detail.chapters.iter().map(ChapterRow::new).collect(),
+        /// What is damaged, or is in the original only.
+        warnings: Vec<String> = detail.warnings.clone(),
+    }
+}
+
+row! {
+    /// It lasts until the next one begins.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Chapter")]
+    pub struct ChapterRow(chapter: &v1::Chapter) {
+        title: String = chapter.title.clone(),
+        start_ms: u64 = chapter.start_ms,
+    }
+}
+
+fn hash_text(bytes: &[u8]) -> Option<String> {
+    vs_wire::hash_from_wire(bytes).ok().map(|hash| hash.to_string())
+}
+
+/// The numbers of a track or stream that depend on its kind: the first three for video, the others
+/// for audio.
+#[derive(Clone, Debug, Default, Serialize, JsonSchema)]
+struct MediaNumbers {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    width: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    height: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fps_milli: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sample_rate: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    channels: Option<u32>,
+}
+
+/// Tracks and streams are two messages with these fields in common.
+macro_rules! media_numbers {
+    ($media:expr) => {{
+        let is_video = $media.kind == TrackKind::Video.as_str();
+        let is_audio = $media.kind == TrackKind::Audio.as_str();
+        MediaNumbers {
+            width: is_video.then_some($media.width),
+            height: is_video.then_some($media.height),
+            fps_milli: is_video.then_some($media.fps_milli),
+            sample_rate: is_audio.then_some($media.sample_rate),
+            channels: is_audio.then_some($media.channels),
+        }
+    }};
+}
+
+row! {
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Track")]
+    pub struct TrackRow(track: &v1::TrackInfo) {
+        name: String = track.name.clone(),
+        kind: String = track.kind.clone(),
+        codec: String = track.codec.clone(),
+        language: Option<String> = non_empty(&track.language),
+        transcoded_from: Option<String> = non_empty(&track.transcoded_from),
+        bitrate_bps: u64 = track.bitrate_bps,
+        duration_ms: u64 = track.duration_ms,
+        bytes: u64 = track.bytes,
+        segments: u32 = track.segments,
+        chunks: u64 = track.chunks,
+        sha256: Option<String> = hash_text(&track.sha256),
+        hdr: Option<String> = non_empty(&track.hdr),
+        /// The tracks that a derived original is rebuilt from. Empty if the track is stored.
+        derived_from: Vec<String> = track.sources.iter().map(|source| source.name.clone()).collect(),
+        /// BCP 47, such as `pt-BR`.
+        language_tag: Option<String> =
+            track.details.as_ref().and_then(|details| non_empty(&details.language_tag)),
+        title: Option<String> =
+            track.details.as_ref().and_then(|details| non_empty(&details.title)),
+        /// Of `default`, `forced`, `hearing_impaired`, `commentary` and `audio_description`.
+        flags: Vec<String> =
+            track.details.iter().flat_map(|details| details.flags.clone()).collect(),
+        #[serde(flatten)]
+        numbers: MediaNumbers = media_numbers!(track),
+    }
+}
+
+row! {
+    /// The uploaded file.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Source")]
+    pub struct SourceRow(source: &v1::Source) {
+        container: String = source.container.clone(),
+        duration_ms: u64 = source.duration_ms,
+        bytes: u64 = source.bytes,
+        streams: Vec<StreamRow> = source.streams.iter().map(StreamRow::new).collect(),
+    }
+}
+
+row! {
+    #[derive(JsonSchema)]
+    #[schemars(rename = "SourceStream")]
+    pub struct StreamRow(stream: &v1::SourceStream) {
+        kind: String = stream.kind.clone(),
+        codec: String = stream.codec.clone(),
+        language: Option<String> = non_empty(&stream.language),
+        note: Option<String> = non_empty(&stream.note),
+        #[serde(flatten)]
+        numbers: MediaNumbers = media_numbers!(stream),
+    }
+}
+
+row! {
+    /// How many chunks of the video have all their replicas, and how many have fewer or none.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "ChunkHealth")]
+    pub struct ChunkHealthRow(redundancy: &v1::Redundancy) {
+        healthy: u64 = redundancy.healthy,
+        degraded: u64 = redundancy.degraded,
+        missing: u64 = redundancy.missing,
+        note: Option<String> = non_empty(&redundancy.note),
+        stand_ins: u64 = redundancy.stand_ins,
+        owed: u64 = redundancy.owed,
+    }
+}
+
+row! {
+    /// The current and the target redundancy of a video.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Redundancy")]
+    pub struct RedundancyRow(info: &v1::RedundancyInfo) {
+        id: String = info.video.clone(),
+        title: String = info.title.clone(),
+        pub scheme: Option<String> = scheme_name(info.scheme),
+        pub wanted: Option<String> = scheme_name(info.wanted),
+        pending: Option<String> = scheme_name(info.pending),
+        chosen: String = info.chosen.clone(),
+        why: Option<String> = non_empty(&info.why),
+        note: Option<String> = non_empty(&info.note),
+        views: u64 = info.views,
+        age_ms: u64 = info.age_ms,
+        logical_bytes: u64 = info.logical_bytes,
+        physical_bytes: u64 = info.physical_bytes,
+        wanted_bytes: u64 = info.wanted_bytes,
+        stand_ins: u64 = info.stand_ins,
+        owed: u64 = info.owed,
+        asset: u64 = info.asset,
+    }
+}

@@ -1,0 +1,48 @@
+//! Tells the subtitles and posters that an upload of a video's original would not bring back.
+
+use vs_client::{read::video::VideoManifest, rpc};
+use vs_core::{
+    error::Failure,
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
+};
+use vs_wire::v1;
+
+use crate::app::App;
+
+/// Which tracks of one video came with files of their own.
+#[derive(Debug)]
+pub(super) struct AddedTracks {
+    /// The codecs of the subtitles in the original. Their tracks are named `s0`, `s1` and so on.
+    embedded_codecs: Vec<String>,
+}
+
+impl AddedTracks {
+    pub(super) async fn of(manifest: &VideoManifest, app: &App) -> Result<Self, Failure> {
+        let has_subtitles = manifest.tracks.iter().any(|track| track.kind == TrackKind::Subtitle);
+        if !has_subtitles || manifest.track(ORIGINAL_TRACK).is_none() {
+            return Ok(Self { embedded_codecs: Vec::new() });
+        }
+
+        let request = v1::GetVideoRequest {
+            video: manifest.id.to_string(),
+            consistency: app.consistency(),
+            measure: false,
+        };
+        let detail = app.query("GetVideo", request, rpc!(meta.get_video)).await?;
+
+        let streams = detail.source.unwrap_or_default().streams;
+        let subtitles = streams.iter().filter(|stream| stream.kind == TrackKind::Subtitle.as_str());
+        let embedded = subtitles.filter(|stream| !stream.is_left_out());
+        Ok(Self { embedded_codecs: embedded.map(|stream| stream.codec.clone()).collect() })
+    }
+
+    /// Every poster counts, because cover art cannot be told from a poster that replaced it.
+    pub(super) fn contains(&self, track: &Track) -> bool {
+        // An added file gets the name of a removed track, so the codec has to fit as well.
+        let number = track.name.strip_prefix('s').and_then(|number| number.parse::<usize>().ok());
+        let source_codec = track.transcoded_from.as_ref().unwrap_or(&track.codec);
+        let is_embedded = number.and_then(|at| self.embedded_codecs.get(at)) == Some(source_codec);
+
+        track.kind == TrackKind::Poster || (track.kind == TrackKind::Subtitle && !is_embedded)
+    }
+}

@@ -1,0 +1,410 @@
+//! Accounts, links and the audit log in a backup. Only an admin saves or restores them.
+//!
+//! Invariants:
+//! - Passwords and the secrets of links are there only as hashes, in a file that only its owner
+//!   reads.
+//! - A link is restored only if the last run has saved it. One in an older file may have been
+//!   revoked since.
+
+use std::{fs, os::unix::fs::PermissionsExt, path::PathBuf};
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    limit::PAGE_ITEMS_MAX,
+    text::{counted, sanitize, shell_quote_path},
+};
+use vs_wire::v1;
+
+use super::{
+    folder::{Backup, FileMode, read_checked, write_checked, write_file},
+    last_run::AccessOutcome,
+};
+use crate::{app::App, commands::access::login::identity, output::human, tables::access::AuditRow};
+
+const FILE: &str = "access.json";
+/// The JSON key of the content in its file.
+const KEY: &str = "access";
+
+/// The content of `access.json`: the accounts and links of a library.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(super) struct SavedAccess {
+    cluster: String,
+    /// By the clock of the server.
+    saved_at_ms: u64,
+    accounts: Vec<Account>,
+    /// The links that were open when it was saved.
+    links: Vec<Link>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct Account {
+    name: String,
+    role: String,
+    password_hash: Option<String>,
+    quota_bytes: Option<u64>,
+    created_at_ms: u64,
+    /// It was no longer in the library at the last run.
+    is_removed: bool,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct Link {
+    secret_sha256: String,
+    account: String,
+    video: String,
+    may_download: bool,
+    label: String,
+    created_at_ms: u64,
+    expires_at_ms: Option<u64>,
+}
+
+impl SavedAccess {
+    pub(super) fn path(backup: &Backup) -> PathBuf {
+        backup.own_path(FILE)
+    }
+
+    /// None if the backup has no accounts.
+    pub(super) fn read(backup: &Backup) -> Result<Option<Self>, Failure> {
+        let path = Self::path(backup);
+        let should_exist = backup.access_outcome() == Some(AccessOutcome::Saved);
+        if should_exist || path.exists() { read_checked(&path, KEY).map(Some) } else { Ok(None) }
+    }
+
+    /// Forgets the links unless the last run has saved them. Older ones may have been revoked
+    /// since.
+    fn drop_outdated_links(&mut self, backup: &Backup) {
+        if backup.access_outcome() != Some(AccessOutcome::Saved) {
+            self.links.clear();
+        }
+    }
+
+    /// A text such as `3 accounts and 1 link`.
+    pub(super) fn summary(&self) -> String {
+        let accounts = self.accounts.iter().filter(|account| !account.is_removed).count();
+        format!("{} and {}", counted(accounts, "account"), counted(self.links.len(), "link"))
+    }
+}
+
+/// What a backup is missing of accounts and links, if anything.
+pub(super) fn shortfall(backup: &Backup, saved: Option<&SavedAccess>, app: &App) -> Option<String> {
+    match (backup.access_outcome(), saved) {
+        (Some(AccessOutcome::Saved), _) | (Some(AccessOutcome::NotNeeded) | None, None) => None,
+        (Some(AccessOutcome::LeftOut), None) => {
+            Some("the backup has no accounts and links: only an admin saves them".to_owned())
+        }
+        (_, Some(saved)) => Some(format!(
+            "the last run saved no accounts and links: the accounts were saved {}, and links are \
+             not restored",
+            human::when(&app.style, saved.saved_at_ms)
+        )),
+    }
+}
+
+/// Saves accounts, links and the audit log, if the caller may. Removed accounts stay in the file.
+pub(super) async fn save(backup: &Backup, app: &App) -> Result<AccessOutcome, Failure> {
+    if identity(app).await?.authority.is_empty() {
+        return Ok(AccessOutcome::NotNeeded);
+    }
+    let Some(mut saved) = fetch(&backup.header.cluster, app).await? else {
+        return Ok(AccessOutcome::LeftOut);
+    };
+
+    // An account of the earlier file that the library no longer has is kept, and marked.
+    let earlier = SavedAccess::read(backup).unwrap_or_else(|failure| {
+        app.print_message(&format!("! {}; it is written again", failure.what));
+        None
+    });
+    for account in earlier.into_iter().flat_map(|earlier| earlier.accounts) {
+        if saved.accounts.iter().all(|current| current.name != account.name) {
+            saved.accounts.push(Account { is_removed: true, ..account });
+        }
+    }
+
+    if !app.dry_run {
+        let path = SavedAccess::path(backup);
+        write_checked(&path, KEY, &saved, FileMode::OwnerOnly)?;
+        save_audit_log(backup, app).await?;
+
+        let is_open_to_others =
+            fs::metadata(&path).is_ok_and(|file| file.permissions().mode() & 0o077 != 0);
+        if is_open_to_others {
+            let path = shell_quote_path(&path);
+            app.print_message(&format!(
+                "! this disk cannot keep other users from {path}, which has hashes of passwords"
+            ));
+        }
+    }
+
+    let summary = saved.summary();
+    app.print_change(&format!("save {summary}"), &format!("saved {summary}"));
+    Ok(AccessOutcome::Saved)
+}
+
+/// Fetches all accounts and links. None if the caller is no admin, or the library runs a release
+/// that cannot send them.
+async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure> {
+    if !is_admin(app).await? {
+        return Ok(None);
+    }
+
+    let mut saved = SavedAccess { cluster: cluster.to_owned(), ..SavedAccess::default() };
+    let mut page_token = String::new();
+    loop {
+        let is_first_page = page_token.is_empty();
+        let save = rpc!(backup.save_access);
+        let page = match app.query("SaveAccess", v1::SaveAccessRequest { page_token }, save).await {
+            Err(failure)
+                if matches!(
+                    failure.code,
+                    ErrorCode::Denied | ErrorCode::NotFound | ErrorCode::NotSupported
+                ) =>
+            {
+                return Ok(None);
+            }
+            page => page?,
+        };
+
+        if is_first_page {
+            saved.saved_at_ms = page.saved_at_ms;
+        }
+        saved.accounts.extend(page.accounts.into_iter().map(Account::from));
+        for link in page.links {
+            saved.links.push(Link::from_wire(link)?);
+        }
+
+        page_token = page.next_page_token;
+        if page_token.is_empty() {
+            return Ok(Some(saved));
+        }
+    }
+}
+
+/// This is asked first, so that a nightly backup by an operator does not put a refusal into the
+/// audit log each time.
+async fn is_admin(app: &App) -> Result<bool, Failure> {
+    let token = identity(app).await?.token;
+    Ok(token.is_none_or(|token| token.scopes.iter().any(|scope| scope == "admin")))
+}
+
+/// Saves the audit log for people to read; it is never restored. Each library has its own file, so
+/// a new library does not replace the log of the old one.
+async fn save_audit_log(backup: &Backup, app: &App) -> Result<(), Failure> {
+    let mut lines = String::new();
+    let mut page_token = String::new();
+    loop {
+        let request =
+            v1::ListAuditRequest { limit: PAGE_ITEMS_MAX, page_token, ..Default::default() };
+        let list = rpc!(access.list_audit);
+        let page = app.query("ListAudit", request, list).await?;
+        lines.extend(page.items.iter().map(|entry| format!("{}\n", json!(AuditRow::new(entry)))));
+
+        page_token = page.next_page_token;
+        if page_token.is_empty() {
+            let path = backup.own_path(&format!("audit-{}.jsonl", backup.header.cluster));
+            return write_file(&path, &lines, FileMode::OwnerOnly);
+        }
+    }
+}
+
+/// The names of the accounts that have left the library and are still in the backup.
+pub(super) fn removed_accounts(backup: &Backup) -> Vec<String> {
+    // Nothing is pruned from a file that cannot be read, or that the last run has not saved.
+    let Ok(Some(saved)) = SavedAccess::read(backup) else { return Vec::new() };
+    if backup.access_outcome() != Some(AccessOutcome::Saved) {
+        return Vec::new();
+    }
+
+    let removed = saved.accounts.into_iter().filter(|account| account.is_removed);
+    removed.map(|account| account.name).collect()
+}
+
+/// Deletes the accounts that have left the library from the backup.
+pub(super) fn prune_removed_accounts(backup: &Backup) -> Result<(), Failure> {
+    let Some(mut saved) = SavedAccess::read(backup)? else { return Ok(()) };
+    saved.accounts.retain(|account| !account.is_removed);
+    write_checked(&SavedAccess::path(backup), KEY, &saved, FileMode::OwnerOnly)
+}
+
+/// Adds the accounts and links that are missing from the library. `wanted` are accounts to add
+/// although they were removed.
+pub(super) async fn restore(backup: &Backup, wanted: &[String], app: &App) -> Result<(), Failure> {
+    let saved = SavedAccess::read(backup)?;
+    if let Some(shortfall) = shortfall(backup, saved.as_ref(), app) {
+        app.print_message(&format!("! {shortfall}"));
+    }
+
+    let mut saved = saved.unwrap_or_default();
+    for name in wanted {
+        if saved.accounts.iter().all(|account| account.name != *name) {
+            let what = format!("the backup has no account `{name}`");
+            return Err(Failure::new(ErrorCode::NotFound, what));
+        }
+    }
+
+    if saved.accounts.is_empty() {
+        return Ok(());
+    }
+    if let Some(obstacle) = obstacle_to_restore(app).await? {
+        app.print_message(&format!(
+            "! {} are not restored: {obstacle}, then restore again",
+            saved.summary()
+        ));
+        return Ok(());
+    }
+
+    saved.drop_outdated_links(backup);
+    let removed = saved
+        .accounts
+        .extract_if(.., |account| account.is_removed && !wanted.contains(&account.name));
+    let left_out: Vec<_> = removed.map(|account| account.name).collect();
+
+    let restored = send(saved, wanted, app.dry_run, app).await?;
+    print_restored(restored, left_out, app);
+    Ok(())
+}
+
+/// Prints what was added, what was there already, and what was left out. `left_out` are the
+/// accounts that were not sent.
+fn print_restored(restored: v1::RestoreAccessResponse, mut left_out: Vec<String>, app: &App) {
+    if has_additions(&restored) {
+        let accounts = counted(restored.accounts_added.len(), "account");
+        let links = counted(restored.links_added, "link");
+        app.print_change(
+            &format!("restore {accounts} and {links}"),
+            &format!("restored {accounts} and {links}"),
+        );
+    }
+    if !restored.accounts_added.is_empty() && !restored.accounts_present.is_empty() {
+        let names = restored.accounts_present.join(", ");
+        app.print_message(&sanitize(&format!(
+            "  these were here already, and keep their role and password: {names}"
+        )));
+    }
+
+    left_out.extend(restored.accounts_removed);
+    if !left_out.is_empty() {
+        let names = left_out.join(", ");
+        app.print_message(&sanitize(&format!(
+            "! left out, since they were removed: {names}; add `--account NAME`"
+        )));
+    }
+}
+
+fn has_additions(answer: &v1::RestoreAccessResponse) -> bool {
+    !answer.accounts_added.is_empty() || answer.links_added > 0
+}
+
+/// Whether `save` would replace accounts or links of another library that this one could still
+/// restore.
+pub(super) async fn has_unrestored(
+    backup: &Backup,
+    cluster: &str,
+    app: &App,
+) -> Result<bool, Failure> {
+    // `save` says what is wrong with a file that cannot be read.
+    let Ok(Some(mut saved)) = SavedAccess::read(backup) else { return Ok(false) };
+    if saved.cluster == cluster || obstacle_to_restore(app).await?.is_some() {
+        return Ok(false);
+    }
+
+    saved.accounts.retain(|account| !account.is_removed);
+    saved.drop_outdated_links(backup);
+    let would_add = send(saved, &[], true, app).await?;
+    Ok(has_additions(&would_add))
+}
+
+/// What has to be done before accounts can be restored here, if anything.
+async fn obstacle_to_restore(app: &App) -> Result<Option<&'static str>, Failure> {
+    Ok(if identity(app).await?.authority.is_empty() {
+        Some("this library has no accounts; run `vsctl cluster secure`")
+    } else if !is_admin(app).await? {
+        Some("log in as an admin")
+    } else {
+        None
+    })
+}
+
+/// Sends the accounts with the first page of links, and returns the sum of all answers.
+async fn send(
+    saved: SavedAccess,
+    wanted: &[String],
+    dry_run: bool,
+    app: &App,
+) -> Result<v1::RestoreAccessResponse, Failure> {
+    let mut accounts: Vec<_> = saved.accounts.into_iter().map(v1::SavedAccount::from).collect();
+    let mut links = saved.links.iter().map(Link::to_wire).collect::<Result<Vec<_>, _>>()?;
+    let mut total = v1::RestoreAccessResponse::default();
+
+    loop {
+        let page = links.drain(..links.len().min(PAGE_ITEMS_MAX as usize)).collect();
+        let request = v1::RestoreAccessRequest {
+            cluster_id: saved.cluster.clone(),
+            saved_at_ms: saved.saved_at_ms,
+            accounts: std::mem::take(&mut accounts),
+            links: page,
+            removed_accounts: wanted.to_vec(),
+            is_last: links.is_empty(),
+            dry_run,
+        };
+        let restore = rpc!(backup.restore_access);
+        let answer = app.query_long_running("RestoreAccess", request, restore).await?;
+
+        total.accounts_added.extend(answer.accounts_added);
+        total.accounts_present.extend(answer.accounts_present);
+        total.accounts_removed.extend(answer.accounts_removed);
+        total.links_added += answer.links_added;
+        if links.is_empty() {
+            return Ok(total);
+        }
+    }
+}
+
+impl From<v1::SavedAccount> for Account {
+    fn from(account: v1::SavedAccount) -> Self {
+        let v1::SavedAccount { name, role, password_hash, quota_bytes, created_at_ms } = account;
+        Self { name, role, password_hash, quota_bytes, created_at_ms, is_removed: false }
+    }
+}
+
+impl From<Account> for v1::SavedAccount {
+    fn from(account: Account) -> Self {
+        let Account { name, role, password_hash, quota_bytes, created_at_ms, .. } = account;
+        Self { name, role, password_hash, quota_bytes, created_at_ms }
+    }
+}
+
+impl Link {
+    fn from_wire(link: v1::SavedLink) -> Result<Self, Failure> {
+        let hash = vs_wire::hash_from_wire(&link.secret_sha256).map_err(|error| {
+            Failure::new(ErrorCode::Internal, "the server sent an invalid link").because(error)
+        })?;
+        Ok(Self {
+            secret_sha256: hash.to_string(),
+            account: link.account,
+            video: link.video,
+            may_download: link.download,
+            label: link.label,
+            created_at_ms: link.created_at_ms,
+            expires_at_ms: link.expires_at_ms,
+        })
+    }
+
+    fn to_wire(&self) -> Result<v1::SavedLink, Failure> {
+        let hash: Hash = self.secret_sha256.parse().map_err(|_| {
+            Failure::new(ErrorCode::Integrity, format!("a link in {FILE} is damaged"))
+        })?;
+        Ok(v1::SavedLink {
+            secret_sha256: hash.0.to_vec(),
+            account: self.account.clone(),
+            video: self.video.clone(),
+            download: self.may_download,
+            label: self.label.clone(),
+            created_at_ms: self.created_at_ms,
+            expires_at_ms: self.expires_at_ms,
+        })
+    }
+}

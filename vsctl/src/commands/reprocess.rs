@@ -1,0 +1,104 @@
+//! `vsctl video reprocess`: has workers make the tracks of videos anew from their originals.
+
+use clap::Args;
+use clap_complete::ArgValueCompleter;
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    id::JobId,
+    text::sanitize,
+};
+use vs_wire::{JobStatus, v1};
+
+use super::job;
+use crate::{
+    app::{App, exit_for_batch},
+    completion,
+    output::{
+        self,
+        schema::{Column, Schema, keys, row},
+    },
+    tables::video::short_id,
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl video reprocess 8f3c2a1e
+  vsctl video reprocess @last --no-wait
+
+The id, the title, links, added subtitles and the poster stay. The old tracks
+play until the new ones are complete.";
+
+/// Make the tracks of videos anew from their originals
+#[derive(Args, Debug)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct ReprocessArgs {
+    /// Ids, unique prefixes, exact titles or @last
+    #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
+    ids: Vec<String>,
+    /// Open the jobs, and do not wait for them
+    #[arg(long)]
+    pub(crate) no_wait: bool,
+}
+
+row! {
+    struct ReprocessRow(video: &v1::Video, job: Option<JobId>) {
+        id: String = video.id.clone(),
+        title: String = video.title.clone(),
+        job: Option<String> = job.map(|job| job.to_string()),
+    }
+}
+
+static REPROCESSED: Schema = Schema {
+    id: "id",
+    keys: keys::<ReprocessRow>,
+    columns: &[
+        Column::text("id", "ID"),
+        Column::text("title", "TITLE"),
+        Column::text("job", "JOB"),
+    ],
+};
+
+/// Runs `vsctl video reprocess`. It goes on after a video that fails.
+pub(crate) async fn run(args: ReprocessArgs, app: &App) -> anyhow::Result<Exit> {
+    REPROCESSED.check(&app.style)?;
+
+    let mut done = Vec::new();
+    let mut failures = Vec::new();
+    for typed in &args.ids {
+        match reprocess(typed, !args.no_wait, app).await {
+            Ok(row) => done.push(row),
+            Err(failure) => failures.push(failure),
+        }
+    }
+
+    if !app.style.is_plain() {
+        output::list(&app.style, &REPROCESSED, &done, None)?;
+    }
+    exit_for_batch(failures, done.len(), app)
+}
+
+async fn reprocess(typed: &str, waits: bool, app: &App) -> Result<ReprocessRow, Failure> {
+    let request = v1::VideoRef { video: app.resolve_video(typed).await?, dry_run: app.dry_run };
+    let opened = app.mutate("ReprocessVideo", request, rpc!(meta.reprocess_video)).await?;
+    let video = opened.video.unwrap_or_default();
+    let named = format!("{} ({})", sanitize(&video.title), short_id(&video.id));
+
+    let job = opened.job.map(JobId);
+    match job {
+        None => app.print_plan(&format!("plan: make the tracks of {named} anew")),
+        Some(job) if !waits => app.print_message(&format!(
+            "making the tracks of {named} anew\n  watch it: vsctl job watch {job}"
+        )),
+        Some(job) => {
+            let ended = job::wait_for_job(job, app).await?;
+            if ended.status() != JobStatus::Done {
+                let what = format!("{named} keeps its old tracks: {job} is {}", ended.state);
+                let hint = format!("see why: `vsctl job logs {job}`");
+                return Err(Failure::new(ErrorCode::Conflict, what).hint(hint));
+            }
+            app.print_message(&format!("✓ made the tracks of {named} anew"));
+        }
+    }
+    Ok(ReprocessRow::new(&video, job))
+}

@@ -1,0 +1,8 @@
+//! Subtitles and posters that lie beside a video: finding them, and reading them for an upload.
+
+mod encoding;
+pub(crate) mod find;
+pub(crate) mod name;
+pub(crate) mod read;
+
+pub(crate) use encoding::parse_encoding;

@@ -1,0 +1,27 @@
+//! `vsctl lab`: injects faults into a `vsd dev` cluster under load, and checks the guarantees of
+//! `man/guide/guarantees.md`.
+//!
+//! `schedule`, `oracle` and `verdict` decide and do no I/O; the other modules act.
+//!
+//! Invariants:
+//! - Never more nodes fail at once than the cluster tolerates, and a fault starts only after the
+//!   cluster has recovered from the last.
+//! - Only acknowledged writes are required to exist. After a timeout both outcomes are right.
+//! - Faults end by themselves, even if this process dies.
+
+pub(crate) mod chaos;
+pub(crate) mod clips;
+pub(crate) mod cluster;
+pub(crate) mod command;
+mod consensus;
+pub(crate) mod failover;
+pub(crate) mod load;
+pub(crate) mod minority;
+mod models;
+pub(crate) mod oracle;
+pub(crate) mod player;
+pub(crate) mod report;
+pub(crate) mod schedule;
+mod schedulers;
+pub(crate) mod upload;
+pub(crate) mod verdict;

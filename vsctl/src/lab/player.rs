@@ -1,0 +1,45 @@
+//! Runs `vsplay` without a terminal.
+
+use std::{process::Stdio, time::Duration};
+
+use serde_json::Value;
+use tokio::process::Command;
+use vs_core::error::{ErrorCode, Failure};
+
+use crate::app::App;
+
+/// Runs `vsplay` to the end of a video, for at most `limit`, and returns its report.
+pub(crate) async fn play(
+    args: &[&str],
+    endpoints: &[String],
+    limit: Duration,
+    app: &App,
+) -> Result<Value, Failure> {
+    let failed = |why: &dyn std::fmt::Display| {
+        Failure::new(ErrorCode::TargetMissed, "vsplay has failed")
+            .because(why)
+            .hint("see whether it runs: `vsplay @last --headless`")
+    };
+
+    // Prefer the player that is installed beside this program to one on the `PATH`.
+    let beside = std::env::current_exe()
+        .ok()
+        .map(|own| own.with_file_name("vsplay"))
+        .filter(|path| path.is_file());
+    let mut command = Command::new(beside.unwrap_or_else(|| "vsplay".into()));
+    command.args(args).args(["--headless", "--report", "-", "--endpoint", &endpoints.join(",")]);
+    if let Some((file, _)) = &app.connection.given_token {
+        command.arg("--token-file").arg(file);
+    }
+    if let Some((name, _)) =
+        app.connection.login_context().filter(|(_, context)| context.authority.is_some())
+    {
+        command.args(["--context", name]);
+    }
+
+    let ended =
+        tokio::time::timeout(limit, command.stdin(Stdio::null()).kill_on_drop(true).output()).await;
+    let output = ended.map_err(|late| failed(&late))?.map_err(|error| failed(&error))?;
+    let report = serde_json::from_slice(&output.stdout).ok().filter(|_| output.status.success());
+    report.ok_or_else(|| failed(&String::from_utf8_lossy(&output.stderr).trim()))
+}

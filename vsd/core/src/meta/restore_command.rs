@@ -1,0 +1,39 @@
+//! The commands that restore from a backup what an upload cannot set. None of them replaces an
+//! account or a link.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use vs_core::id::{AccountId, ClusterId, VideoId};
+
+use super::{access_command::AccountChanges, table::tokens::TokenRecord};
+
+/// One step of restoring a backup.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RestoreCommand {
+    /// Adds an account. Rejected if one has this name.
+    Account { account: AccountId, name: String, changes: AccountChanges, created_ms: u64 },
+    /// Adds a link. Changes nothing if the link is known, so a revoked one stays revoked.
+    Link(TokenRecord),
+    /// All accounts and links that this library had at this time were restored.
+    AccessDone { source: ClusterId, saved_ms: u64 },
+    /// Sets the dates, the owner and the viewers of a video that was uploaded again, and raises its
+    /// views to these.
+    ///
+    /// Rejected if somebody has changed the video since. It keeps its revision, so that a restore
+    /// can be repeated.
+    Video(RestoredVideo),
+}
+
+/// What a backup knows about a video besides its content and description.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RestoredVideo {
+    pub video: VideoId,
+    pub created_ms: u64,
+    pub file_modified_ms: Option<u64>,
+    pub views: u64,
+    pub viewed_ms: Option<u64>,
+    pub owner: Option<AccountId>,
+    /// `None` means every account.
+    pub viewers: Option<BTreeSet<AccountId>>,
+}

@@ -1,0 +1,309 @@
+//! What is wrong with the cluster now. This is the one source of the notes of `vsctl status`,
+//! `vsctl top` and the status page, of the cluster's checks in `vsctl doctor`, and of `/healthz`
+//! and `/health`.
+//!
+//! Invariants:
+//! - A problem goes away with its cause. Nothing here remembers one.
+//! - Every account may read them, so they name no file of an upload.
+
+use std::time::Duration;
+
+use vs_core::{id::NodeId, state::NodeState, text::counted, unit::human_duration};
+use vs_wire::{WorkStatus, v1};
+use vsd_core::meta::{
+    TableError, View,
+    table::{AssetRecord, COMMAND_VERSION, DirRecord, DirState, Role, UploadPhase, UploadRecord},
+};
+
+/// Replicas of a frequently watched video.
+pub(crate) const REPLICAS: usize = 3;
+
+pub(crate) const STORAGE_FAULT_REMEDY: &str =
+    "mount or replace the disk; after a failed sync, stop vsd and run `vsd fsck --deep --fix`";
+
+/// The check of `vsctl doctor` that a problem belongs to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Subject {
+    Quorum,
+    Nodes,
+    Voters,
+    Disks,
+    Encryption,
+    Copies,
+    Redundancy,
+    Videos,
+    Uploads,
+    Repair,
+    Rebalance,
+    Versions,
+    ClusterVersion,
+}
+
+impl Subject {
+    pub(crate) fn check_name(self) -> &'static str {
+        match self {
+            Self::Quorum => "quorum",
+            Self::Nodes => "nodes",
+            Self::Voters => "voters",
+            Self::Disks => "disks",
+            Self::Encryption => "encryption-at-rest",
+            Self::Copies => "copies",
+            Self::Redundancy => "redundancy",
+            Self::Videos => "videos",
+            Self::Uploads => "uploads",
+            Self::Repair => "repair",
+            Self::Rebalance => "rebalance",
+            Self::Versions => "versions",
+            Self::ClusterVersion => "cluster-version",
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Severity {
+    /// It should be looked at.
+    Warning,
+    /// It endangers videos, or keeps the library from working.
+    Failure,
+}
+
+/// One thing that is wrong, and what an operator can do about it.
+#[derive(Clone, Debug)]
+pub(crate) struct Problem {
+    pub(crate) subject: Subject,
+    pub(crate) severity: Severity,
+    pub(crate) what: String,
+    pub(crate) remedy: String,
+}
+
+impl Problem {
+    pub(crate) fn warning(
+        subject: Subject,
+        what: impl Into<String>,
+        remedy: impl Into<String>,
+    ) -> Self {
+        Self { subject, severity: Severity::Warning, what: what.into(), remedy: remedy.into() }
+    }
+
+    pub(crate) fn failure(
+        subject: Subject,
+        what: impl Into<String>,
+        remedy: impl Into<String>,
+    ) -> Self {
+        Self { severity: Severity::Failure, ..Self::warning(subject, what, remedy) }
+    }
+
+    /// As a line of `vsctl status`.
+    pub(crate) fn note(&self) -> String {
+        format!("{}: {}", self.what, self.remedy)
+    }
+}
+
+/// Problems of the members and of Raft. `members` does not include removed nodes.
+pub(super) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    if cluster.leader.is_none() {
+        let what = format!("no leader: {} of {} voters are needed", cluster.quorum, cluster.voters);
+        let remedy = "start the nodes that are down; if most are lost: `vsd recover --help`";
+        problems.push(Problem::failure(Subject::Quorum, what, remedy));
+    } else if cluster.voters == 1 && cluster.members.len() == 2 {
+        problems.push(Problem::warning(
+            Subject::Voters,
+            "only 1 node votes",
+            "add a third node to survive a failure",
+        ));
+    }
+
+    for node in members {
+        let id = NodeId(node.id);
+        let heard = match node.heard_ms {
+            Some(ms) => format!("last heartbeat {} ago", human_duration(Duration::from_millis(ms))),
+            None => "no heartbeat since the leader started".to_owned(),
+        };
+        let what = format!("{id} is {}: {heard}, at {}", node.state, node.addr);
+        match node.status() {
+            NodeState::Down => {
+                let remedy = format!("start it, or give it up with `vsctl node rm {id} --lost`");
+                problems.push(Problem::failure(Subject::Nodes, what, remedy));
+            }
+            NodeState::Suspect => problems.push(Problem::warning(
+                Subject::Nodes,
+                what,
+                "look at its load and its network",
+            )),
+            _ => {}
+        }
+    }
+    problems
+}
+
+/// Nodes that run an older release, and an upgrade that is not finished.
+pub(super) fn of_versions(cluster_version: u32, members: &[&v1::NodeInfo]) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for node in members.iter().filter(|node| node.command_version < COMMAND_VERSION) {
+        let what = format!("{} runs an older vsd", NodeId(node.id));
+        problems.push(Problem::warning(
+            Subject::Versions,
+            what,
+            "new features wait until it is upgraded",
+        ));
+    }
+    if cluster_version + 1 == COMMAND_VERSION {
+        let what = "nodes can still go back to the release before";
+        problems.push(Problem::warning(
+            Subject::ClusterVersion,
+            what,
+            "`vsctl cluster upgrade status` says until when",
+        ));
+    }
+    problems
+}
+
+/// `placed_nodes` is the number of nodes in the current layout.
+pub(super) fn of_layout(placed_nodes: usize, members: &[&v1::NodeInfo]) -> Option<Problem> {
+    (placed_nodes < REPLICAS.min(members.len())).then(|| {
+        let what = format!("only {placed_nodes} of {} nodes store replicas", members.len());
+        Problem::warning(Subject::Copies, what, "see their roles and states in `vsctl node ls`")
+    })
+}
+
+/// The storage directories of one node, from its own report and from what the log remembers of
+/// them.
+pub(super) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> {
+    let id = NodeId(node.id);
+    let dirs: Vec<_> = dirs.iter().filter(|dir| dir.node == id).collect();
+    let fault = |what: String| {
+        Problem::failure(Subject::Disks, format!("{id}: {what}"), STORAGE_FAULT_REMEDY)
+    };
+    let mut problems = Vec::new();
+
+    // The log keeps the record of a disk that was replaced or given up. Such a disk is not missing.
+    for dir in &dirs {
+        let is_replaced = dirs.iter().any(|other| {
+            other.path == dir.path && (other.id > dir.id || other.state == DirState::Ok)
+        });
+        let is_wanted =
+            node.report.as_ref().is_none_or(|report| report.unusable_dirs.contains(&dir.path));
+        match &dir.state {
+            DirState::Missing if is_wanted && !is_replaced => {
+                problems.push(fault(format!("{} ({}) is missing", dir.id, dir.path)))
+            }
+            DirState::ReadOnly { reason } => {
+                let until = "until `vsd fsck --deep --fix` found it intact";
+                problems.push(fault(format!(
+                    "{} ({}) takes no writes {until}: {reason}",
+                    dir.id, dir.path
+                )));
+            }
+            DirState::Missing | DirState::Ok => {}
+        }
+    }
+
+    if let Some(report) = &node.report {
+        problems.extend(report.storage_faults.iter().cloned().map(fault));
+        let warning = |what| {
+            Problem::warning(
+                Subject::Disks,
+                format!("{id}: {what}"),
+                "see `vsctl df` and `vsctl scrub status`",
+            )
+        };
+        problems.extend(report.storage_warnings.iter().map(warning));
+    }
+    problems
+}
+
+/// Replicas go to any node, so one plain node gives away what the others encrypt.
+pub(super) fn of_encryption(members: &[&v1::NodeInfo]) -> Option<Problem> {
+    let nodes_that = |encrypts: bool| -> Vec<_> {
+        let holding = members
+            .iter()
+            .filter(|node| node.has_role(Role::Storage) || node.has_role(Role::Uploader));
+        let meant = holding
+            .filter(|node| node.report.as_ref().is_some_and(|report| report.encrypts == encrypts));
+        meant.map(|node| NodeId(node.id).to_string()).collect()
+    };
+    let encrypting = nodes_that(true);
+    let plain = nodes_that(false);
+
+    (!encrypting.is_empty() && !plain.is_empty()).then(|| {
+        let what = format!(
+            "encryption at rest is on at {}, and off at {}",
+            encrypting.join(", "),
+            plain.join(", ")
+        );
+        Problem::warning(
+            Subject::Encryption,
+            what,
+            "give the others a key with `vsd new-key FILE`, and set storage.key_file",
+        )
+    })
+}
+
+/// An upload that has arrived whole, and that only a node which is down or removed has. Its sender
+/// may believe it safe.
+pub(super) fn of_upload(
+    view: &View<'_>,
+    upload: &UploadRecord,
+    nodes: &[v1::NodeInfo],
+) -> Result<Option<Problem>, TableError> {
+    let UploadPhase::Received { sha256, .. } = upload.phase else { return Ok(None) };
+    if view
+        .asset_with_content(&sha256, &upload.options)?
+        .as_ref()
+        .is_some_and(AssetRecord::is_reusable)
+    {
+        return Ok(None);
+    }
+
+    let id = upload.id.short();
+    let node = upload.node;
+    let again = format!(
+        "upload its file again (`vsctl session ls` names it), and free its quota with `vsctl \
+         session cancel {id}`"
+    );
+    let state = nodes.iter().find(|info| info.id == node.0).map(|info| info.status());
+    Ok(match state {
+        Some(NodeState::Out) => {
+            let what = format!("upload {id} was lost with {node} before it was stored");
+            Some(Problem::failure(Subject::Uploads, what, again))
+        }
+        Some(NodeState::Down) => {
+            let what = format!("upload {id} is not stored: only {node} has it, and {node} is down");
+            Some(Problem::failure(Subject::Uploads, what, format!("start {node}, or {again}")))
+        }
+        _ => None,
+    })
+}
+
+/// Paused work and chunks with missing replicas, which only the leader knows of.
+pub(super) fn of_work(
+    repair: &v1::RepairStatusResponse,
+    rebalance: &v1::RebalanceStatusResponse,
+) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    if repair.status() == WorkStatus::Paused {
+        problems.push(Problem::failure(
+            Subject::Repair,
+            "repair is paused",
+            "`vsctl repair resume`",
+        ));
+    }
+    if rebalance.status() == WorkStatus::Paused {
+        problems.push(Problem::warning(
+            Subject::Rebalance,
+            "rebalance is paused",
+            "`vsctl rebalance resume`",
+        ));
+    }
+
+    for (chunks, what) in
+        [(repair.chunks_missing, "cannot be read now"), (repair.chunks_degraded, "lack a replica")]
+    {
+        if chunks > 0 {
+            let what = format!("{} {what}", counted(chunks, "chunk"));
+            problems.push(Problem::failure(Subject::Redundancy, what, "see `vsctl repair status`"));
+        }
+    }
+    problems
+}

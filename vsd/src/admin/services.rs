@@ -1,0 +1,32 @@
+//! [`Services`]: the parts of a running node that requests are answered from.
+
+use std::sync::Arc;
+
+use tokio::sync::watch;
+use vs_core::id::NodeId;
+
+use crate::{
+    library::{derived_chunks::DerivedChunks, reader::NodeReader, service::Library},
+    maintenance::service::MaintenanceService,
+    meta::handle::Meta,
+    repair::service::RepairService,
+    storage::store::ChunkStore,
+    upload::sessions::Uploader,
+};
+
+/// What gRPC, the HTTP API and the pages answer from. It is cheap to clone.
+#[derive(Clone, Debug)]
+pub(crate) struct Services {
+    pub(crate) library: Library,
+    pub(crate) reader: Arc<NodeReader>,
+    pub(crate) derived_chunks: DerivedChunks,
+    pub(crate) uploader: Uploader,
+    pub(crate) repair: RepairService,
+    pub(crate) maintenance: MaintenanceService,
+    pub(crate) meta: Meta,
+    pub(crate) store: Arc<ChunkStore>,
+    pub(crate) node: NodeId,
+    pub(crate) started_ms: u64,
+    /// True once the daemon stops. Streams then end, or they would keep their connections open.
+    pub(crate) shutdown: watch::Receiver<bool>,
+}

@@ -1,0 +1,71 @@
+//! One request as the services see it: who makes it, and what goes into the audit log.
+//!
+//! The gate (`port/gate.rs`) makes a [`Call`] for every request. An operation that only reads takes
+//! its [`Caller`] as an argument, and one that changes something takes the whole call.
+
+use std::{
+    net::IpAddr,
+    sync::{Arc, OnceLock},
+};
+
+use vsd_core::access::caller::Caller;
+
+use crate::raft::propose::CommandOrigin;
+
+/// A request that has passed the gate. Clones share its entry in the audit log.
+#[derive(Clone, Debug)]
+pub(crate) struct Call {
+    pub(crate) caller: Caller,
+    /// The address of the caller, also behind a proxy.
+    pub(crate) from: Option<IpAddr>,
+    /// Whether the caller uses TLS, to this node or to the proxy in front of it.
+    pub(crate) uses_tls: bool,
+    /// `/s/SECRET`, if the request came by a link.
+    pub(crate) link: Option<String>,
+    /// Its place in a client's session, by which a repeated change is applied once (CON-3).
+    pub(crate) origin: CommandOrigin,
+    subject: Arc<OnceLock<String>>,
+}
+
+/// A call of nobody, who may do nothing.
+impl Default for Call {
+    fn default() -> Self {
+        Self {
+            caller: Caller::Nobody,
+            from: None,
+            uses_tls: false,
+            link: None,
+            origin: CommandOrigin::Anonymous,
+            subject: Arc::default(),
+        }
+    }
+}
+
+impl Call {
+    /// A call whose caller is not known yet.
+    pub(crate) fn arriving(from: IpAddr, uses_tls: bool) -> Self {
+        Self { from: Some(from), uses_tls, ..Self::default() }
+    }
+
+    /// Puts the call into the audit log, with what it changes. Call this before the change. The
+    /// first subject counts.
+    pub(crate) fn audit(&self, subject: impl Into<String>) {
+        self.subject.get_or_init(|| subject.into());
+    }
+
+    /// What the call changes, if anything.
+    pub(crate) fn audit_subject(&self) -> Option<&str> {
+        self.subject.get().map(String::as_str)
+    }
+
+    /// The same call with another origin.
+    pub(crate) fn with_origin(&self, origin: CommandOrigin) -> Self {
+        Self { origin, ..self.clone() }
+    }
+
+    /// The same call, for a command that does no harm if it is applied twice. This node proposes
+    /// such a command again when the leader changes.
+    pub(crate) fn repeatable(&self) -> Self {
+        self.with_origin(CommandOrigin::Node)
+    }
+}

@@ -1,0 +1,258 @@
+//! `vsd dev`: a throwaway cluster on this machine, with the real `vsd serve` as child processes.
+//!
+//! The first node begins the cluster and the others join it. It is ready once all nodes serve and
+//! all voters vote: from then on a cluster of three survives the death of a node.
+//!
+//! Only its nodes take faults from labs (`vsctl lab`); the [`supervisor`] kills and freezes them.
+
+pub(crate) mod node;
+pub(crate) mod supervisor;
+
+use std::{
+    io::{Read, Write},
+    net::TcpStream,
+    path::{Path, PathBuf},
+    time::{Duration, Instant},
+};
+
+use clap::Args;
+use nix::sys::signal::Signal;
+use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_wire::v1;
+
+use node::{DevNode, Signals, stop_all};
+use supervisor::supervise;
+
+use crate::system::{exit_for_signal, print, stop_signal};
+
+const NODES_MAX: i64 = 16;
+/// How long the cluster may take to have its voters.
+const VOTERS_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a node may take to become ready.
+const READY_TIMEOUT: Duration = Duration::from_secs(30);
+
+#[derive(Debug, Args)]
+pub(crate) struct DevArgs {
+    /// Nodes to run, on consecutive ports
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=NODES_MAX))]
+    nodes: u16,
+    /// Where the data is; a temporary folder by default
+    #[arg(long)]
+    dir: Option<PathBuf>,
+    /// Keep the data on exit
+    #[arg(long)]
+    keep: bool,
+    /// Port of the first node
+    #[arg(
+        long,
+        default_value_t = vs_core::limit::DEFAULT_PORT,
+        value_parser = clap::value_parser!(u16).range(1..)
+    )]
+    port: u16,
+}
+
+/// Runs `vsd dev` until a signal ends it or its last node has ended.
+#[allow(clippy::print_stderr, reason = "what to do next")]
+pub(crate) fn main(args: &DevArgs) -> Result<Exit, Failure> {
+    let failed =
+        |what: &str, error: std::io::Error| Failure::new(ErrorCode::LocalFile, what).because(error);
+    let signals = signals().map_err(|error| failed("cannot wait for signals", error))?;
+    let addrs = addrs(args)?;
+    addrs.iter().try_for_each(|addr| check_free(addr))?;
+
+    let dir = args
+        .dir
+        .clone()
+        .unwrap_or_else(|| std::env::temp_dir().join(format!("vsd-dev-{}", std::process::id())));
+    let existed = dir.exists();
+    let dirs: Vec<_> = (1..=args.nodes).map(|nth| dir.join(format!("n{nth}"))).collect();
+    // data that existed before is not removed
+    let is_ours = !dirs.iter().any(|dir| dir.exists());
+    for dir in &dirs {
+        std::fs::create_dir_all(dir)
+            .map_err(|error| failed("cannot create the data folder", error))?;
+    }
+
+    let is_new = !dirs[0].join("node.toml").exists();
+    let (supervisor, requests) = supervisor::serve()?;
+    let node = |(nth, (addr, dir)): (usize, (&String, &PathBuf))| {
+        let join = (nth > 0).then(|| addrs[0].clone());
+        DevNode::new(addr.clone(), dir.clone(), join, supervisor)
+    };
+    let mut nodes: Vec<_> = addrs.iter().zip(&dirs).enumerate().map(node).collect();
+
+    let ended = match start(&mut nodes, is_new, &signals) {
+        Ok(Some(signal)) => stop_all(nodes).map(|()| exit_for_signal(signal)),
+        Ok(None) => {
+            announce_ready(args.port, &nodes, &dir, args.keep || !is_ours);
+            supervise(nodes, &signals, &requests)
+        }
+        Err(failure) => stop_all(nodes).and(Err(failure)),
+    };
+
+    if ended.is_err() {
+        eprintln!("the data is kept in {}", dir.display());
+    } else if is_ours && !args.keep {
+        let owned = if existed { dirs } else { vec![dir] };
+        for own in owned {
+            std::fs::remove_dir_all(own)
+                .map_err(|error| failed("cannot remove the data", error))?;
+        }
+    }
+    ended
+}
+
+/// Prints that the cluster is ready, and what to try next.
+#[allow(clippy::print_stderr, reason = "what to do next")]
+fn announce_ready(port: u16, nodes: &[DevNode], dir: &Path, is_data_kept: bool) {
+    let addr = &nodes[0].addr;
+    // The output may be closed.
+    let _ = print(&format!("ready {addr}\n"));
+
+    let endpoint =
+        if port == vs_core::limit::DEFAULT_PORT { String::new() } else { format!(" -e {addr}") };
+    let kept = if is_data_kept { "" } else { ", removed on exit" };
+    eprintln!("data in {}{kept}", dir.display());
+    eprintln!("in a browser: http://{addr}/");
+    eprintln!(
+        "next: vsctl{endpoint} upload VIDEO.mp4     then: vsplay{endpoint} @last     Ctrl-C ends \
+         it"
+    );
+
+    if nodes.len() > 1 {
+        let first = nodes[0].pid().unwrap_or_default();
+        eprintln!("also: vsctl{endpoint} cluster status     or: kill -9 {first}");
+    }
+    if nodes.len() > 2 {
+        eprintln!("      vsctl{endpoint} lab chaos");
+    }
+}
+
+fn addrs(args: &DevArgs) -> Result<Vec<String>, Failure> {
+    let ports = (0..args.nodes).map(|nth| args.port.checked_add(nth));
+    let ports: Option<Vec<_>> = ports.collect();
+    let ports = ports
+        .ok_or_else(|| Failure::new(ErrorCode::Invalid, "the last port would be above 65535"))?;
+    Ok(ports.into_iter().map(|port| format!("127.0.0.1:{port}")).collect())
+}
+
+/// Starts the nodes and waits until the cluster is ready. Returns a signal that came meanwhile.
+fn start(
+    nodes: &mut [DevNode],
+    is_new: bool,
+    signals: &Signals,
+) -> Result<Option<Signal>, Failure> {
+    for nth in 0..nodes.len() {
+        nodes[nth].start()?;
+        // the others join a new first node; an old one needs them for a quorum
+        if is_new
+            && nth == 0
+            && let Some(signal) = wait_ready(&mut nodes[0], signals)?
+        {
+            return Ok(Some(signal));
+        }
+    }
+
+    for node in nodes.iter_mut() {
+        if let Some(signal) = wait_ready(node, signals)? {
+            return Ok(Some(signal));
+        }
+    }
+    wait_for_voters(nodes, signals)
+}
+
+/// Waits until all voters vote and all nodes store.
+fn wait_for_voters(nodes: &[DevNode], signals: &Signals) -> Result<Option<Signal>, Failure> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime = runtime.map_err(|error| {
+        Failure::new(ErrorCode::Internal, "cannot start threads").because(error)
+    })?;
+
+    let voters = match nodes.len() {
+        0..=2 => 1,
+        3..=4 => 3,
+        _ => 5,
+    };
+    let started = Instant::now();
+    while started.elapsed() < VOTERS_TIMEOUT {
+        if let Ok(signal) = signals.recv_timeout(Duration::from_millis(50)) {
+            return Ok(Some(signal));
+        }
+
+        let state = runtime.block_on(async {
+            let client =
+                vs_client::connect::Client::connect(&[nodes[0].addr.clone()], READY_TIMEOUT)
+                    .await?;
+            let request = v1::StatusRequest::default();
+            vs_client::connect::channel::call(READY_TIMEOUT, client.admin().status(request)).await
+        });
+        let stores = |node: &&v1::NodeInfo| node.weight_milli > 0;
+        if state.is_ok_and(|status| {
+            status.cluster.is_some_and(|cluster| cluster.voters == voters)
+                && status.nodes.iter().filter(stores).count() >= nodes.len()
+        }) {
+            return Ok(None);
+        }
+    }
+    Err(Failure::new(
+        ErrorCode::Timeout,
+        format!("the nodes did not form a cluster of {voters} voters in time"),
+    ))
+}
+
+/// Receives the signals that end the cluster.
+fn signals() -> std::io::Result<Signals> {
+    let (sender, receiver) = std::sync::mpsc::channel();
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    std::thread::Builder::new().name("signals".to_owned()).spawn(move || {
+        runtime.block_on(async {
+            let signal = stop_signal().await;
+            let _ = sender.send(signal);
+            // later signals have no effect: the nodes are stopping already
+            std::future::pending::<()>().await;
+        });
+    })?;
+    Ok(receiver)
+}
+
+/// Another daemon on the port would look like a node that is ready.
+fn check_free(addr: &str) -> Result<(), Failure> {
+    std::net::TcpListener::bind(addr).map(drop).map_err(|error| {
+        Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))
+            .because(error)
+            .hint("name another port with `vsd dev --port 7410`")
+    })
+}
+
+/// Waits until the node is ready. Returns a signal that came meanwhile.
+fn wait_ready(node: &mut DevNode, signals: &Signals) -> Result<Option<Signal>, Failure> {
+    let started = Instant::now();
+    while started.elapsed() < READY_TIMEOUT {
+        if let Ok(signal) = signals.recv_timeout(Duration::from_millis(20)) {
+            return Ok(Some(signal));
+        }
+        if let Some(status) = node.reap() {
+            return Err(Failure::new(ErrorCode::Internal, "a node ended before it was ready")
+                .because(format!("{}  {status}", node.addr)));
+        }
+        if is_ready(&node.addr) {
+            return Ok(None);
+        }
+    }
+    Err(Failure::new(
+        ErrorCode::Timeout,
+        format!("{} was not ready within {} s", node.addr, READY_TIMEOUT.as_secs()),
+    ))
+}
+
+fn is_ready(addr: &str) -> bool {
+    let ask = || -> std::io::Result<bool> {
+        let mut stream = TcpStream::connect(addr)?;
+        stream.set_read_timeout(Some(Duration::from_secs(1)))?;
+        stream.write_all(b"GET /readyz HTTP/1.1\r\nhost: vsd\r\nconnection: close\r\n\r\n")?;
+        let mut answer = [0; 12];
+        stream.read_exact(&mut answer)?;
+        Ok(answer.ends_with(b"200"))
+    };
+    ask().unwrap_or(false)
+}

@@ -1,0 +1,184 @@
+//! Lists, kills and freezes the processes of `vsd dev` for labs (`fault.proto`).
+
+use std::{
+    net::{Ipv4Addr, SocketAddr},
+    sync::mpsc,
+    time::Duration,
+};
+
+use tokio::sync::oneshot;
+use tonic::{Request, Response, Status, transport::server::TcpIncoming};
+use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_wire::{
+    status_from_failure,
+    v1::{
+        self,
+        supervisor_server::{Supervisor, SupervisorServer},
+    },
+};
+
+use super::node::{DevNode, Signals, stop_all};
+use crate::system::exit_for_signal;
+
+/// How often the processes are checked.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// Longest time that a node is down or frozen.
+const FAULT_DURATION_MAX: Duration = Duration::from_secs(600);
+
+type ReplySender<T> = oneshot::Sender<Result<T, Failure>>;
+
+/// A request of a lab, for the thread that owns the processes.
+pub(crate) enum SupervisorRequest {
+    List(ReplySender<v1::ListProcessesResponse>),
+    InjectFault(v1::StrikeRequest, ReplySender<v1::StrikeResponse>),
+}
+
+pub(crate) type SupervisorRequests = mpsc::Receiver<SupervisorRequest>;
+
+/// Answers labs from now on. Returns the address, and the channel with their requests.
+#[allow(clippy::print_stderr, reason = "the thread has no caller to return an error to")]
+pub(crate) fn serve() -> Result<(SocketAddr, SupervisorRequests), Failure> {
+    let failed = |error: std::io::Error| {
+        Failure::new(ErrorCode::Internal, "cannot listen for labs").because(error)
+    };
+    let (sender, requests) = mpsc::channel();
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(failed)?;
+    let listener = runtime
+        .block_on(tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)))
+        .map_err(failed)?;
+    let addr = listener.local_addr().map_err(failed)?;
+
+    let service = SupervisorServer::new(SupervisorService { requests: sender });
+    let serving = async move {
+        let served = tonic::transport::Server::builder()
+            .add_service(service)
+            .serve_with_incoming(TcpIncoming::from(listener))
+            .await;
+        if let Err(error) = served {
+            eprintln!("warning: labs are no longer answered: {error}");
+        }
+    };
+    std::thread::Builder::new()
+        .name("labs".to_owned())
+        .spawn(move || runtime.block_on(serving))
+        .map_err(failed)?;
+    Ok((addr, requests))
+}
+
+/// Runs until a signal comes, or the last node has ended.
+#[allow(clippy::print_stderr, reason = "progress")]
+pub(crate) fn supervise(
+    mut nodes: Vec<DevNode>,
+    signals: &Signals,
+    requests: &SupervisorRequests,
+) -> Result<Exit, Failure> {
+    loop {
+        if let Ok(signal) = signals.try_recv() {
+            stop_all(nodes)?;
+            return Ok(exit_for_signal(signal));
+        }
+        match requests.recv_timeout(POLL_INTERVAL) {
+            Ok(ask) => handle_request(ask, &mut nodes),
+            Err(mpsc::RecvTimeoutError::Timeout) => {}
+            Err(mpsc::RecvTimeoutError::Disconnected) => std::thread::sleep(POLL_INTERVAL),
+        }
+
+        let mut last = None;
+        let mut failed = None;
+        for node in &mut nodes {
+            if let Some(status) = node.reap() {
+                eprintln!("{} has ended: {status}", node.addr);
+                last = Some(status);
+            }
+            failed = failed.or(node.clear_expired_fault().err());
+        }
+
+        if let Some(failure) = failed {
+            stop_all(nodes)?;
+            return Err(failure);
+        }
+        if let Some(status) = last
+            && !nodes.iter().any(DevNode::is_expected)
+        {
+            return Err(
+                Failure::new(ErrorCode::Internal, "the last node ended by itself").because(status)
+            );
+        }
+    }
+}
+
+/// Answers a lab. A lab that has gone needs no answer.
+fn handle_request(ask: SupervisorRequest, nodes: &mut [DevNode]) {
+    match ask {
+        SupervisorRequest::List(answer) => {
+            let items = nodes.iter().map(DevNode::describe).collect();
+            let _ = answer.send(Ok(v1::ListProcessesResponse { items }));
+        }
+        SupervisorRequest::InjectFault(request, answer) => {
+            let _ =
+                answer.send(inject_process_fault(&request, nodes).map(|()| v1::StrikeResponse {}));
+        }
+    }
+}
+
+#[allow(clippy::print_stderr, reason = "progress")]
+fn inject_process_fault(request: &v1::StrikeRequest, nodes: &mut [DevNode]) -> Result<(), Failure> {
+    let duration = Duration::from_millis(request.for_ms);
+    if duration > FAULT_DURATION_MAX {
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            format!("faults last {} s at most", FAULT_DURATION_MAX.as_secs()),
+        ));
+    }
+
+    let node = nodes.iter_mut().find(|node| node.addr == request.addr);
+    let node = node
+        .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no node at {}", request.addr)))?;
+    node.inject_fault(request.blow(), duration)?;
+    let what = match request.blow() {
+        v1::Blow::Kill if !duration.is_zero() => "is killed by a lab, and restarts later",
+        v1::Blow::Freeze if !duration.is_zero() => "is frozen by a lab, and continues later",
+        _ => "is no longer killed or frozen by a lab",
+    };
+    eprintln!("{} {what}", node.addr);
+    Ok(())
+}
+
+struct SupervisorService {
+    requests: mpsc::Sender<SupervisorRequest>,
+}
+
+impl SupervisorService {
+    async fn ask<T>(
+        &self,
+        ask: impl FnOnce(ReplySender<T>) -> SupervisorRequest,
+    ) -> Result<Response<T>, Status> {
+        let (answer, answered) = oneshot::channel();
+        let stops = || Failure::new(ErrorCode::Unreachable, "`vsd dev` is stopping");
+        let sent = self.requests.send(ask(answer)).map_err(|_| stops());
+        let answer = match sent {
+            Ok(()) => answered.await.unwrap_or_else(|_| Err(stops())),
+            Err(failure) => Err(failure),
+        };
+        answer.map(Response::new).map_err(|failure| status_from_failure(&failure))
+    }
+}
+
+#[tonic::async_trait]
+impl Supervisor for SupervisorService {
+    async fn list_processes(
+        &self,
+        _: Request<v1::ListProcessesRequest>,
+    ) -> Result<Response<v1::ListProcessesResponse>, Status> {
+        self.ask(SupervisorRequest::List).await
+    }
+
+    async fn strike(
+        &self,
+        request: Request<v1::StrikeRequest>,
+    ) -> Result<Response<v1::StrikeResponse>, Status> {
+        let request = request.into_inner();
+        self.ask(|answer| SupervisorRequest::InjectFault(request, answer)).await
+    }
+}

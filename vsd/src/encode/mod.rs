@@ -1,0 +1,71 @@
+//! Background work on videos that are already stored: indexing their fragments, making renditions,
+//! and making their tracks anew.
+//!
+//! [`vsd_core::encode`] and [`vsd_core::upload::index`] decide what is done. This module runs them
+//! as tasks.
+
+pub(crate) mod original;
+
+use std::sync::Arc;
+
+use tokio_util::{sync::CancellationToken, task::TaskTracker};
+use vs_core::error::Failure;
+use vsd_core::{
+    encode::{
+        planner::{Planned, keep_planning},
+        worker::keep_encoding,
+    },
+    meta::table::Role,
+    upload::index::keep_indexing,
+};
+
+use crate::cluster::io::DaemonHost;
+use original::WorkerTools;
+
+/// The tasks of this node that index and encode.
+#[derive(Debug, Default)]
+pub(crate) struct EncodeTasks {
+    tasks: TaskTracker,
+    stop: CancellationToken,
+}
+
+impl EncodeTasks {
+    /// Starts the indexer, which every node runs. A node with the role `worker` also plans and
+    /// does the jobs for workers.
+    pub(crate) fn start(tools: WorkerTools, roles: &[Role]) -> Self {
+        let running = Self::default();
+
+        running.spawn(index_fragments(tools.host.clone()));
+        if roles.contains(&Role::Worker) {
+            running.spawn(work(tools));
+        }
+        running
+    }
+
+    /// Ends the tasks. Another worker takes over an unfinished job when its lease expires.
+    pub(crate) async fn stop(&self) {
+        self.stop.cancel();
+        self.tasks.close();
+        self.tasks.wait().await;
+    }
+
+    fn spawn(&self, work: impl Future<Output = ()> + Send + 'static) {
+        self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(Box::pin(work)));
+    }
+}
+
+async fn index_fragments(host: Arc<DaemonHost>) {
+    let warn = |asset, failure: &Failure| tracing::warn!(%asset, %failure, "cannot index the fragments; will retry");
+    Box::pin(keep_indexing(&*host, warn)).await;
+}
+
+async fn work(tools: WorkerTools) {
+    let host = &*tools.host;
+    let warn = |job, failure: &Failure| tracing::warn!(%job, %failure, "cannot make a track");
+    futures::future::join3(
+        Box::pin(keep_planning(host, Planned::Renditions)),
+        Box::pin(keep_planning(host, Planned::Probes)),
+        Box::pin(keep_encoding(host, &*tools.ffmpeg, &tools, warn)),
+    )
+    .await;
+}

@@ -1,0 +1,36 @@
+//! The gRPC service `Backup`, as an adapter over [`BackupService`].
+
+use tonic::Request;
+use vs_wire::v1::{self, backup_server::Backup};
+
+use crate::{
+    operations::backup::BackupService,
+    rpc::{Reply, reply, split},
+};
+
+#[tonic::async_trait]
+impl Backup for BackupService {
+    async fn save_access(
+        &self,
+        request: Request<v1::SaveAccessRequest>,
+    ) -> Reply<v1::SaveAccessResponse> {
+        let (call, request) = split(request)?;
+        reply(self.save_accounts_and_links(&call, &request.page_token).await)
+    }
+
+    async fn restore_access(
+        &self,
+        request: Request<v1::RestoreAccessRequest>,
+    ) -> Reply<v1::RestoreAccessResponse> {
+        let (call, request) = split(request)?;
+        reply(Box::pin(self.restore_accounts_and_links(&call, request)).await)
+    }
+
+    async fn restore_video_details(
+        &self,
+        request: Request<v1::RestoreVideoDetailsRequest>,
+    ) -> Reply<v1::RestoreVideoDetailsResponse> {
+        let (call, request) = split(request)?;
+        reply(self.restore_video(&call, request).await)
+    }
+}

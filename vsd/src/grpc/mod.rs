@@ -1,0 +1,12 @@
+//! The gRPC services. Each method only unpacks its request, calls an operation of a service, and
+//! packs the answer.
+//!
+//! The gate has checked the caller's role before, by `vsd_core::access::routes`.
+
+mod access;
+mod admin;
+mod backup;
+mod meta;
+mod operations;
+pub(crate) mod router;
+mod upload;

@@ -1,0 +1,82 @@
+//! The arguments of handlers, and what else is read of a request.
+
+use std::{convert::Infallible, time::Duration};
+
+use axum::{
+    body::Body,
+    extract::{FromRequestParts, Path, Request},
+    http::{HeaderMap, header, request::Parts, uri::Authority},
+};
+use serde::de::DeserializeOwned;
+use tokio_stream::StreamExt;
+
+use super::problem::{Problem, invalid};
+use crate::call::Call;
+
+/// Shorter than the uploader waits for the next block.
+const BODY_IDLE: Duration = Duration::from_secs(45);
+
+/// The gate has put the call among the extensions. Without one, the caller is nobody.
+impl<S: Sync> FromRequestParts<S> for Call {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Infallible> {
+        Ok(parts.extensions.get::<Self>().cloned().unwrap_or_default())
+    }
+}
+
+/// The query string.
+pub(crate) struct Params<T>(pub(crate) T);
+
+impl<S: Sync, T: DeserializeOwned> FromRequestParts<S> for Params<T> {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
+        let parsed = serde_urlencoded::from_str(parts.uri.query().unwrap_or(""));
+        Ok(Self(parsed.map_err(|error| invalid("the query is not valid").because(error))?))
+    }
+}
+
+/// The variable parts of the path.
+pub(crate) struct InPath<T = String>(pub(crate) T);
+
+impl<S: Send + Sync, T: DeserializeOwned + Send> FromRequestParts<S> for InPath<T> {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+        let Path(variables) = Path::from_request_parts(parts, state).await.map_err(invalid)?;
+        Ok(Self(variables))
+    }
+}
+
+/// Fails the body of a client that has gone, which would keep its connection and its memory.
+pub(crate) async fn limit_idle_time(request: Request) -> Request {
+    request.map(|body| {
+        let data = body.into_data_stream().timeout(BODY_IDLE);
+        Body::from_stream(data.map(|read| read.map_err(axum::Error::new)?))
+    })
+}
+
+/// The value of a header. One that is not ASCII counts as empty.
+pub(crate) fn header_text(headers: &HeaderMap, name: impl header::AsHeaderName) -> Option<&str> {
+    headers.get(name).map(|value| value.to_str().unwrap_or(""))
+}
+
+/// Whether a browser asks, which would rather show a page than JSON.
+pub(crate) fn wants_page(headers: &HeaderMap) -> bool {
+    header_text(headers, header::ACCEPT).is_some_and(|accept| accept.starts_with("text/html"))
+}
+
+/// The host and port that the client has asked for, in HTTP/2 or HTTP/1.
+pub(crate) fn host_of(request: &Request) -> Option<&str> {
+    let authority = request.uri().authority().map(Authority::as_str);
+    authority.or(header_text(request.headers(), header::HOST))
+}
+
+/// The name in `host`, without its port and a dot at its end. Empty if it is not valid.
+pub(crate) fn name_of(host: &str) -> String {
+    match host.parse::<Authority>() {
+        Ok(authority) => authority.host().trim_end_matches('.').to_owned(),
+        Err(_) => String::new(),
+    }
+}

@@ -1,0 +1,172 @@
+//! A route, written once: its handler, what its caller needs, and how it is described.
+//!
+//! The router, the gate's table of permissions and the OpenAPI file are all made from lists of
+//! [`Route`].
+
+use axum::{
+    Router,
+    handler::Handler,
+    http::{Method, StatusCode},
+    routing::{MethodFilter, MethodRouter, on},
+};
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use vsd_core::access::routes::Need;
+
+use super::response::JSON;
+
+/// Gives the schema of a type, and notes the schemas that it refers to.
+pub(super) type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
+
+/// One method on one path of a router with the state `S`.
+pub(crate) struct Route<S> {
+    pub(crate) spec: RouteSpec,
+    handler: MethodRouter<S>,
+}
+
+/// All of a route but its handler.
+#[derive(Clone, Debug)]
+pub(crate) struct RouteSpec {
+    pub(crate) need: Need,
+    pub(super) method: Method,
+    /// With its variable parts in braces.
+    pub(super) path: &'static str,
+    pub(super) summary: &'static str,
+    /// The struct that the query string is read into.
+    pub(super) query: Option<SchemaOf>,
+    pub(super) headers: Vec<Header>,
+    pub(super) body: Option<Content>,
+    pub(super) answers: Vec<Answer>,
+}
+
+/// A header of a request.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Header {
+    pub(crate) name: &'static str,
+    pub(crate) about: &'static str,
+    pub(crate) is_required: bool,
+    pub(crate) is_number: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Content {
+    pub(super) media_type: &'static str,
+    pub(super) schema: Option<SchemaOf>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Answer {
+    pub(super) status: StatusCode,
+    pub(super) about: Option<&'static str>,
+    pub(super) contents: Vec<Content>,
+}
+
+impl Header {
+    pub(crate) const fn optional(name: &'static str, about: &'static str) -> Self {
+        Self { name, about, is_required: false, is_number: false }
+    }
+
+    pub(crate) const fn required(name: &'static str, about: &'static str) -> Self {
+        Self { is_required: true, ..Self::optional(name, about) }
+    }
+
+    /// A number that is required.
+    pub(crate) const fn number(name: &'static str, about: &'static str) -> Self {
+        Self { is_number: true, ..Self::required(name, about) }
+    }
+}
+
+impl RouteSpec {
+    /// Such as `GET /videos/*`, which is how the gate and the audit log name it.
+    pub(crate) fn name(&self) -> String {
+        let parts = self.path.split('/').map(|part| if part.starts_with('{') { "*" } else { part });
+        format!("{} {}", self.method, parts.collect::<Vec<_>>().join("/"))
+    }
+}
+
+impl<S: Clone + Send + Sync + 'static> Route<S> {
+    /// `route` is method and path, such as `GET /videos/{id}`. `GET` also answers `HEAD`.
+    pub(crate) fn new<T: 'static>(
+        route: &'static str,
+        need: Need,
+        handler: impl Handler<T, S>,
+    ) -> Self {
+        let (method, path) = route.split_once(' ').expect("a route is a method and a path");
+        let method: Method = method.parse().expect("a route begins with a method");
+        let filter = MethodFilter::try_from(method.clone()).expect("axum knows the method");
+
+        let spec = RouteSpec {
+            need,
+            method,
+            path,
+            summary: "",
+            query: None,
+            headers: Vec::new(),
+            body: None,
+            answers: Vec::new(),
+        };
+        Self { spec, handler: on(filter, handler) }
+    }
+
+    /// Says in a few words what it does.
+    pub(crate) fn summary(mut self, summary: &'static str) -> Self {
+        self.spec.summary = summary;
+        self
+    }
+
+    /// It takes the fields of `T` in its query string.
+    pub(crate) fn query<T: JsonSchema>(mut self) -> Self {
+        self.spec.query = Some(T::json_schema);
+        self
+    }
+
+    /// It reads these headers.
+    pub(crate) fn headers(mut self, headers: &[Header]) -> Self {
+        self.spec.headers.extend(headers);
+        self
+    }
+
+    /// It takes a `T` as its body.
+    pub(crate) fn takes<T: JsonSchema>(mut self, media_type: &'static str) -> Self {
+        let schema: SchemaOf = SchemaGenerator::subschema_for::<T>;
+        self.spec.body = Some(Content { media_type, schema: Some(schema) });
+        self
+    }
+
+    /// It answers 200 with a `T` as JSON.
+    pub(crate) fn gives_json<T: JsonSchema>(self) -> Self {
+        self.answers_json::<T>(StatusCode::OK)
+    }
+
+    /// It answers this status with a `T` as JSON.
+    pub(crate) fn answers_json<T: JsonSchema>(mut self, status: StatusCode) -> Self {
+        let schema: SchemaOf = SchemaGenerator::subschema_for::<T>;
+        let contents = vec![Content { media_type: JSON, schema: Some(schema) }];
+        self.spec.answers.push(Answer { status, about: None, contents });
+        self
+    }
+
+    /// It answers 200 with a body of this type.
+    pub(crate) fn gives(self, media_type: &'static str) -> Self {
+        self.answers_with(StatusCode::OK, &[media_type])
+    }
+
+    /// It answers this status with a body of one of these types.
+    pub(crate) fn answers_with(mut self, status: StatusCode, media_types: &[&'static str]) -> Self {
+        let contents = media_types.iter().map(|&media_type| Content { media_type, schema: None });
+        self.spec.answers.push(Answer { status, about: None, contents: contents.collect() });
+        self
+    }
+
+    /// It answers this status, whose meaning is `about`.
+    pub(crate) fn answers(mut self, status: StatusCode, about: &'static str) -> Self {
+        self.spec.answers.push(Answer { status, about: Some(about), contents: Vec::new() });
+        self
+    }
+}
+
+/// A router with these routes.
+pub(crate) fn router_of<S: Clone + Send + Sync + 'static>(routes: Vec<Route<S>>) -> Router<S> {
+    routes
+        .into_iter()
+        .fold(Router::new(), |router, route| router.route(route.spec.path, route.handler))
+}

@@ -1,0 +1,151 @@
+//! Edits a video, moves it into the trash and out of it, and purges it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+};
+use vs_wire::v1;
+use vsd_core::{
+    access::caller::Caller,
+    meta::{
+        Command, View,
+        table::{Response, SettingName, VideoRecord},
+    },
+};
+
+use super::{
+    find::{find_own_video, find_video},
+    service::Library,
+};
+use crate::{call::Call, rpc::previous_response};
+
+/// What is to be done with a video.
+#[derive(Debug)]
+pub(crate) enum Change {
+    Edit(Edit),
+    Trash,
+    Restore,
+    Purge,
+}
+
+/// New details of a video. What is left out stays as it is.
+#[derive(Debug, Default)]
+pub(crate) struct Edit {
+    pub(crate) title: Option<String>,
+    pub(crate) description: Option<String>,
+    pub(crate) set_tags: BTreeMap<String, String>,
+    pub(crate) unset_tags: BTreeSet<String>,
+    /// The edit is refused if the video has another revision. 0 accepts any.
+    pub(crate) if_revision: u64,
+}
+
+impl Change {
+    fn into_command(self, video: VideoId) -> Command {
+        match self {
+            Self::Edit(edit) => Command::VideoEdit {
+                video,
+                expected_revision: Some(edit.if_revision).filter(|revision| *revision > 0),
+                title: edit.title,
+                description: edit.description,
+                tags_set: edit.set_tags,
+                tags_unset: edit.unset_tags,
+            },
+            Self::Trash => Command::VideoTrash { video },
+            Self::Restore => Command::VideoRestore { video },
+            Self::Purge => Command::VideoPurge { video },
+        }
+    }
+}
+
+impl Library {
+    /// Changes one video, and returns it as it is afterwards. A purged video is returned as it was
+    /// before, and so is the video of a dry run.
+    pub(crate) async fn change(
+        &self,
+        call: &Call,
+        name: &str,
+        change: Change,
+        dry_run: bool,
+    ) -> Result<v1::Video, Failure> {
+        // This asks the leader even for a whole id: a node without a quorum has to refuse before
+        // the change is in a log (AVL-1).
+        let state = self.meta.read().await?;
+        let is_purge = matches!(change, Change::Purge);
+        if is_purge {
+            check_named_for_purge(&state.view(), &call.caller, name)?;
+        }
+        if let Some(response) = previous_response(&state.view(), call)? {
+            return Ok(self.changed_video(&call.caller, response).await?.unwrap_or_default());
+        }
+
+        let record = find_own_video(&state.view(), &call.caller, name)?;
+        if dry_run {
+            return self.describe_changed(&state.view(), &record);
+        }
+        let purged =
+            if is_purge { Some(self.describe_changed(&state.view(), &record)?) } else { None };
+
+        let response = self.meta.propose_for(call, change.into_command(record.id)).await?;
+        let changed = self.changed_video(&call.caller, response).await?;
+        Ok(changed.or(purged).unwrap_or_default())
+    }
+
+    /// The video that a command has changed. None if it is gone.
+    async fn changed_video(
+        &self,
+        caller: &Caller,
+        response: Response,
+    ) -> Result<Option<v1::Video>, Failure> {
+        let Response::Video { video, revision, .. } = response.into_result()? else {
+            return Ok(None);
+        };
+
+        // The leader has applied the command, but a follower may not have.
+        let mut state = self.meta.local();
+        let mut record = state.view().video(video)?;
+        if record.as_ref().is_none_or(|record| record.revision < revision) {
+            state = self.meta.read().await?;
+            record = state.view().video(video)?;
+        }
+
+        // Others may have changed or purged it since, so the revision is that of this change.
+        let described = match record.filter(|record| caller.may_see(record)) {
+            Some(record) => self.describe_changed(&state.view(), &record)?,
+            None => v1::Video { id: video.to_string(), ..v1::Video::default() },
+        };
+        Ok(Some(v1::Video { revision, ..described }))
+    }
+
+    /// A video as lists show it, with the space that purging it frees.
+    fn describe_changed(
+        &self,
+        view: &View<'_>,
+        record: &VideoRecord,
+    ) -> Result<v1::Video, Failure> {
+        let (video, _) = self.describe(view, record, &self.policy_context(view)?)?;
+
+        let is_shared = view.videos_of(record.asset, 2)?.len() > 1;
+        let bytes = if is_shared { 0 } else { video.physical_bytes };
+        let delay_ms = view.setting(SettingName::DropDelay)?;
+        Ok(v1::Video { reclaim: Some(v1::Reclaim { bytes, delay_ms }), ..video })
+    }
+}
+
+/// A file name or three characters of an id may name a video by accident, so they purge only what
+/// is in the trash.
+fn check_named_for_purge(view: &View<'_>, caller: &Caller, name: &str) -> Result<(), Failure> {
+    // A name that finds nothing is refused later, unless the call is a repeated one.
+    let Ok(video) = find_video(view, caller, name) else { return Ok(()) };
+
+    if video.trashed.is_none() && view.videos_with_id_or_title(name)?.is_empty() {
+        return Err(Failure::new(
+            ErrorCode::NotFound,
+            format!("no video has the id or title `{name}`"),
+        )
+        .because(format!("it may mean {}, which is not in the trash", video.title))
+        .hint(format!("vsctl purge {}", video.id)));
+    }
+    Ok(())
+}

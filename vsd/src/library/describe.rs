@@ -1,0 +1,196 @@
+//! A video as callers see it, made from its records.
+
+use vs_core::{
+    error::Failure,
+    manifest::{Track, TrackKind},
+};
+use vs_wire::{
+    scheme_to_wire, track_info,
+    v1::{self, Consistency, VideoStatus},
+};
+use vsd_core::{
+    access::caller::Caller,
+    meta::{
+        View,
+        table::{AssetRecord, IngestStatus, SettingName, SourceInfo, SourceStream, VideoRecord},
+    },
+    upload::warnings::source_warnings,
+};
+
+use super::{
+    find::{asset_of, find_video},
+    redundancy::{DAMAGE_ADVICE, PolicyContext},
+    service::Library,
+};
+use crate::{
+    meta::StateRead,
+    recorded,
+    rpc::{duration_ms, to_wall_ms},
+};
+
+impl Library {
+    /// One video with its tracks and its source.
+    pub(crate) async fn detail(
+        &self,
+        caller: &Caller,
+        name: &str,
+        consistency: Consistency,
+    ) -> Result<v1::VideoDetail, Failure> {
+        Ok(self.read_detail(caller, name, consistency).await?.0)
+    }
+
+    /// The same, after the nodes were asked which of its chunks they have.
+    pub(crate) async fn measured_detail(
+        &self,
+        caller: &Caller,
+        name: &str,
+        consistency: Consistency,
+    ) -> Result<v1::VideoDetail, Failure> {
+        let (detail, state, asset) = self.read_detail(caller, name, consistency).await?;
+        let redundancy = self.measure_redundancy(state, asset).await?;
+        Ok(v1::VideoDetail { redundancy: Some(redundancy), ..detail })
+    }
+
+    async fn read_detail(
+        &self,
+        caller: &Caller,
+        name: &str,
+        consistency: Consistency,
+    ) -> Result<(v1::VideoDetail, StateRead, AssetRecord), Failure> {
+        let (state, age_ms) = self.meta.read_with(consistency).await?;
+        let view = state.view();
+        let record = find_video(&view, caller, name)?;
+
+        let policy = self.policy_context(&view)?;
+        let (mut video, asset) = self.describe(&view, &record, &policy)?;
+        if video.note.is_empty() && video.status() == VideoStatus::Ready {
+            video.note = Self::scheme_change(&view, &asset, &policy)?;
+        }
+
+        let (hidden, shown): (Vec<_>, Vec<_>) =
+            asset.tracks.iter().partition(|track| track.kind == TrackKind::Hidden);
+        let detail = v1::VideoDetail {
+            source: asset.source.as_ref().map(|source| source_to_wire(source, asset.bytes)),
+            tracks: shown.into_iter().map(track_info).collect(),
+            hidden: hidden.into_iter().map(track_info).collect(),
+            redundancy: None,
+            sha256: asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default(),
+            chapters: asset.chapters().iter().map(Into::into).collect(),
+            warnings: source_warnings(&asset),
+            video: Some(video),
+            age_ms,
+        };
+        Ok((detail, state, asset))
+    }
+
+    /// A video as lists show it, and its asset.
+    pub(crate) fn describe(
+        &self,
+        view: &View<'_>,
+        record: &VideoRecord,
+        policy: &PolicyContext,
+    ) -> Result<(v1::Video, AssetRecord), Failure> {
+        let asset = asset_of(view, record)?;
+        let note = match &asset.status {
+            IngestStatus::Uploading | IngestStatus::Processing => String::new(),
+            IngestStatus::Ready if asset.damaged => format!("chunks are missing: {DAMAGE_ADVICE}"),
+            IngestStatus::Ready => Self::deferral_reason(view, &asset, policy)?,
+            IngestStatus::Failed { reason } => reason.clone(),
+        };
+
+        let mut status = video_status(&asset.status);
+        let mut purge_at_ms = 0;
+        if let Some(trashed) = &record.trashed {
+            status = VideoStatus::Trashed;
+            let keep_ms = view.setting(SettingName::TrashKeep)?;
+            purge_at_ms = to_wall_ms(view, trashed.at.plus_ms(keep_ms))?;
+        }
+
+        let layout_width = self.meta.layouts().width(view, asset.placement_epoch)?;
+        let is_played = |track: &&Track| {
+            !matches!(track.kind, TrackKind::Original | TrackKind::Poster | TrackKind::Hidden)
+        };
+        let played_tracks = asset.tracks.iter().filter(is_played).count();
+        let video_track = asset.tracks.iter().find(|track| track.kind == TrackKind::Video);
+        let picture = video_track.map(Track::picture).unwrap_or_default();
+
+        // A video keeps the ids of accounts that were removed. They have no name any more.
+        let owner = view.owner(&record.access)?;
+        let mut viewers = Vec::new();
+        for viewer in record.access.viewers.iter().flatten() {
+            viewers.extend(view.account(*viewer)?.map(|account| account.name));
+        }
+
+        let tags = record.tags.iter();
+        let video = v1::Video {
+            id: record.id.to_string(),
+            title: record.title.clone(),
+            status: status.into(),
+            duration_ms: duration_ms(&asset),
+            views: record.views,
+            scheme: Some(scheme_to_wire(asset.scheme)),
+            logical_bytes: asset.track_bytes(),
+            physical_bytes: asset.physical_bytes(layout_width),
+            created_at_ms: record.created_ms,
+            tracks: u32::try_from(played_tracks).unwrap_or(u32::MAX),
+            asset: asset.id.0,
+            purge_at_ms,
+            note,
+            description: record.description.clone(),
+            tags: tags
+                .map(|(key, value)| v1::Tag { key: key.clone(), value: value.clone() })
+                .collect(),
+            file_name: record.file_name.clone(),
+            revision: record.revision,
+            damaged: asset.damaged,
+            reclaim: None,
+            width: picture.width,
+            height: picture.height,
+            missing_ms: asset.missing_ms(),
+            file_modified_ms: record.file_modified_ms.unwrap_or(0),
+            viewed_at_ms: record.viewed_ms.unwrap_or(0),
+            owner: owner.map(|account| account.name).unwrap_or_default(),
+            private: record.access.viewers.is_some(),
+            viewers,
+            recorded_at_ms: recorded_ms(record, &asset).unwrap_or(0),
+        };
+        Ok((video, asset))
+    }
+}
+
+/// When a video was recorded: by its container, else by the name of its file, else by the date of
+/// that.
+fn recorded_ms(video: &VideoRecord, asset: &AssetRecord) -> Option<u64> {
+    let by_container = asset.source.as_ref().and_then(|source| source.recorded_ms);
+    by_container.or_else(|| recorded::from_file_name(&video.file_name)).or(video.file_modified_ms)
+}
+
+/// The status of a video that is not in the trash.
+pub(crate) fn video_status(status: &IngestStatus) -> VideoStatus {
+    match status {
+        IngestStatus::Uploading => VideoStatus::Uploading,
+        IngestStatus::Processing => VideoStatus::Processing,
+        IngestStatus::Ready => VideoStatus::Ready,
+        IngestStatus::Failed { .. } => VideoStatus::Failed,
+    }
+}
+
+fn source_to_wire(source: &SourceInfo, bytes: u64) -> v1::Source {
+    let stream = |stream: &SourceStream| v1::SourceStream {
+        kind: stream.kind.clone(),
+        codec: stream.codec.clone(),
+        language: stream.language.clone().unwrap_or_default(),
+        width: stream.width,
+        height: stream.height,
+        fps_milli: stream.fps_milli,
+        sample_rate: stream.sample_rate,
+        channels: stream.channels,
+        note: stream.note.clone().unwrap_or_default(),
+    };
+    v1::Source {
+        container: source.container.clone(),
+        duration_ms: source.duration_us / 1000,
+        bytes,
+        streams: source.streams.iter().map(stream).collect(),
+    }
+}

@@ -1,0 +1,22 @@
+//! The library as a service: finding, listing, reading and changing videos.
+//!
+//! gRPC, the HTTP API and the pages all call [`service::Library`]. Its operations are in the file
+//! of their subject.
+//!
+//! Invariants:
+//! - An operation that finds a video takes its caller, and treats a video that the caller may not
+//!   see as missing. Those that take a record trust whoever has found it.
+//! - Whether the caller may use an operation at all was checked before, by its route.
+
+pub(crate) mod change;
+pub(crate) mod derived_chunks;
+pub(crate) mod describe;
+pub(crate) mod find;
+mod list;
+pub(crate) mod manifest;
+pub(crate) mod reader;
+pub(crate) mod redundancy;
+pub(crate) mod replicas;
+pub(crate) mod service;
+pub(crate) mod tracks;
+mod views;

@@ -1,0 +1,235 @@
+//! The one reader of a node: its cache, then its own disks, then other nodes. The gateway reads
+//! through it, and so do the answers to clients that ask for a derived chunk.
+//!
+//! Invariant (INT-1): every chunk is checked before it is cached or returned. One from this node's
+//! disks is checked by its CRC-32C, and one that was fetched or rebuilt by its SHA-256.
+
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
+    time::Duration,
+};
+
+use bytes::Bytes;
+use futures::FutureExt;
+use tokio::{sync::Semaphore, task::spawn_blocking};
+use vs_client::{
+    connect::chunk::ChunkClient,
+    read::{reader::VideoReader, video::VideoManifest},
+};
+use vs_core::{
+    derived::rebuild::{DerivedOriginal, StoredChunks},
+    error::{ErrorCode, Failure},
+    hash::ChunkHash,
+    id::AssetId,
+    manifest::ChunkRef,
+    read::{
+        cache::ChunkCache,
+        chunk_list::{ChunkList, ListedChunk},
+    },
+};
+use vsd_core::meta::{
+    View,
+    table::{AssetRecord, VideoRecord},
+};
+
+use super::service::Library;
+use crate::{metrics::Metrics, storage::store::ChunkStore};
+
+/// How long a reader waits for a part of a manifest.
+const MANIFEST_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long an opened video may be kept, with its view of which nodes are up.
+pub(crate) const OPEN_VIDEO_TTL: Duration = Duration::from_secs(60);
+/// About what the layouts of a manifest take in memory, and the entry of one chunk.
+const MANIFEST_BYTES: usize = 256 << 10;
+const CHUNK_INDEX_BYTES: usize = 300;
+
+/// Rebuilds at a time. Each holds its chunk and a few of its sources.
+const REBUILDS_MAX: usize = 8;
+/// A rebuild gives up on a node after this long, since its own client may wait only 5 s.
+const SOURCE_STALL_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Reads chunks of any video, for all callers on this node.
+#[derive(Debug)]
+pub(crate) struct NodeReader {
+    store: Arc<ChunkStore>,
+    client: ChunkClient,
+    source_client: ChunkClient,
+    cache: ChunkCache<CacheKey>,
+    rebuild_slots: Semaphore,
+    /// Bytes of stored chunks that were not in the cache.
+    fetched_bytes: AtomicU64,
+    rebuilt_bytes: AtomicU64,
+}
+
+/// A derived chunk may equal one of its own sources. With one key, its load would wait for itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum CacheKey {
+    Stored(ChunkHash),
+    Derived(ChunkHash),
+}
+
+/// The chunks of one version of a video, ready to be read.
+#[derive(Debug)]
+pub(crate) struct OpenVideo {
+    asset: AssetId,
+    pub(crate) reader: VideoReader,
+    /// By the name of the track.
+    pub(crate) lists: BTreeMap<String, ChunkList>,
+    pub(crate) derived: Option<DerivedOriginal>,
+}
+
+impl OpenVideo {
+    /// About how much memory this takes, for a cache.
+    pub(crate) fn memory_bytes(&self) -> usize {
+        let chunks: usize = self.lists.values().map(|list| list.chunks().len()).sum();
+        MANIFEST_BYTES + CHUNK_INDEX_BYTES * chunks
+    }
+}
+
+impl Library {
+    /// Opens any video of an asset, from this node's state.
+    pub(crate) fn open_asset(&self, asset: &AssetRecord) -> Result<OpenVideo, Failure> {
+        let state = self.meta.local();
+        let video = state.view().videos_of(asset.id, 1)?.pop();
+        let video =
+            video.ok_or_else(|| Failure::new(ErrorCode::NotFound, "the video was purged"))?;
+        self.open_video(&state.view(), &video, asset)
+    }
+
+    /// Reads the manifest and all its parts from this state.
+    pub(crate) fn open_video(
+        &self,
+        view: &View<'_>,
+        video: &VideoRecord,
+        asset: &AssetRecord,
+    ) -> Result<OpenVideo, Failure> {
+        let manifest = self.manifest_of(view, video)?;
+        let manifest =
+            VideoManifest::from_wire(manifest, Arc::new(self.clone()), MANIFEST_TIMEOUT)?;
+
+        let mut lists: BTreeMap<_, ChunkList> = BTreeMap::new();
+        for part in view.parts_of(asset) {
+            let part = part?;
+            lists.entry(part.track.clone()).or_default().push(part);
+        }
+        let derived = asset.derived_original().map(|track| DerivedOriginal::new(track, &lists));
+
+        Ok(OpenVideo {
+            asset: asset.id,
+            reader: VideoReader::new(manifest, true),
+            derived: derived.transpose()?,
+            lists,
+        })
+    }
+}
+
+impl NodeReader {
+    pub(crate) fn new(store: Arc<ChunkStore>, client: ChunkClient, cache_bytes: u64) -> Self {
+        Self {
+            store,
+            source_client: client.clone().with_stall_timeout(SOURCE_STALL_TIMEOUT),
+            client,
+            cache: ChunkCache::new(cache_bytes),
+            rebuild_slots: Semaphore::new(REBUILDS_MAX),
+            fetched_bytes: 0.into(),
+            rebuilt_bytes: 0.into(),
+        }
+    }
+
+    /// The checked bytes of a chunk of the video, stored or derived.
+    pub(crate) async fn chunk(
+        &self,
+        video: &OpenVideo,
+        listed: &ListedChunk,
+    ) -> Result<Bytes, Failure> {
+        match &video.derived {
+            Some(original) if listed.part.is_derived() => {
+                self.derived_chunk(video, original, listed.chunk).boxed().await
+            }
+            _ => {
+                let stored =
+                    Stored { of: video, reader: self, client: &self.client, cache: &self.cache };
+                stored.read(listed).await
+            }
+        }
+    }
+
+    /// The verified bytes of a chunk of the video's derived original.
+    pub(super) async fn derived_chunk(
+        &self,
+        video: &OpenVideo,
+        original: &DerivedOriginal,
+        chunk: ChunkRef,
+    ) -> Result<Bytes, Failure> {
+        let rebuild = self.rebuild(video, original, chunk, &self.cache);
+        self.cache.get_or_load(CacheKey::Derived(chunk.hash), chunk.bytes, rebuild).await
+    }
+
+    /// The same from what the disks have now, for a check. The cache may hold a chunk that is lost.
+    pub(super) async fn derived_chunk_from_disks(
+        &self,
+        video: &OpenVideo,
+        original: &DerivedOriginal,
+        chunk: ChunkRef,
+    ) -> Result<Bytes, Failure> {
+        self.rebuild(video, original, chunk, &ChunkCache::new(0)).await
+    }
+
+    async fn rebuild(
+        &self,
+        video: &OpenVideo,
+        original: &DerivedOriginal,
+        chunk: ChunkRef,
+        cache: &ChunkCache<CacheKey>,
+    ) -> Result<Bytes, Failure> {
+        let _slot = self.rebuild_slots.acquire().await;
+        let stored = Stored { of: video, reader: self, client: &self.source_client, cache };
+        let rebuilt = original.rebuild(&chunk, &stored).await?;
+
+        self.rebuilt_bytes.fetch_add(chunk.bytes.into(), Relaxed);
+        let verified = spawn_blocking(move || rebuilt.verify(&chunk)).await;
+        verified.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?
+    }
+
+    pub(crate) fn fetched_bytes(&self) -> u64 {
+        self.fetched_bytes.load(Relaxed)
+    }
+
+    pub(crate) fn cached_bytes(&self) -> u64 {
+        self.cache.bytes()
+    }
+
+    pub(crate) fn metrics(&self, to: &mut Metrics) {
+        to.total(
+            "rebuilt_bytes_total",
+            "Bytes of derived originals that this node has rebuilt for clients.",
+            self.rebuilt_bytes.load(Relaxed),
+        );
+    }
+}
+
+/// The stored chunks of one video.
+struct Stored<'a> {
+    of: &'a OpenVideo,
+    reader: &'a NodeReader,
+    client: &'a ChunkClient,
+    cache: &'a ChunkCache<CacheKey>,
+}
+
+impl StoredChunks for Stored<'_> {
+    async fn read(&self, ListedChunk { chunk, part, .. }: &ListedChunk) -> Result<Bytes, Failure> {
+        let Self { of, reader, client, cache } = self;
+        let load = async {
+            reader.fetched_bytes.fetch_add(chunk.bytes.into(), Relaxed);
+            match reader.store.read_own_copy(of.asset, chunk.hash).await {
+                Some(bytes) => Ok(bytes),
+                None => of.reader.chunk(client, part, chunk).boxed().await,
+            }
+        };
+        cache.get_or_load(CacheKey::Stored(chunk.hash), chunk.bytes, load).await
+    }
+}

@@ -1,0 +1,30 @@
+//! [`Library`], which the other files of this folder give its operations.
+
+use std::sync::Arc;
+
+use vs_core::{error::Failure, id::VideoId};
+
+use super::views::ViewCounter;
+use crate::{cluster::io::DaemonHost, meta::handle::Meta};
+
+/// The videos of the cluster, as this node serves them. It needs no storage of its own, and is
+/// cheap to clone.
+#[derive(Clone, Debug)]
+pub(crate) struct Library {
+    pub(super) meta: Meta,
+    /// Writes the chunks of subtitles and posters that are added later.
+    pub(super) host: Arc<DaemonHost>,
+    views: ViewCounter,
+}
+
+impl Library {
+    pub(crate) fn start(meta: Meta, host: Arc<DaemonHost>) -> Self {
+        Self { views: ViewCounter::start(meta.clone()), meta, host }
+    }
+
+    /// Counts a view, and returns once that is committed. The answer is the same for an unknown
+    /// video, so it tells nothing about those of other accounts.
+    pub(crate) async fn count_view(&self, video: VideoId) -> Result<(), Failure> {
+        self.views.count(video).await
+    }
+}

@@ -1,0 +1,47 @@
+//! The reads that services begin with: the state as fresh as a caller asks for, and the nodes.
+
+use vs_core::error::Failure;
+use vs_wire::v1::{self, Consistency};
+use vsd_core::meta::{View, table::NodeRecord};
+
+use super::{cluster_view::node_info, handle::Meta};
+use crate::raft::generation::StateRead;
+
+impl Meta {
+    /// The state, and for a stale read how many milliseconds old it may be.
+    pub(crate) async fn read_with(
+        &self,
+        consistency: Consistency,
+    ) -> Result<(StateRead, Option<u64>), Failure> {
+        match consistency {
+            Consistency::Linearizable => Ok((self.read().await?, None)),
+            Consistency::Stale => {
+                let stale = self.stale();
+                Ok((stale.state, Some(stale.age_ms)))
+            }
+        }
+    }
+
+    /// The newest state if there is a quorum, and otherwise this node's, so that videos play
+    /// without one. Stale reads are as new as this afterwards.
+    pub(crate) async fn freshest(&self) -> StateRead {
+        let has_leader = self.watch_cluster_state().borrow().leader.is_some();
+        if has_leader && let Ok(state) = self.read().await {
+            return state;
+        }
+        self.local()
+    }
+
+    /// Every registered node, with its values from the last heartbeat.
+    pub(crate) fn node_infos(&self, view: &View<'_>) -> Result<Vec<v1::NodeInfo>, Failure> {
+        let cluster = self.cluster_state();
+        let hidden = view.notes()?.hidden_nodes;
+
+        let describe = |record: NodeRecord| {
+            let reported = cluster.nodes.iter().find(|node| node.id == record.id.0);
+            let info = node_info(&record, reported.cloned().unwrap_or_default());
+            v1::NodeInfo { hidden: hidden.contains(&record.id), ..info }
+        };
+        Ok(view.all_nodes()?.into_iter().map(describe).collect())
+    }
+}

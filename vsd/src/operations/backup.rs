@@ -1,0 +1,257 @@
+//! What only a backup needs: accounts, links, and the details of a video that an upload cannot say.
+//!
+//! Invariant: a restore replaces no account and no link, and brings none back that was removed from
+//! this library, unless an admin names the account. A library remembers revoked links only for a
+//! while, so it goes by dates: it has had all that its own backups hold, and all that was made
+//! before the last backup that it has restored.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use argon2::password_hash::phc::PasswordHash;
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::{AccountId, ClusterId},
+    limit::PAGE_ITEMS_MAX,
+};
+use vs_wire::v1;
+use vsd_core::meta::{
+    AccountChanges, RestoreCommand, RestoredVideo, View,
+    table::{AccountRecord, Grant, Reason, Rejection, TokenRecord},
+};
+
+use crate::{
+    call::Call, library::find::find_own_video, meta::handle::Meta, rpc::page_start, system::wall_ms,
+};
+
+/// Saves and restores what a backup holds besides the videos' bytes.
+#[derive(Debug)]
+pub(crate) struct BackupService {
+    pub(crate) meta: Meta,
+}
+
+fn save_access(view: &View<'_>, after: Option<Hash>) -> Result<v1::SaveAccessResponse, Failure> {
+    let saved_at_ms = wall_ms();
+    let accounts = view.accounts()?;
+    let names: BTreeMap<_, _> =
+        accounts.iter().map(|account| (account.id, &account.name)).collect();
+
+    // The table is in the order of the hashes.
+    let mut tokens = view.tokens()?;
+    tokens.retain(|token| token.is_open_link(saved_at_ms) && Some(token.hash) > after);
+    let is_last_page = tokens.len() <= PAGE_ITEMS_MAX as usize;
+    tokens.truncate(PAGE_ITEMS_MAX as usize);
+
+    let last = tokens.last().filter(|_| !is_last_page);
+    Ok(v1::SaveAccessResponse {
+        accounts: if after.is_none() {
+            accounts.iter().map(saved_account).collect()
+        } else {
+            Vec::new()
+        },
+        links: tokens
+            .iter()
+            .filter_map(|token| saved_link(token, names.get(&token.account?)?))
+            .collect(),
+        next_page_token: last.map(|last| last.hash.to_string()).unwrap_or_default(),
+        saved_at_ms,
+    })
+}
+
+fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
+    v1::SavedAccount {
+        name: account.name.clone(),
+        role: account.role.to_string(),
+        password_hash: account.password_hash.clone(),
+        quota_bytes: account.quota_bytes,
+        created_at_ms: account.created_ms,
+    }
+}
+
+fn saved_link(token: &TokenRecord, account: &str) -> Option<v1::SavedLink> {
+    let Grant::Link { video, may_download } = token.grant else { return None };
+    Some(v1::SavedLink {
+        secret_sha256: token.hash.0.to_vec(),
+        account: account.to_owned(),
+        video: video.to_string(),
+        download: may_download,
+        label: token.label.clone(),
+        created_at_ms: token.created_ms,
+        expires_at_ms: token.expires_ms,
+    })
+}
+
+impl BackupService {
+    /// A page of the open links. The first one also has the accounts.
+    pub(crate) async fn save_accounts_and_links(
+        &self,
+        call: &Call,
+        page_token: &str,
+    ) -> Result<v1::SaveAccessResponse, Failure> {
+        call.audit("accounts and links");
+        let after = page_start(page_token)?;
+        save_access(&self.meta.read().await?.view(), after)
+    }
+
+    /// Adds those of the saved accounts and links that this library has never had.
+    pub(crate) async fn restore_accounts_and_links(
+        &self,
+        call: &Call,
+        request: v1::RestoreAccessRequest,
+    ) -> Result<v1::RestoreAccessResponse, Failure> {
+        if request.accounts.len().max(request.links.len()) > PAGE_ITEMS_MAX as usize {
+            return Err(invalid(format!(
+                "one call restores at most {PAGE_ITEMS_MAX} accounts and as many links"
+            )));
+        }
+        let source: ClusterId =
+            request.cluster_id.parse().map_err(|_| invalid("the backup names no cluster"))?;
+
+        let state = self.meta.read().await?;
+        state.view().security()?.ok_or(Rejection::from(Reason::NotSecured))?;
+        let known_until_ms = self.known_until_ms(&state.view(), source)?;
+        let mut ids = account_ids(&state.view())?;
+        let mut answer = v1::RestoreAccessResponse::default();
+        let mut commands = Vec::new();
+
+        for account in request.accounts {
+            let name = account.name.clone();
+            if ids.contains_key(&name) {
+                answer.accounts_present.push(name);
+            } else if account.created_at_ms <= known_until_ms
+                && !request.removed_accounts.contains(&name)
+            {
+                answer.accounts_removed.push(name);
+            } else {
+                let id = AccountId::from_random(rand::random());
+                commands.push(account_command(id, account)?);
+                ids.insert(name.clone(), id);
+                answer.accounts_added.push(name);
+            }
+        }
+
+        for link in request.links.iter().filter(|link| link.created_at_ms > known_until_ms) {
+            let Some(account) = ids.get(&link.account) else { continue };
+            let token = link_record(link, *account)?;
+            if token.is_open_link(wall_ms()) && state.view().token(token.hash)?.is_none() {
+                commands.push(RestoreCommand::Link(token));
+                answer.links_added += 1;
+            }
+        }
+
+        // It comes last, so that a restore that was interrupted adds the rest.
+        if request.is_last && request.saved_at_ms > known_until_ms {
+            commands.push(RestoreCommand::AccessDone { source, saved_ms: request.saved_at_ms });
+        }
+
+        if !request.dry_run && !commands.is_empty() {
+            call.audit(format!(
+                "accounts {}; {} links",
+                answer.accounts_added.join(","),
+                answer.links_added
+            ));
+            for command in commands {
+                self.meta.change(&call.repeatable(), command, false).await?;
+            }
+        }
+        Ok(answer)
+    }
+
+    /// This library has had every account and link that `source` had made until then.
+    fn known_until_ms(&self, view: &View<'_>, source: ClusterId) -> Result<u64, Failure> {
+        if source == self.meta.inner.peers.me().cluster {
+            return Ok(u64::MAX);
+        }
+        Ok(view.notes()?.access_restored_ms.get(&source).copied().unwrap_or(0))
+    }
+
+    /// Gives a restored video its dates, views, owner and viewers.
+    pub(crate) async fn restore_video(
+        &self,
+        call: &Call,
+        request: v1::RestoreVideoDetailsRequest,
+    ) -> Result<v1::RestoreVideoDetailsResponse, Failure> {
+        let state = self.meta.read().await?;
+        let video = find_own_video(&state.view(), &call.caller, &request.video)?;
+        let mut ids = account_ids(&state.view())?;
+
+        let named = std::iter::once(&request.owner)
+            .filter(|owner| !owner.is_empty())
+            .chain(&request.viewers);
+        let missing_accounts: BTreeSet<_> =
+            named.filter(|name| !ids.contains_key(*name)).cloned().collect();
+
+        // The video keeps the ids of removed accounts, and so does not pass to a new account that
+        // has one of their names.
+        let is_removed = |id: &AccountId| ids.values().all(|known| known != id);
+        let removed_owner = video.access.owner.filter(is_removed);
+        let mut viewers: BTreeSet<_> =
+            video.access.viewers.iter().flatten().copied().filter(is_removed).collect();
+        if removed_owner.is_some() || !viewers.is_empty() {
+            let has_access = |id: &AccountId| {
+                video.access.owner == Some(*id)
+                    || video.access.viewers.iter().any(|all| all.contains(id))
+            };
+            ids.retain(|name, id| has_access(id) || request.restored_accounts.contains(name));
+        }
+        viewers.extend(request.viewers.iter().filter_map(|name| ids.get(name)));
+
+        let restored = RestoredVideo {
+            video: video.id,
+            created_ms: request.created_at_ms,
+            file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
+            views: request.views,
+            viewed_ms: Some(request.viewed_at_ms).filter(|ms| *ms > 0),
+            owner: ids.get(&request.owner).copied().or(removed_owner),
+            viewers: request.private.then_some(viewers),
+        };
+        call.audit(format!("{} {}", video.id, request.owner));
+        self.meta.change(&call.repeatable(), RestoreCommand::Video(restored), false).await?;
+        Ok(v1::RestoreVideoDetailsResponse {
+            missing_accounts: missing_accounts.into_iter().collect(),
+        })
+    }
+}
+
+fn account_ids(view: &View<'_>) -> Result<BTreeMap<String, AccountId>, Failure> {
+    Ok(view.accounts()?.into_iter().map(|account| (account.name, account.id)).collect())
+}
+
+fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreCommand, Failure> {
+    if saved.password_hash.as_ref().is_some_and(|hash| PasswordHash::new(hash).is_err()) {
+        return Err(invalid(format!("the password of `{}` is not a hash", saved.name)));
+    }
+
+    let changes = AccountChanges {
+        role: Some(saved.role.parse()?),
+        password_hash: saved.password_hash,
+        quota_bytes: saved.quota_bytes,
+    };
+    Ok(RestoreCommand::Account {
+        account: id,
+        name: saved.name,
+        changes,
+        created_ms: saved.created_at_ms,
+    })
+}
+
+fn link_record(saved: &v1::SavedLink, account: AccountId) -> Result<TokenRecord, Failure> {
+    let hash = vs_wire::hash_from_wire(&saved.secret_sha256)
+        .map_err(|error| invalid(error.to_string()))?;
+    let video = saved
+        .video
+        .parse()
+        .map_err(|_| invalid(format!("`{}` is not a video's id", saved.video)))?;
+
+    let grant = Grant::Link { video, may_download: saved.download };
+    Ok(TokenRecord {
+        created_ms: saved.created_at_ms,
+        expires_ms: saved.expires_at_ms,
+        ..TokenRecord::new(hash, grant, Some(account), &saved.label)
+    })
+}
+
+fn invalid(what: impl Into<String>) -> Failure {
+    Failure::new(ErrorCode::Invalid, what.into())
+}

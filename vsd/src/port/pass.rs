@@ -1,0 +1,319 @@
+//! Decides whether one request is let in: who sends it, whether that caller has what the route
+//! needs, and whether it is within its limits.
+
+use std::{
+    net::{IpAddr, SocketAddr},
+    sync::Arc,
+    time::Duration,
+};
+
+use axum::{extract::Request, http::Uri};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::NodeId,
+};
+use vsd_core::{
+    access::{
+        caller::{Caller, LOGIN_HINT},
+        routes::Need,
+    },
+    meta::table::Grant,
+};
+
+use super::{
+    identify::{Connection, check_not_proxied},
+    limits::{Counted, Limits},
+    metered::Meter,
+    permissions::{PROBES, ROUTES_OF_REMOVED_NODES, UPLOADS, permission_for},
+};
+use crate::{
+    access::credential::Credential, call::Call, config::Config, library::find::may_read_asset,
+    meta::handle::Meta, tls::node::Transport,
+};
+
+const NO_ROUTE: &str = "no route";
+const LIMITED_FRAME_BYTES: usize = 32 << 10;
+
+/// What all requests to this node are judged by.
+#[derive(Debug)]
+pub(super) struct Rules {
+    pub(super) meta: Meta,
+    /// `node.insecure`.
+    is_insecure: bool,
+    is_web_port_local: bool,
+    own_hosts: Vec<String>,
+    tokens: Limits<Hash>,
+    addresses: Limits<IpAddr>,
+    limits_bandwidth: bool,
+}
+
+impl Rules {
+    pub(super) fn new(config: &Config, meta: Meta) -> Self {
+        let limits = &config.limits;
+        let web_port = config.gateway.http_listen.parse::<SocketAddr>();
+        Self {
+            meta,
+            is_insecure: config.node.insecure,
+            is_web_port_local: web_port.is_ok_and(|addr| addr.ip().is_loopback()),
+            own_hosts: [config.own_hosts(), config.gateway.hosts.clone()].concat(),
+            tokens: Limits::new(
+                "token",
+                limits.token_requests_per_s,
+                limits.token_bandwidth,
+                limits.token_uploads,
+            ),
+            addresses: Limits::new(
+                "address",
+                limits.address_requests_per_s,
+                limits.address_bandwidth,
+                limits.address_uploads,
+            ),
+            limits_bandwidth: limits.token_bandwidth.0 > 0 || limits.address_bandwidth.0 > 0,
+        }
+    }
+
+    /// Whether a request on this connection needs no token.
+    fn is_open_to(&self, connection: Connection) -> bool {
+        // A plain connection is closed when tokens become required, and its last calls may be those
+        // of a node.
+        let is_open = match connection.transport {
+            Transport::Plain => connection.was_open,
+            _ => self.meta.tls().is_open(),
+        };
+        is_open && (!connection.is_web_port || self.is_web_port_local || self.is_insecure)
+    }
+}
+
+/// A path below `/s/SECRET`.
+struct LinkPath<'a> {
+    secret: &'a str,
+    /// What follows the secret and its slash.
+    file: &'a str,
+}
+
+impl<'a> LinkPath<'a> {
+    fn parse(path: &'a str) -> Option<Self> {
+        let rest = path.strip_prefix("/s/")?;
+        let (secret, file) = rest.split_once('/').unwrap_or((rest, ""));
+        Some(Self { secret, file })
+    }
+
+    /// The path that it stands for, if it is a link to `video`.
+    fn resolve(&self, video: &str) -> String {
+        match self.file {
+            "" => format!("/watch/{video}"),
+            file => format!("/videos/{video}/{file}"),
+        }
+    }
+}
+
+/// What is known of one request. It lasts as long as the bodies of request and answer.
+pub(super) struct Pass {
+    pub(super) rules: Arc<Rules>,
+    /// Such as `GET /videos/*`, or the path of an RPC.
+    pub(super) route: &'static str,
+    pub(super) credential: Option<Credential>,
+    need: Need,
+    /// The group of addresses that the caller's limits are counted for.
+    address: IpAddr,
+    /// Its places among the uploads of its token and of its address.
+    upload_slots: Option<(Counted<Hash>, Counted<IpAddr>)>,
+}
+
+impl Pass {
+    pub(super) fn new(rules: Arc<Rules>, address: IpAddr) -> Self {
+        Self {
+            rules,
+            route: NO_ROUTE,
+            credential: None,
+            need: Need::Account,
+            address,
+            upload_slots: None,
+        }
+    }
+
+    /// Whether the route takes the bytes of an upload.
+    pub(super) fn is_upload(&self) -> bool {
+        UPLOADS.contains(&self.route)
+    }
+
+    /// Whether an admitted request has a token whose limits apply to it.
+    pub(super) fn is_metered(&self) -> bool {
+        self.credential.is_some() && self.need != Need::Nothing
+    }
+
+    /// Fills in the caller of `call`, or refuses the request. The path of a link is replaced by the
+    /// one that it stands for.
+    pub(super) async fn admit(
+        &mut self,
+        connection: Connection,
+        call: &mut Call,
+        request: &mut Request,
+        is_grpc: bool,
+    ) -> Result<(), Failure> {
+        let uri = request.uri().clone();
+        let link = LinkPath::parse(uri.path()).filter(|_| !is_grpc);
+        call.link = link.as_ref().map(|link| format!("/s/{}", link.secret));
+
+        // Any video will do to find the route of a link.
+        let path = link.as_ref().map_or_else(|| uri.path().to_owned(), |link| link.resolve("-"));
+        let method = (!is_grpc).then(|| request.method().as_str());
+        if let Some((route, need)) = permission_for(method, &path) {
+            self.route = route;
+            self.need = need;
+        }
+
+        // The state of a removed node stands still, so it would show deleted videos and honour
+        // revoked tokens.
+        if let Some(removal) = self.rules.meta.removal()
+            && !ROUTES_OF_REMOVED_NODES.contains(&self.route)
+        {
+            return Err(removal.into());
+        }
+
+        // Three kinds of requests need no token: those of nodes, probes, and all those to a library
+        // without accounts.
+        if let Transport::Tls(Some(node)) = connection.transport {
+            call.caller = Caller::Node(node);
+            return self.check_member(node);
+        }
+        let is_probe = PROBES.contains(&self.route);
+        if connection.needs_tls() {
+            return if is_probe { Ok(()) } else { Err(needs_tls()) };
+        }
+        let credential = self.credential_of(request, link.as_ref(), call.uses_tls);
+        if matches!(credential, Ok(None)) && self.rules.is_open_to(connection) {
+            if !self.rules.is_insecure && !is_probe {
+                check_not_proxied(request, &self.rules.own_hosts)?;
+            }
+            call.caller = Caller::Anybody;
+            return Ok(());
+        }
+
+        // A malformed token counts against its address too.
+        self.rules.addresses.count_request(self.address)?;
+        self.credential = credential?;
+        if let Some(credential) = self.credential {
+            call.caller = self.authenticate(credential).await?;
+            self.rules.tokens.count_request(credential.hash())?;
+        }
+        self.authorize(&call.caller, &path).await?;
+
+        let grant = call.caller.holder().map(|holder| &holder.token.grant);
+        if let (Some(link), Some(Grant::Link { video, .. })) = (link, grant) {
+            let path = link.resolve(&video.to_string());
+            *request.uri_mut() = with_path(&uri, &path).ok_or_else(no_route)?;
+        }
+        Ok(())
+    }
+
+    fn check_member(&self, node: NodeId) -> Result<(), Failure> {
+        if self.rules.meta.inner.is_removed(node) {
+            return Err(Failure::new(
+                ErrorCode::Denied,
+                format!("{node} was removed from the cluster"),
+            ));
+        }
+        Ok(())
+    }
+
+    fn credential_of(
+        &self,
+        request: &Request,
+        link: Option<&LinkPath<'_>>,
+        uses_tls: bool,
+    ) -> Result<Option<Credential>, Failure> {
+        let meta = &self.rules.meta;
+        // A library without an authority has no tokens, and ignores those of others.
+        if meta.tls().authority().is_none() {
+            return Ok(None);
+        }
+
+        match link {
+            Some(link) => Credential::link(link.secret).map(Some),
+            None => {
+                Credential::in_headers(request.headers(), uses_tls, meta.inner.peers.me().cluster)
+            }
+        }
+    }
+
+    async fn authenticate(&self, credential: Credential) -> Result<Caller, Failure> {
+        match credential.authenticate(&self.rules.meta).await {
+            // The log-in page is for those whose session has ended.
+            Err(_) if self.need == Need::Nothing => Ok(Caller::Nobody),
+            caller => caller,
+        }
+    }
+
+    async fn authorize(&mut self, caller: &Caller, path: &str) -> Result<(), Failure> {
+        caller.require(self.need)?;
+        if self.route == NO_ROUTE {
+            return Err(no_route());
+        }
+
+        // The store that serves chunks knows nothing of videos, so their viewers are checked here.
+        if let Some(chunk) = path.strip_prefix("/chunk/") {
+            self.check_may_read_chunk(caller, chunk).await?;
+        }
+
+        if let Some(credential) = self.credential.filter(|_| self.is_upload()) {
+            let of_token = self.rules.tokens.count_upload(credential.hash())?;
+            let of_address = self.rules.addresses.count_upload(self.address)?;
+            self.upload_slots = Some((of_token, of_address));
+        }
+        Ok(())
+    }
+
+    /// `chunk` is `ASSET/HASH`.
+    async fn check_may_read_chunk(&self, caller: &Caller, chunk: &str) -> Result<(), Failure> {
+        let asset = chunk.split('/').next().and_then(|asset| asset.parse().ok());
+        let asset = asset.ok_or_else(no_route)?;
+
+        let meta = &self.rules.meta;
+        if may_read_asset(&meta.local().view(), caller, asset)? {
+            return Ok(());
+        }
+        // This node may not know the video yet.
+        if may_read_asset(&meta.read().await?.view(), caller, asset)? {
+            return Ok(());
+        }
+        Err(Failure::new(ErrorCode::NotFound, "no such chunk"))
+    }
+}
+
+impl Meter for Pass {
+    fn frame_bytes_max(&self) -> usize {
+        if self.rules.limits_bandwidth { LIMITED_FRAME_BYTES } else { usize::MAX }
+    }
+
+    fn count(&self, bytes: usize) -> Duration {
+        let of_address = self.rules.addresses.count_bytes(self.address, bytes);
+        match self.credential {
+            Some(credential) => {
+                of_address.max(self.rules.tokens.count_bytes(credential.hash(), bytes))
+            }
+            None => of_address,
+        }
+    }
+
+    fn recheck(&self) -> Result<(), Failure> {
+        let Some(credential) = self.credential else { return Ok(()) };
+        credential.caller_in(&self.rules.meta.local().view())?.require(self.need)
+    }
+}
+
+fn needs_tls() -> Failure {
+    Failure::new(ErrorCode::Unauthenticated, "this library needs TLS and a log-in")
+        .hint(format!("{LOGIN_HINT}; or name a context that has one: `--context NAME`"))
+}
+
+fn no_route() -> Failure {
+    Failure::new(ErrorCode::NotFound, "no such route").hint("/openapi.json lists the routes")
+}
+
+fn with_path(uri: &Uri, path: &str) -> Option<Uri> {
+    let mut parts = uri.clone().into_parts();
+    parts.path_and_query = Some(path.parse().ok()?);
+    parts.try_into().ok()
+}

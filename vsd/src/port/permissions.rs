@@ -1,0 +1,52 @@
+//! Finds the route of a request, and what its caller needs. Also lists the routes that the gate
+//! treats specially.
+
+use std::sync::LazyLock;
+
+use vsd_core::access::routes::{Need, find_route, matches_route};
+
+use crate::gateway::routes::all_specs;
+
+/// These answer plain connections too.
+pub(super) const PROBES: [&str; 4] =
+    ["GET /ping", "GET /livez", "GET /readyz", "/grpc.health.v1.Health/Check"];
+/// The process lives and can be watched, and a lab may still end its faults.
+pub(super) const ROUTES_OF_REMOVED_NODES: [&str; 4] =
+    ["GET /livez", "GET /metrics", "/vs.v1.Fault/DescribeFaults", "/vs.v1.Fault/SetFaults"];
+/// These count against the limits of uploads at a time.
+pub(super) const UPLOADS: [&str; 3] = ["/vs.v1.Upload/Append", "PATCH /uploads/*", "POST /upload"];
+/// The audit log names the account that these try to log in to.
+pub(super) const LOGIN_ROUTES: [&str; 2] = ["/vs.v1.Access/Login", "POST /login"];
+
+/// The name of each HTTP route, such as `GET /videos/*`, with its need. A node without the role
+/// `gateway` has the same table, and so refuses the same callers.
+static HTTP_ROUTES: LazyLock<Vec<(String, Need)>> =
+    LazyLock::new(|| all_specs().iter().map(|spec| (spec.name(), spec.need)).collect());
+
+/// The name of the route, and its need. An RPC has no method.
+pub(super) fn permission_for(method: Option<&str>, path: &str) -> Option<(&'static str, Need)> {
+    if let Some(rpc_or_chunk) = find_route(method, path) {
+        return Some(rpc_or_chunk);
+    }
+
+    let method = method?;
+    let (name, need) = HTTP_ROUTES.iter().find(|(name, _)| matches_route(name, method, path))?;
+    Some((name, *need))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A route that is renamed must not lose its limit or its exception in silence.
+    #[test]
+    fn the_lists_name_routes_that_exist() {
+        for name in [&PROBES[..], &ROUTES_OF_REMOVED_NODES, &UPLOADS, &LOGIN_ROUTES].concat() {
+            let found = match name.split_once(' ') {
+                Some((method, path)) => permission_for(Some(method), path),
+                None => permission_for(None, name),
+            };
+            assert_eq!(found.map(|(route, _)| route), Some(name));
+        }
+    }
+}

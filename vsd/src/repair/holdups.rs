@@ -1,0 +1,69 @@
+//! Names the uploads that a move or a removal waits for, each with what an operator can do about
+//! it.
+
+use vs_core::{error::Failure, id::NodeId, text::counted};
+use vsd_core::{
+    meta::table::{UploadPhase, UploadRecord},
+    repair::open_uploads::{keeps_epoch, keeps_node},
+};
+
+use crate::meta::handle::Meta;
+
+/// Further uploads are only counted.
+const NAMED_MAX: usize = 5;
+
+/// The uploads that keep an earlier epoch in use.
+pub(crate) async fn uploads_keeping_epochs(meta: &Meta) -> Result<Vec<UploadRecord>, Failure> {
+    let (state, catalog) = meta.catalog().await?;
+    let mut found = Vec::new();
+    for upload in catalog.open_upload_records(&state.view())? {
+        if keeps_epoch(state.view(), &upload)? {
+            found.push(upload);
+        }
+    }
+    Ok(found)
+}
+
+/// The uploads that a node has to finish before it is removed.
+pub(crate) async fn uploads_keeping_node(
+    meta: &Meta,
+    node: NodeId,
+) -> Result<Vec<UploadRecord>, Failure> {
+    let (state, catalog) = meta.catalog().await?;
+    let mut found = Vec::new();
+    for upload in catalog.open_upload_records(&state.view())? {
+        if keeps_node(state.view(), &upload, node)? {
+            found.push(upload);
+        }
+    }
+    Ok(found)
+}
+
+/// A line for each of the first ones.
+pub(crate) fn describe_holdups(uploads: &[UploadRecord]) -> Vec<String> {
+    let mut lines: Vec<_> = uploads.iter().take(NAMED_MAX).map(describe_holdup).collect();
+    if uploads.len() > NAMED_MAX {
+        let others = counted(uploads.len() - NAMED_MAX, "more upload");
+        lines.push(format!("{others}: `vsctl session ls`"));
+    }
+    lines
+}
+
+fn describe_holdup(upload: &UploadRecord) -> String {
+    let UploadRecord { file_name, node, .. } = upload;
+    let cancel = format!("wait, or `vsctl session cancel {}`", upload.id.short());
+    match upload.phase {
+        UploadPhase::Receiving => {
+            format!("the upload of {file_name} to {node} is not complete; {cancel}")
+        }
+        UploadPhase::Received { .. } => {
+            format!("{node} has not stored the upload of {file_name} yet; {cancel}")
+        }
+        UploadPhase::Stored { .. } | UploadPhase::Ended(_) => {
+            format!(
+                "{node} is making the tracks of {file_name}; watch it with `vsctl show {}`",
+                upload.video.short()
+            )
+        }
+    }
+}
