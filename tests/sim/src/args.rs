@@ -141,7 +141,8 @@ fn one(args: &Args, seed: u64, mutant: Option<Mutant>) -> bool {
     keep.acts = args.acts.clone().unwrap_or(keep.acts);
     let tracing = if args.trace { Tracing::Shown } else { Tracing::Off };
     let outcome = run(keep.of(&case), tracing);
-    let (steps, took) = (outcome.steps, outcome.took.as_secs());
+    let steps = outcome.steps;
+    let took = outcome.took.as_secs();
     say(&format!("seed {seed}: {steps} steps in {took} s of simulated time, {:?}", outcome.counts));
     let failed = !outcome.violations.is_empty();
     if failed {
@@ -173,8 +174,11 @@ fn many(args: &Args) -> bool {
         (None, Some(_)) => (args.from, u64::MAX),
         (None, None) => (0, SEEDS),
     };
-    let (done, failed) = (AtomicU64::new(0), AtomicBool::new(false));
-    let (counts, output) = (Mutex::new(Counts::default()), Mutex::new(()));
+
+    let done = AtomicU64::new(0);
+    let failed = AtomicBool::new(false);
+    let counts = Mutex::new(Counts::default());
+    let output = Mutex::new(());
     each(from..to, args.jobs.max(1), |seed| {
         if until.is_some_and(|until| Instant::now() >= until) {
             return false;
@@ -190,7 +194,9 @@ fn many(args: &Args) -> bool {
         }
         true
     });
-    let (count, seconds) = (done.load(Relaxed), began.elapsed().as_secs_f64());
+
+    let count = done.load(Relaxed);
+    let seconds = began.elapsed().as_secs_f64();
     say(&format!(
         "{count} seeds in {seconds:.1} s, {:.0} a minute",
         count as f64 / seconds.max(0.001) * 60.0

@@ -249,6 +249,7 @@ impl Client {
         let Some(holder) = self.world.machine(machine).and_then(|machine| machine.id()) else {
             return;
         };
+
         let bytes = file.original();
         let keep_original = !rng.permille(DROPPED_PERMILLE);
         let offered_sha256 = rng.permille(OFFERED_PERMILLE).then(|| Hash::of(&bytes));
@@ -257,6 +258,7 @@ impl Client {
         } else {
             None
         };
+
         let begin = UploadBegin {
             upload,
             video: VideoId::from_random(rng.bytes()),
@@ -274,6 +276,7 @@ impl Client {
             tus_metadata: String::new(),
             access: Default::default(),
         };
+
         let order = self.world.oracle.uploading(file);
         let mut sent = false;
         for _ in 0..ATTEMPTS_MAX {
@@ -288,6 +291,7 @@ impl Client {
             if given_up == Some(&Step::Begun) {
                 break;
             }
+
             if !sent {
                 // the daemon resumes by offset; here everything is sent at once
                 sent = self.send(machine, upload, &bytes).await;
@@ -295,6 +299,7 @@ impl Client {
             if sent && given_up == Some(&Step::Sent) {
                 break;
             }
+
             if sent
                 && let Some(Reply::Ordered(Ok(response))) =
                     self.ask(machine, Request::Finish { upload }).await
@@ -304,6 +309,7 @@ impl Client {
             }
             self.world.kernel.sleep(PAUSE).await;
         }
+
         if given_up.is_some() {
             self.order(Command::UploadAbort { upload }).await;
         }

@@ -51,8 +51,8 @@ impl Case {
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let mut shape = Shape::drawn(&mut Stream::of(seed, "shape"));
-        let (mut fault_rng, mut action_rng) =
-            (Stream::of(seed, "faults"), Stream::of(seed, "acts"));
+        let mut fault_rng = Stream::of(seed, "faults");
+        let mut action_rng = Stream::of(seed, "acts");
         let kind = CaseKind::drawn(&mut Stream::of(seed, "genre"));
         if kind != CaseKind::Usual {
             shape.net_conditions =
@@ -62,6 +62,7 @@ impl Case {
                 _ => shape.machines.max(3),
             };
         }
+
         let (faults, mut acts) = match kind {
             CaseKind::Usual => (faults(&mut fault_rng, &shape), acts(&mut action_rng, &shape)),
             CaseKind::Playback => {
@@ -82,6 +83,7 @@ impl Case {
                 )
             }
         };
+
         if kind == CaseKind::Usual {
             add_deriving(&mut Stream::of(seed, "deriving"), &mut shape, &mut acts);
         }
@@ -95,6 +97,7 @@ impl Shape {
         let machines = rng.between(1, if few { 6 } else { MACHINES_MAX as u64 });
         let small_disks = rng.permille(150);
         let length = rng.duration(Duration::from_secs(30), Duration::from_secs(180));
+
         let seconds = |rng: &mut Stream, min: u64, max: u64| rng.between(min, max) * 1_000;
         let settings = vec![
             (SettingName::RepairGrace, seconds(rng, 5, 60)),
@@ -113,6 +116,7 @@ impl Shape {
             (SettingName::RepairConcurrency, rng.between(1, 6)),
             (SettingName::RepairRate, if rng.permille(300) { 64 * KIB } else { 64 * MIB }),
         ];
+
         let is_lossy = rng.permille(400);
         let net_conditions = NetConditions {
             delay_min: Duration::from_micros(rng.between(100, 1_000)),
@@ -122,6 +126,7 @@ impl Shape {
             late_permille: if is_lossy { rng.between(0, 10) } else { 0 },
             late_max: Duration::from_secs(rng.between(1, 90)),
         };
+
         let is_lagging = rng.permille(200);
         Self {
             machines: usize::try_from(machines).unwrap_or(1),

@@ -82,6 +82,7 @@ impl World {
             self.oracle.record_fault(fault);
         }
         self.trace.say(|| format!("fault {fault:?}"));
+
         match fault {
             Fault::Crash { node, down } => self.crash_machine(node, down, false, rng),
             Fault::PowerCut { node, down } => self.crash_machine(node, down, true, rng),
@@ -99,7 +100,8 @@ impl World {
             }
             Fault::Deaf { from, to, lasts } => {
                 let (Some(from), Some(to)) = (self.victim(from), self.victim(to)) else { return };
-                let (from, to) = (Endpoint::Machine(from.at), Endpoint::Machine(to.at));
+                let from = Endpoint::Machine(from.at);
+                let to = Endpoint::Machine(to.at);
                 if from != to {
                     self.net.cut(from, to);
                     self.later(lasts, move |world| world.net.repair(from, to));
@@ -162,6 +164,7 @@ impl World {
             let at = rng.below(drives.len());
             (at, drives[at].disk.clone())
         };
+
         match fault {
             Fault::SyncFails { after, .. } => {
                 disk.with_faults(|faults| faults.sync_fails_after = u32::try_from(after).ok());
@@ -254,6 +257,7 @@ impl World {
             None => self.victim(node),
         };
         let Some(machine) = machine else { return };
+
         self.oracle.record_fault(if power {
             Fault::PowerCut { node, down }
         } else {
@@ -261,6 +265,7 @@ impl World {
         });
         self.trace
             .say(|| format!("m{} {}", machine.at, if power { "loses power" } else { "crashes" }));
+
         self.crash(&machine, power, &mut rng);
         self.later(down, move |world| world.start_node(machine.at));
     }
@@ -292,11 +297,13 @@ impl World {
                 }
             }
         }
+
         if let Some(process) = machine.set_process(None) {
             self.kernel.kill(process);
         }
         machine.set_node(None);
         drop(node);
+
         for drive in machine.drives().iter() {
             if power {
                 drive.disk.power_cycle(&mut vsd_core::testing::disk::SimRng::new(rng.roll()));
@@ -339,9 +346,11 @@ impl World {
         };
         let disk = drives[at].disk.clone();
         drop(drives);
+
         if !self.takes(&machine, &[key]) {
             return self.trace.say(|| "bit rot skipped: exceeds fault limits".to_owned());
         }
+
         let name = format!("{:08}.vsb", location.superblock);
         let payload = usize::try_from(location.offset).unwrap_or(0) + HEADER_BYTES;
         let byte = payload + rng.below(location.payload_bytes.max(1) as usize);
@@ -353,6 +362,7 @@ impl World {
             RotKind::FlippedBelowCache => disk.flip_on_platter(&name, byte, bit),
             RotKind::Unreadable => disk.set_unreadable(&name, byte..byte + 1),
         }
+
         self.trace.say(|| {
             format!("m{}/d{at} {kind:?}: {} of {}", machine.at, key.hash.short(), key.asset)
         });
@@ -382,6 +392,8 @@ impl World {
         let Some(machine) = self.victim(node) else { return };
         let keys = listed(&machine, None);
         let id = machine.id();
+
+        // A majority of the voters must survive the loss.
         let voters = self.log.voters();
         let is_voter = id.is_some_and(|id| voters.contains(&id));
         let left = voters
@@ -395,9 +407,12 @@ impl World {
         {
             return self.trace.say(|| "machine loss skipped: exceeds fault limits".to_owned());
         }
+
         self.trace.say(|| format!("m{} is lost with {} replicas", machine.at, keys.len()));
         self.crash(&machine, true, rng);
         self.took(&machine, &keys);
+
+        // The machine comes back as a new node with empty disks.
         let drives = machine.drives().len();
         *machine.drives() = (0..drives).map(|_| self.new_drive()).collect();
         let key = self.new_key();
@@ -406,6 +421,7 @@ impl World {
             (kept.key, kept.id) = (key, None);
             kept.spool.clear();
         }
+
         self.later(Duration::from_secs(rng.between(5, 60)), move |world| {
             world.start_node(machine.at)
         });
@@ -421,9 +437,11 @@ impl World {
         self.clear_waiting_faults();
         self.net.heal();
         self.log.stall_until(Duration::ZERO);
+
         for machine in self.active_machines() {
             self.stall_apply(machine.at, None);
             set_slow(&machine, Duration::ZERO);
+
             let mut is_faulty = false;
             for drive in machine.drives().iter_mut() {
                 drive.disk.clear_faults();
@@ -436,6 +454,7 @@ impl World {
                 self.kernel.thaw(node.process());
                 is_faulty |= node.store().is_some_and(|store| store.is_read_only());
             }
+
             if is_faulty {
                 self.repair(&machine);
             }

@@ -244,6 +244,7 @@ impl Kernel {
             if stop() {
                 return;
             }
+
             let mut state = self.state();
             let Some(Reverse(event)) = state.events.pop() else { return };
             state.now = event.at;
@@ -270,18 +271,21 @@ impl Kernel {
         let mut state = self.state();
         state.steps += 1;
         let Some(task) = state.tasks.get_mut(&id) else { return };
-        let (process, waker) = (task.process, Arc::clone(&task.waker));
+        let process = task.process;
+        let waker = Arc::clone(&task.waker);
         if let Some(process) = state.processes.get_mut(&process)
             && process.frozen
         {
             process.waiting.push(id);
             return;
         }
+
         let job = state.tasks.get_mut(&id).and_then(|task| task.job.take());
         drop(state);
         let Some(mut job) = job else { return };
         waker.queued.store(false, Relaxed);
         let polled = job.as_mut().poll(&mut Context::from_waker(&Waker::from(waker)));
+
         let mut state = self.state();
         let rest = match state.tasks.get_mut(&id) {
             Some(task) if polled.is_pending() => {

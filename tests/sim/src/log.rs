@@ -230,6 +230,7 @@ impl World {
             if !self.confirms(leader, term) {
                 return;
             }
+
             let mut state = self.log.state();
             if state.pending.front().is_none_or(|pending| pending.ready > self.kernel.now()) {
                 return;
@@ -237,12 +238,14 @@ impl World {
             let pending = state.pending.pop_front();
             drop(state);
             let Some(pending) = pending else { return };
+
             let response = self.commit(pending.entry);
             if let Some(node) =
                 self.machine_of(leader).and_then(|at| self.machine(at)).and_then(|at| at.node())
             {
                 node.catch_up(self.log.committed());
             }
+
             // the proposer may be gone
             let _ = pending.sender.send(Ok(response));
             self.announce_commit(leader);
@@ -314,18 +317,22 @@ impl World {
                 && self.is_as_elected(*leader)
                 && self.has_majority(leader.0, &voters)
         });
+
         let mut state = self.log.state();
         let is_forced = state.leaderless == Some((Duration::ZERO, Duration::ZERO));
         if known_leader.is_some() && !is_forced {
             state.leaderless = None;
             return;
         }
+
         let election_timeout = state.rng.duration(ELECTION_TIMEOUT_MIN, ELECTION_TIMEOUT_MAX);
         let (since, election_timeout) = *state.leaderless.get_or_insert((now, election_timeout));
         drop(state);
         if now.saturating_sub(since) < election_timeout {
             return;
         }
+
+        // Elect a voter that reaches a majority, and prefer one that did not lead before.
         let able: Vec<_> =
             voters.iter().copied().filter(|voter| self.has_majority(*voter, &voters)).collect();
         let mut state = self.log.state();
@@ -341,6 +348,7 @@ impl World {
         else {
             return;
         };
+
         let mut state = self.log.state();
         state.leaderless = None;
         state.term += 1;
@@ -350,12 +358,15 @@ impl World {
         let kept = if uncommitted.is_empty() { 0 } else { state.rng.below(uncommitted.len() + 1) };
         drop(state);
         self.trace.say(|| format!("log {elected} leads in term {term}"));
+
+        // A random prefix of the uncommitted entries survives. No proposer learns the outcome.
         for (at, Pending { entry, sender, .. }) in uncommitted.into_iter().enumerate() {
             if at < kept {
                 self.commit(entry);
             }
             let _ = sender.send(Err(NotProposed::Unknown));
         }
+
         if let Some(node) =
             self.machine_of(elected).and_then(|at| self.machine(at)).and_then(|at| at.node())
         {

@@ -58,7 +58,7 @@ enum Defect {
     StartsInside,
     /// There are no keyframes after some point.
     EndsInside,
-    /// An edit list hides the start of its sound.
+    /// An edit list hides the start of its audio.
     HidesStart,
     /// Nothing in the file is playable.
     Unplayable,
@@ -174,11 +174,11 @@ impl MediaFile {
         let mut streams =
             vec![r#"{"index":0,"codec_type":"data","codec_name":"bin_data"}"#.to_owned()];
         let cluster = r#""codec_type":"video","codec_name":"h264","width":64,"height":36,"pix_fmt":"yuv420p""#;
-        let sound = r#""codec_type":"audio","codec_name":"aac","sample_rate":"48000","channels":2"#;
+        let audio = r#""codec_type":"audio","codec_name":"aac","sample_rate":"48000","channels":2"#;
         for track in self.tracks() {
             let of = match track {
                 VIDEO => cluster,
-                SOUND => sound,
+                SOUND => audio,
                 _ => r#""codec_type":"subtitle","codec_name":"subrip""#,
             };
             streams.push(format!(r#"{{"index":{},{of}}}"#, streams.len()));
@@ -225,11 +225,11 @@ impl MediaFile {
         if track == TEXT {
             return filled(&mut self.stream(track), MEDIA_BYTES_MAX);
         }
-        let is_sound = track == SOUND;
-        let mut bytes = sample_mp4::init(0, if is_odd && is_sound { HIDDEN_MS } else { 0 });
+        let is_audio = track == SOUND;
+        let mut bytes = sample_mp4::init(0, if is_odd && is_audio { HIDDEN_MS } else { 0 });
         for (half, media) in (0_u32..).zip(self.samples(track)) {
             let has_keyframes = !is_odd || (self.is_long() && half < LAST_KEYFRAME);
-            let is_keyframe = is_sound || (half.is_multiple_of(2) && has_keyframes);
+            let is_keyframe = is_audio || (half.is_multiple_of(2) && has_keyframes);
             bytes.extend(sample_mp4::fragment(half * 2 * FRAME_MS, FRAME_MS, is_keyframe, &media));
         }
         bytes

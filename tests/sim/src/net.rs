@@ -179,7 +179,8 @@ impl Net {
 
     /// Whether there are no faults but partitions for this machine and its group.
     pub(crate) fn is_parted_only(&self, machine: usize) -> bool {
-        let (state, machine) = (lock(&self.0), Endpoint::Machine(machine));
+        let state = lock(&self.0);
+        let machine = Endpoint::Machine(machine);
         let is_slow = state.slow.iter().any(|(slow, _)| Endpoint::Machine(*slow) == machine);
         state.is_fair() && !is_slow && state.parted.len() == 1
     }
@@ -192,6 +193,7 @@ impl Net {
         if is_cut || rng.permille(net_conditions.lost_permille) {
             return Vec::new();
         }
+
         let ends = [from, to];
         let more_ms: u64 = slow
             .iter()
@@ -213,6 +215,7 @@ impl Net {
             });
             rng.duration(net_conditions.delay_min, net_conditions.delay_max) + late + own
         };
+
         let first = delay(rng);
         match is_doubled {
             false => vec![first],
@@ -237,10 +240,13 @@ impl World {
         let (sender, receiver) = oneshot::channel();
         let sender = Arc::new(Mutex::new(Some(sender)));
         for delay in self.net.copies(from, Endpoint::Machine(to)) {
-            let (world, request, sender) = (Arc::clone(self), request.clone(), Arc::clone(&sender));
+            let world = Arc::clone(self);
+            let request = request.clone();
+            let sender = Arc::clone(&sender);
             self.kernel.after(delay, move || world.arrive(from, to, request, sender));
         }
         drop(sender);
+
         let lost = async {
             match receiver.await {
                 Ok(answer) => answer,
@@ -291,7 +297,8 @@ impl World {
 
     /// Whether machines can exchange messages now.
     pub(crate) fn are_connected(&self, a: usize, b: usize) -> bool {
-        let (a, b) = (Endpoint::Machine(a), Endpoint::Machine(b));
+        let a = Endpoint::Machine(a);
+        let b = Endpoint::Machine(b);
         a == b || !(self.net.is_cut(a, b) || self.net.is_cut(b, a))
     }
 

@@ -88,6 +88,7 @@ impl Client {
             return true;
         }
         self.world.oracle.count(|counts| counts.plays += 1);
+
         let placement = placement(&info);
         let playing = Playing {
             asset: info.head.asset,
@@ -111,6 +112,7 @@ impl Client {
             outputs: Vec::new(),
             start_state,
         };
+
         let began = self.world.kernel.now();
         let mut refreshed = began;
         let mut ending = playback.step(began, (Event::Tick, None));
@@ -126,6 +128,7 @@ impl Client {
                 playback.refresh();
             }
         }
+
         let ending = ending.unwrap_or(EndReason::Quit);
         self.world.trace.say(|| format!("{} played {}: {ending:?}", self.end, video.short()));
         if ending == EndReason::Completed {
@@ -312,8 +315,10 @@ impl Playback {
 
     fn fetch_part(&self, track: usize, no: u32) {
         let Some(name) = self.tracks.get(track).map(|track| track.name.clone()) else { return };
-        let (client, known, video, machine) =
-            (self.client.clone(), self.known.clone(), self.video, self.machine);
+        let client = self.client.clone();
+        let known = self.known.clone();
+        let video = self.video;
+        let machine = self.machine;
         let events = self.events.clone();
         self.client.world.kernel.spawn(WORLD, async move {
             let mut part = client.known_part(&known, &name, no, machine).await;
@@ -335,8 +340,10 @@ impl Playback {
 
     /// Refreshes the metadata in the background.
     fn refresh(&self) {
-        let (client, known, video, machine) =
-            (self.client.clone(), self.known.clone(), self.video, self.machine);
+        let client = self.client.clone();
+        let known = self.known.clone();
+        let video = self.video;
+        let machine = self.machine;
         let events = self.events.clone();
         self.client.world.kernel.spawn(WORLD, async move {
             if let Some(placement) = client.learn(video, machine, &known, Consistency::Stale).await
@@ -348,8 +355,9 @@ impl Playback {
     }
 
     fn fetch_chunk(&self, fetch: FetchId, hash: ChunkHash, node: NodeId) {
-        let (client, asset, events) =
-            (self.client.clone(), self.player.asset(), self.events.clone());
+        let client = self.client.clone();
+        let asset = self.player.asset();
+        let events = self.events.clone();
         self.client.world.kernel.spawn(WORLD, async move {
             let received = match client.get(node, asset, hash).await {
                 Ok(bytes) => (Event::ChunkDone { fetch }, Some(bytes)),
@@ -383,8 +391,10 @@ impl Playback {
     }
 
     fn renew(&self) {
-        let (client, known, video, machine) =
-            (self.client.clone(), self.known.clone(), self.video, self.machine);
+        let client = self.client.clone();
+        let known = self.known.clone();
+        let video = self.video;
+        let machine = self.machine;
         self.spawn(async move {
             let newer = client.newer(video, machine, &known).await;
             Event::PlacementReloaded(newer.map(Box::new))

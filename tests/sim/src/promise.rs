@@ -109,6 +109,7 @@ impl Promises {
         else {
             return false;
         };
+
         let is_new = !self.videos.contains_key(&video);
         let history = self.videos.entry(video).or_insert(VideoHistory {
             file,
@@ -201,8 +202,9 @@ mod tests {
 
     /// A video that was promised after 2 s. Its upload started after 1 s.
     fn promised() -> (Promises, VideoId, MediaFile) {
-        let (mut promises, video, file) =
-            (Promises::default(), VideoId::from_random([1; 16]), MediaFile::new(1, 1));
+        let mut promises = Promises::default();
+        let video = VideoId::from_random([1; 16]);
+        let file = MediaFile::new(1, 1);
         let upload = promises.upload(file, SECOND);
         assert!(promises.promise(video, (file, upload), true, Level::Ready, SECOND * 2));
         promises.upload_ended(file, upload, SECOND * 2);

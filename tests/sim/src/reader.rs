@@ -90,7 +90,8 @@ impl Client {
         machine: usize,
     ) -> Option<Part> {
         let named = track.parts.get(usize::try_from(no).ok()?)?.hash;
-        let (asset, version) = (info.head.asset, info.head.version);
+        let asset = info.head.asset;
+        let version = info.head.version;
         let request =
             Request::Part { asset, version, ballot: track.ballot, track: track.name.clone(), no };
         let info_of = |reply| match reply {
@@ -204,7 +205,8 @@ impl ChunkSource for Client {
 
     fn report_corrupt(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) {
         let Some(machine) = self.machine_of(node) else { return };
-        let (world, end) = (std::sync::Arc::clone(&self.world), self.end);
+        let world = std::sync::Arc::clone(&self.world);
+        let end = self.end;
         self.world.kernel.spawn(WORLD, async move {
             let check =
                 Request::Check { to: node, asset, chunks: vec![chunk], index: 0, deep: true };

@@ -142,7 +142,8 @@ pub fn each(seeds: Range<u64>, jobs: usize, should_continue: impl Fn(u64) -> boo
 /// How many of these seeds it takes to catch a mutant, and what catches it.
 #[must_use]
 pub fn caught_by(mutant: Mutant, seeds: Range<u64>, jobs: usize) -> Option<(u64, &'static str)> {
-    let (from, caught) = (seeds.start, Mutex::new(None::<(u64, &'static str)>));
+    let from = seeds.start;
+    let caught = Mutex::new(None::<(u64, &'static str)>);
     each(seeds, jobs, |seed| {
         // lower seeds run to their end, so the first one is the same with any number of threads
         if lock(&caught).is_some_and(|(first, _)| first < seed) {
@@ -178,9 +179,11 @@ fn recover(world: &Arc<World>) {
         if !world.violations().is_empty() {
             return;
         }
+
         read1::look(world, look);
         // hardware damaged it before the end of the faults, and it is found only now
         world.repair_late();
+
         let left = end::unfinished(world, &world.log.truth());
         if left.is_empty() {
             return world.trace.say(|| "the cluster has recovered".to_owned());
@@ -223,6 +226,8 @@ fn make_room(world: &Arc<World>) {
                 nodes.iter().filter(|node| !node.removed && node.desired_state != DesiredState::In);
             leaving.map(|node| node.id).filter(|node| world.machine_of(*node).is_some()).collect()
         };
+
+        // Even seeds take the leaving nodes back. Odd seeds do without them.
         let mut active_machines = world.active_machines().len();
         if world.seed().is_multiple_of(2) {
             for node in leaving {
@@ -233,6 +238,7 @@ fn make_room(world: &Arc<World>) {
         } else {
             active_machines = active_machines.saturating_sub(leaving.len());
         }
+
         for zone in active_machines..SLOT_NODES_MAX {
             let machine = world.add_machine(zone as u64);
             world.start_node(machine.at);
@@ -245,9 +251,11 @@ fn check_promises(world: &Arc<World>) {
     let promises =
         world.oracle.promises().into_iter().filter(|(_, promise)| !promise.may_be_hidden);
     let promises: Vec<_> = promises.collect();
+
     let left = Arc::new(AtomicUsize::new(promises.len()));
     for (at, (video, promise)) in promises.into_iter().enumerate() {
-        let (of, left) = (Arc::clone(world), Arc::clone(&left));
+        let of = Arc::clone(world);
+        let left = Arc::clone(&left);
         world.kernel.spawn(WORLD, async move {
             if !of.reads(video, at).await {
                 of.violated(
@@ -264,6 +272,7 @@ fn check_promises(world: &Arc<World>) {
             left.fetch_sub(1, Relaxed);
         });
     }
+
     let until = world.kernel.now() + CHECK_MAX;
     let of = Arc::clone(world);
     let is_over = || left.load(Relaxed) == 0;

@@ -45,6 +45,7 @@ impl Keep {
 pub fn shrink(case: &Case, keep: Keep, outcome: Outcome) -> (Keep, Outcome) {
     let id = outcome.violations.first().map(|violation| violation.id);
     let mut best = (keep, outcome);
+
     loop {
         let before = best.0.clone();
         for of_acts in [false, true] {
@@ -68,6 +69,7 @@ pub fn shrink(case: &Case, keep: Keep, outcome: Outcome) -> (Keep, Outcome) {
                 size /= 2;
             }
         }
+
         if best.0 == before {
             return best;
         }

@@ -27,7 +27,8 @@ const GATE: u64 = 10;
 fn the_same_seed_gives_the_same_trace() {
     for seed in 0..GATE {
         let trace = || run(Case::new(seed), Tracing::Kept).trace;
-        let (first, again) = (trace(), trace());
+        let first = trace();
+        let again = trace();
         let differs = first.iter().zip(&again).position(|(a, b)| a != b);
         if let Some(at) = differs {
             panic!("seed {seed} differs in line {at}:\n{}\n{}", first[at], again[at]);

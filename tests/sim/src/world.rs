@@ -79,9 +79,11 @@ impl World {
         let machines: Vec<_> = (0..case.shape.machines)
             .map(|at| new_machine(&case.shape, &mut rng, at, at % case.shape.zones))
             .collect();
+
         let base = bootstrapped(&machines[0], &mut rng);
         let mut truth = Replica::new(base);
-        let (mut entries, mut changes) = (Vec::new(), Vec::new());
+        let mut entries = Vec::new();
+        let mut changes = Vec::new();
         for command in founding(&case.shape, &machines) {
             let entry = CommandEntry { wall_ms: WALL_BEGAN_MS, client: None, command };
             let (response, change) = truth.apply(&entry);
@@ -89,6 +91,7 @@ impl World {
             entries.push(Arc::new(entry));
             changes.push(Arc::new(change));
         }
+
         let layout = first_layout(&truth, &machines);
         let entry = CommandEntry {
             wall_ms: WALL_BEGAN_MS,
@@ -99,11 +102,14 @@ impl World {
         assert!(response.into_result().is_ok(), "the first layout of all nodes");
         entries.push(Arc::new(entry));
         changes.push(Arc::new(change));
+
+        // Every machine starts with the founding entries applied.
         for (id, machine) in (1..).zip(&machines) {
             let mut kept = machine.kept();
             kept.id = Some(NodeId(id));
             (kept.replica, kept.flushed) = (truth.clone(), truth.clone());
         }
+
         let log = Log::new(truth, entries, changes, Stream::of(seed, "log"));
         log.set_voters(first_voters(machines.len()));
         let oracle = Oracle::new(kernel.clone());
@@ -113,6 +119,7 @@ impl World {
                 oracle.named(id, kept.key);
             });
         }
+
         let hardware = Hardware { rng, clocks_ms: Vec::new(), apply_stalls: Vec::new() };
         Arc::new(Self {
             trace: Trace::new(kernel.clone(), tracing),

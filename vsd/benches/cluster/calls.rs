@@ -36,14 +36,18 @@ fn commits(
     etcd: Option<&Etcd>,
     clients: usize,
 ) -> BenchResult<()> {
-    let (runtime, seconds) = (lab.runtime, lab.effort.seconds);
+    let runtime = lab.runtime;
+    let seconds = lab.effort.seconds;
     let leader = vsd.leader(lab)?;
     let mut editors = runtime.block_on(vsd.editors(leader, clients))?;
     let mut committers = runtime.block_on(vsd.committers(leader, clients))?;
-    let (own, others) = (vsd.pids(), etcd.map(Etcd::pids).unwrap_or_default());
+    let own = vsd.pids();
+    let others = etcd.map(Etcd::pids).unwrap_or_default();
+
     let mut edit = |_| load::run(runtime, &mut editors, seconds, &own);
     let mut commit = |_| load::run(runtime, &mut committers, seconds, &own);
     let mut runs: Vec<&mut dyn FnMut(usize) -> BenchResult<Load>> = vec![&mut edit, &mut commit];
+
     let mut putters = Vec::new();
     if let Some(etcd) = etcd {
         let leader = etcd.leader(lab)?;
@@ -53,6 +57,7 @@ fn commits(
     if etcd.is_some() {
         runs.push(&mut put);
     }
+
     let figures = run_round_robin(lab.effort.rounds, &mut runs)?;
     let peer = figures.get(2).map(|figures| ("etcd put", &figures[..]));
     let target = |times| (clients == READERS).then_some(Target::AtLeast(times));
@@ -74,13 +79,17 @@ fn commits(
 }
 
 fn reads(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>) -> BenchResult<()> {
-    let (runtime, seconds) = (lab.runtime, lab.effort.seconds);
-    let (own, others) = (vsd.pids(), etcd.map(Etcd::pids).unwrap_or_default());
+    let runtime = lab.runtime;
+    let seconds = lab.effort.seconds;
+    let own = vsd.pids();
+    let others = etcd.map(Etcd::pids).unwrap_or_default();
+
     for (whom, steps) in [("leader", 0), ("follower", 1)] {
         let asked = |leader: usize| (leader + steps) % own.len();
         let mut readers = runtime.block_on(vsd.readers(asked(vsd.leader(lab)?), READERS))?;
         let mut read = |_| load::run(runtime, &mut readers, seconds, &own);
         let mut runs: Vec<&mut dyn FnMut(usize) -> BenchResult<Load>> = vec![&mut read];
+
         let mut rangers = Vec::new();
         if let Some(etcd) = etcd {
             rangers = runtime.block_on(etcd.rangers(asked(etcd.leader(lab)?), READERS))?;
@@ -89,6 +98,7 @@ fn reads(lab: &mut BenchContext<'_>, vsd: &Vsd, etcd: Option<&Etcd>) -> BenchRes
         if etcd.is_some() {
             runs.push(&mut range);
         }
+
         let figures = run_round_robin(lab.effort.rounds, &mut runs)?;
         let peer = figures.get(1).map(|figures| ("etcd range", &figures[..]));
         let what = format!("linearizable reads of a {whom}, {READERS} clients");
@@ -111,6 +121,7 @@ fn show(
         ("  … p99", "ms", |load| load.p99_ms),
         ("  … processor time of all servers", "core-µs a call", |load| load.core_us),
     ];
+
     for (nth, (what, unit, of)) in figures.into_iter().enumerate() {
         let ours: Samples = ours.iter().map(of).collect();
         let theirs: Option<(&str, Samples)> =

@@ -196,7 +196,8 @@ fn command(
     (addr, peer): (&SocketAddr, &SocketAddr),
     all: &str,
 ) -> Command {
-    let (addr, peer) = (format!("http://{addr}"), format!("http://{peer}"));
+    let addr = format!("http://{addr}");
+    let peer = format!("http://{peer}");
     let mut command = Command::new(program);
     command.arg("--name").arg(format!("n{nth}")).arg("--data-dir").arg(dir);
     command.args(["--listen-client-urls", &addr, "--advertise-client-urls", &addr]);

@@ -26,7 +26,8 @@ pub(crate) fn measure(
     vsd: &mut Vsd,
     mut etcd: Option<&mut Etcd>,
 ) -> BenchResult<()> {
-    let (kills, stops) = (lab.effort.kills, (lab.effort.stops, lab.effort.stops));
+    let kills = lab.effort.kills;
+    let stops = (lab.effort.stops, lab.effort.stops);
     let (ours, peer) = measure_failovers(lab, vsd, etcd.as_deref_mut(), kills, Signal::SIGKILL)?;
     let what = format!("no write after kill -9, {} times", kills.0);
     let targets = [Some(MEDIAN_MS_MAX), None, Some(P99_MS_MAX)];
@@ -45,7 +46,8 @@ fn measure_failovers(
     (own_times, peer_times): (usize, usize),
     signal: Signal,
 ) -> BenchResult<(Samples, Option<Samples>)> {
-    let (mut ours, mut peer) = (Samples::default(), Samples::default());
+    let mut ours = Samples::default();
+    let mut peer = Samples::default();
     for nth in 0..own_times {
         ours.push(lab.runtime.block_on(write_outage_ms(vsd, signal))?);
         let is_due = (nth + 1) * peer_times / own_times > nth * peer_times / own_times;
@@ -67,7 +69,8 @@ async fn write_outage_ms(cluster: &mut impl FailoverTarget, signal: Signal) -> B
         writer.write().await?;
     }
     let server = cluster.server(leader);
-    let (mut last, mut longest) = (Instant::now(), Duration::ZERO);
+    let mut last = Instant::now();
+    let mut longest = Duration::ZERO;
     server.signal(signal)?;
     loop {
         let is_gone = signal == Signal::SIGKILL || server.has_ended()?;
@@ -94,13 +97,15 @@ fn show(
             print_line(&format!("{what}, {whose} in ms: {}", all.list()));
         }
     }
+
     for ((percent, name), target) in
         [(50, "median"), (90, "p90"), (99, "p99")].into_iter().zip(targets)
     {
         let figure =
             |all: &Samples| if percent == 50 { all.median() } else { all.percentile(percent) };
         let of = |all: &Samples| Samples::from_iter([figure(all)]);
-        let (own, theirs) = (of(ours), peer.map(of));
+        let own = of(ours);
+        let theirs = peer.map(of);
         let what = if percent == 50 { format!("{what}: {name}") } else { format!("  … {name}") };
         lab.table.row(&Row {
             what: &what,

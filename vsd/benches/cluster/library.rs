@@ -100,7 +100,9 @@ fn snapshots(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>, dir: &Path) -
     // an automatic snapshot may be running
     let idle = (0..SNAPSHOT_TRIES).map(|_| large.snapshot_bytes()).find(Result::is_ok);
     idle.ok_or("no snapshot was made")??;
-    let (mut took_s, mut size_mb) = (Samples::default(), Samples::default());
+
+    let mut took_s = Samples::default();
+    let mut size_mb = Samples::default();
     for _ in 0..lab.effort.rounds {
         large.edit()?;
         let began = Instant::now();
@@ -110,6 +112,7 @@ fn snapshots(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>, dir: &Path) -
     }
     report_own(lab, "snapshot", "s", &took_s);
     report_own(lab, "  … its size", "MB", &size_mb);
+
     let meta = dir.join("data").join("meta");
     for (what, part) in
         [("state with its snapshot, on the disk", "state"), ("log, on the disk", "raft")]
@@ -126,7 +129,8 @@ fn snapshots(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>, dir: &Path) -
 
 fn restarts(lab: &mut BenchContext<'_>, large: &mut LargeLibrary<'_>) -> BenchResult<()> {
     for (signal, how) in [(Signal::SIGTERM, "SIGTERM"), (Signal::SIGKILL, "kill -9")] {
-        let (mut stopping, mut starting) = (Samples::default(), Samples::default());
+        let mut stopping = Samples::default();
+        let mut starting = Samples::default();
         for _ in 0..lab.effort.rounds {
             large.edit()?;
             let began = Instant::now();
@@ -146,7 +150,9 @@ fn restarts(lab: &mut BenchContext<'_>, large: &mut LargeLibrary<'_>) -> BenchRe
 fn pages(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<()> {
     let all = large.runtime.block_on(async {
         let mut meta = MetaClient::new(connect(large.server.addr).await?);
-        let (mut tokens, mut all_ms, mut token) = (Vec::new(), 0.0, String::new());
+        let mut tokens = Vec::new();
+        let mut all_ms = 0.0;
+        let mut token = String::new();
         loop {
             let (next, took_ms) = page(&mut meta, token).await?;
             all_ms += took_ms;
@@ -158,8 +164,10 @@ fn pages(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<()
         }
     });
     let (tokens, all_ms) = all?;
+
     let middle = tokens.get(tokens.len() / 2).cloned().unwrap_or_default();
-    let (mut first_ms, mut middle_ms) = (Samples::default(), Samples::default());
+    let mut first_ms = Samples::default();
+    let mut middle_ms = Samples::default();
     large.runtime.block_on(async {
         let mut meta = MetaClient::new(connect(large.server.addr).await?);
         for _ in 0..lab.effort.rounds * PAGES {
@@ -168,10 +176,12 @@ fn pages(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<()
         }
         BenchResult::Ok(())
     })?;
+
     let items = format!("{PAGE_ITEMS_MAX} videos");
     report_own(lab, &format!("the first page, {items}"), "ms", &first_ms);
     report_own(lab, &format!("a page in the middle, {items}"), "ms", &middle_ms);
     report_own(lab, "all pages", "ms", &Samples::from_iter([all_ms]));
+
     let status_ms = large.runtime.block_on(async {
         let mut admin = AdminClient::new(connect(large.server.addr).await?);
         let began = Instant::now();
@@ -193,6 +203,7 @@ fn answers(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<
             ..Default::default()
         })
     };
+
     for (what, request) in [
         ("the newest 100 videos", list("", vec![])),
         ("a search that finds many", list("video 7", vec![])),
@@ -216,6 +227,7 @@ fn answers(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>) -> BenchResult<
             }
             ours.push(began.elapsed().as_secs_f64() * 1e3);
         }
+
         lab.table.row(&Row {
             what,
             unit: "ms",
@@ -280,7 +292,8 @@ impl LargeLibrary<'_> {
         self.runtime.block_on(async {
             let mut meta = MetaClient::new(connect(self.server.addr).await?);
             for _ in 0..EDITS {
-                let (video, description) = (self.video.to_string(), Some(value()));
+                let video = self.video.to_string();
+                let description = Some(value());
                 let edit =
                     v1::EditVideoRequest { video, description, ..v1::EditVideoRequest::default() };
                 meta.edit_video(edit).await?;

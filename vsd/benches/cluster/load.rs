@@ -39,6 +39,7 @@ pub(crate) fn run<C: Caller>(
     let spent_before = cpu_time_ms(servers)?;
     let began = Instant::now();
     let end = began + Duration::from_secs_f64(seconds);
+
     let all_took_ms: Samples = runtime.block_on(async {
         let mut calling: JoinSet<_> =
             clients.drain(..).map(|client| call_until(client, end)).collect();
@@ -50,6 +51,7 @@ pub(crate) fn run<C: Caller>(
         }
         BenchResult::Ok(all.into_iter().collect())
     })?;
+
     let calls = all_took_ms.count() as f64;
     Ok(Load {
         per_s: calls / began.elapsed().as_secs_f64(),

@@ -32,13 +32,16 @@ pub(crate) fn measure(
     vsd: &Vsd,
     etcd: Option<&Etcd>,
 ) -> BenchResult<()> {
-    let (mut ours, mut peer) = (Figures::default(), Figures::default());
+    let mut ours = Figures::default();
+    let mut peer = Figures::default();
     let leaders = (vsd.leader(lab)?, etcd.map(|etcd| etcd.leader(lab)).transpose()?);
+
     for round in 0..lab.effort.rounds {
         let parts = lab.runtime.block_on(upload(vsd, leaders.0, &mut ours))?;
         if round == 0 {
             let bytes: usize = parts.iter().map(Vec::len).sum();
-            let (count, each) = (parts.len(), bytes as f64 / CHUNKS as f64);
+            let count = parts.len();
+            let each = bytes as f64 / CHUNKS as f64;
             print_line(&format!(
                 "{CHUNKS} chunks: {count} commits of {bytes} bytes in all, {each:.1} a chunk"
             ));
@@ -47,6 +50,7 @@ pub(crate) fn measure(
             lab.runtime.block_on(puts(etcd, leader, parts, &mut peer))?;
         }
     }
+
     let row = |what, unit, ours, peer| Row { what, unit, ours, peer, target: None };
     let with_peer = |figures| etcd.map(|_| ("etcd put", figures));
     let what = "parts of an upload of 10,000 chunks";
@@ -62,7 +66,8 @@ async fn upload(vsd: &Vsd, leader: usize, figures: &mut Figures) -> BenchResult<
     let upload = Upload::begin(&library, 0).await?;
     let (original, parts) = upload.gather(original(), CHUNKS, 1, chunk_bytes_max());
     let bytes = parts.iter().map(|part| part.bytes.clone()).collect();
-    let (before, began) = (all_written_mb(&vsd.pids())?, Instant::now());
+    let before = all_written_mb(&vsd.pids())?;
+    let began = Instant::now();
     for part in parts {
         upload.put(part).await?;
     }
@@ -79,7 +84,8 @@ async fn puts(
     figures: &mut Figures,
 ) -> BenchResult<()> {
     let mut putter = etcd.putters(leader, 1).await?.pop().ok_or("no client")?;
-    let (before, began) = (all_written_mb(&etcd.pids())?, Instant::now());
+    let before = all_written_mb(&etcd.pids())?;
+    let began = Instant::now();
     for (no, part) in parts.into_iter().enumerate() {
         etcd::put(&mut putter.to, format!("part-{no}").into_bytes(), part).await?;
     }

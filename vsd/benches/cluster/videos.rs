@@ -36,7 +36,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 const ORIGINAL_CHUNKS: u64 = 20;
 const SEGMENTS: u64 = 12;
 const PICTURE_CHUNKS: usize = 2;
-const SOUND_CHUNK_BYTES: u32 = 160_000;
+const AUDIO_CHUNK_BYTES: u32 = 160_000;
 
 /// Proposes commands to a cluster.
 #[derive(Debug)]
@@ -140,6 +140,7 @@ impl<'a> Upload<'a> {
             tus_metadata: String::new(),
             access: Default::default(),
         };
+
         match library.propose_with_retry(Command::UploadBegin(Box::new(begin))).await? {
             Response::Opened { asset, version, ballot, .. } => {
                 Ok(Self { library, id, asset, version, ballot })
@@ -161,6 +162,7 @@ impl<'a> Upload<'a> {
         // unique for each video
         let name = format!("{} {}", self.id, track.name);
         let mut builder = TrackBuilder::new(track, self.ballot, Scheme::REPLICATED);
+
         let mut parts = Vec::new();
         for segment in 0..segments {
             let chunks = (0..chunks).map(|nth| format!("{name} {segment} {nth}").into()).collect();
@@ -175,6 +177,7 @@ impl<'a> Upload<'a> {
                 );
             }
         }
+
         let (track, last) = builder.finish();
         parts.extend(last);
         (track, parts)
@@ -190,11 +193,14 @@ impl<'a> Upload<'a> {
 
     /// Lists the video and creates its tracks. The original's parts must be committed.
     pub(crate) async fn finish(&self, original: Track) -> BenchResult<VideoId> {
-        let (upload, ballot) = (self.id, self.ballot);
-        let (sha256, bytes) = (original.sha256, original.bytes);
+        let upload = self.id;
+        let ballot = self.ballot;
+        let sha256 = original.sha256;
+        let bytes = original.bytes;
         self.library
             .propose_with_retry(Command::UploadReceived { upload, ballot, sha256, bytes })
             .await?;
+
         let source = SourceInfo { container: "mp4".to_owned(), ..SourceInfo::default() };
         let stored = Command::OriginalStored {
             upload,
@@ -204,18 +210,20 @@ impl<'a> Upload<'a> {
             sidecars: Vec::new(),
         };
         self.library.propose_with_retry(stored).await?;
+
         let picture = Track {
             width: 1280,
             height: 720,
             fps_milli: 25_000,
             ..Track::new("v0", TrackKind::Video, "h264")
         };
-        let sound =
+        let audio =
             Track { sample_rate: 48_000, channels: 2, ..Track::new("a0", TrackKind::Audio, "aac") };
         let made = [
             self.gather(picture, SEGMENTS, PICTURE_CHUNKS, chunk_bytes_max()),
-            self.gather(sound, SEGMENTS, 1, SOUND_CHUNK_BYTES),
+            self.gather(audio, SEGMENTS, 1, AUDIO_CHUNK_BYTES),
         ];
+
         let mut tracks = Vec::new();
         for (track, parts) in made {
             for part in parts {
@@ -223,6 +231,7 @@ impl<'a> Upload<'a> {
             }
             tracks.push(track);
         }
+
         let commit = Command::Commit { upload, ballot, tracks, source: None, failure: None };
         match self.library.propose_with_retry(commit).await? {
             Response::Listed { video, .. } => Ok(video),

@@ -18,7 +18,8 @@ pub(crate) fn write_baseline<P: AsRef<[u8]>>(
 ) -> BenchResult<f64> {
     let file = File::create(path)?;
     let (written, took) = timed(|| -> std::io::Result<usize> {
-        let (mut end, mut unsynced) = (0, 0);
+        let mut end = 0;
+        let mut unsynced = 0;
         for piece in pieces.iter().map(AsRef::as_ref) {
             file.write_all_at(piece, end as u64)?;
             end += piece.len();

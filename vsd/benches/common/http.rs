@@ -30,6 +30,7 @@ pub(crate) fn load(
     let spent_before = cpu_time_ms(&[server])?;
     let began = Instant::now();
     let end = began + Duration::from_secs_f64(seconds);
+
     let client = |nth: usize| {
         move || -> BenchResult<Vec<usize>> {
             let mut connection = Connection::open(addr)?;
@@ -44,6 +45,7 @@ pub(crate) fn load(
             Ok(got)
         }
     };
+
     let got = thread::scope(|scope| {
         let clients: Vec<_> = (0..in_flight).map(|nth| scope.spawn(client(nth))).collect();
         let join = |client: thread::ScopedJoinHandle<'_, BenchResult<Vec<usize>>>| {
@@ -52,6 +54,7 @@ pub(crate) fn load(
         clients.into_iter().map(join).collect::<BenchResult<Vec<_>>>()
     })?
     .concat();
+
     let took = began.elapsed();
     cores.push((cpu_time_ms(&[server])? - spent_before) / got.len().max(1) as f64);
     Ok(mb_per_s(got.iter().sum(), took))
@@ -73,7 +76,8 @@ impl Connection {
     pub(crate) fn get(&mut self, path: &str) -> BenchResult<&[u8]> {
         self.stream
             .write_all(format!("GET {path} HTTP/1.1\r\nhost: localhost\r\n\r\n").as_bytes())?;
-        let (mut filled, mut wanted) = (0, None);
+        let mut filled = 0;
+        let mut wanted = None;
         while wanted.as_ref().is_none_or(|body: &Range<usize>| filled < body.end) {
             match self.stream.read(&mut self.buffer[filled..])? {
                 0 => return Err(format!("{path}: the server closed the connection").into()),

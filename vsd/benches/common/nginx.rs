@@ -13,7 +13,9 @@ pub(crate) fn start(root: &Path, files: &Path) -> BenchResult<Server> {
     let addr = free_addr()?;
     let own = root.join("nginx");
     fs::create_dir(&own)?;
-    let (own, files) = (own.display(), files.display());
+
+    let own = own.display();
+    let files = files.display();
     // workers that gave up root could not read temporary files
     let user = if nix::unistd::geteuid().is_root() { "user root;" } else { "" };
     let config = format!(
@@ -32,6 +34,7 @@ pub(crate) fn start(root: &Path, files: &Path) -> BenchResult<Server> {
     );
     let path = root.join("nginx.conf");
     fs::write(&path, config)?;
+
     let mut command = Command::new(program);
     command.arg("-c").arg(&path).arg("-p").arg(root.join("nginx"));
     let mut nginx = Server::new(addr, command, &root.join("nginx.log"))?;

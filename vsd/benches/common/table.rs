@@ -132,6 +132,7 @@ impl Table {
         let (least, most) = ratio.range();
         let is_met = row.target.map(|target| target.is_met(row.ours.median(), ratio.median()));
         self.missed += usize::from(is_met == Some(false));
+
         let peer = row.peer.map_or_else(String::new, |(_, peer)| shown(peer.median()));
         let verdict = match is_met {
             Some(true) => "met",
@@ -144,10 +145,14 @@ impl Table {
             Some(_) => format!("{:.2} ({least:.2}, {most:.2})", ratio.median()),
             None => format!("({}, {})", shown(least), shown(most)),
         };
-        let (what, ours, unit) = (row.what, shown(row.ours.median()), row.unit);
+
+        let what = row.what;
+        let ours = shown(row.ours.median());
+        let unit = row.unit;
         print_line(&format!(
             "{what:<44} {ours:>12} {peer:>12}  {spread:<22} {target:<8} {verdict:<6} {unit}{name}"
         ));
+
         self.rows.push(json!({
             "what": what, "unit": unit, "ours": row.ours.0,
             "peer": row.peer.map(|(name, _)| name), "peer_figures": row.peer.map(|(_, peer)| &peer.0),

@@ -14,7 +14,7 @@ use crate::common::{BenchResult, package};
 /// Frame rate and keyframe interval.
 const FRAME_RATE: u32 = 25;
 const KEYFRAME_FRAMES: &str = "50";
-const SOUND_KBIT_S: u32 = 128;
+const AUDIO_KBIT_S: u32 = 128;
 
 const MP4_FREE_BOX: &[u8] = b"\0\0\0\x08free";
 const MATROSKA_VOID: &[u8] = b"\xec\x80";
@@ -147,7 +147,8 @@ pub(crate) fn make_video(folder: &Path, mbit_s: u32, seconds: u32) -> BenchResul
     if path.exists() {
         return Ok(path);
     }
-    let rate = format!("{}k", mbit_s * 1_000 - SOUND_KBIT_S);
+
+    let rate = format!("{}k", mbit_s * 1_000 - AUDIO_KBIT_S);
     let picture = format!("testsrc2=size=320x180:rate={FRAME_RATE},noise=alls=60:allf=t");
     let mut command = Command::new(package::program("ffmpeg", "ffmpeg")?);
     command.args(["-nostdin", "-v", "error", "-y", "-f", "lavfi", "-i", &picture]);
@@ -179,7 +180,8 @@ pub(crate) fn make_video(folder: &Path, mbit_s: u32, seconds: u32) -> BenchResul
         "-x264-params",
         "nal-hrd=cbr",
     ]);
-    command.args(["-c:a", "aac", "-b:a", &format!("{SOUND_KBIT_S}k")]).arg(&path);
+    command.args(["-c:a", "aac", "-b:a", &format!("{AUDIO_KBIT_S}k")]).arg(&path);
+
     output_of("ffmpeg", command.output()?)?;
     Ok(path)
 }

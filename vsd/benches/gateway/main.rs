@@ -52,9 +52,10 @@ fn main() -> ExitCode {
 }
 
 fn measure(options: &Options) -> BenchResult<()> {
-    let (root, mut table) = (common::scratch()?, Table::new(options.is_quick));
-    let (film_s, watched_s, rounds) = if options.is_quick { (30, 5.0, 1) } else { (240, 30.0, 7) };
-    let film = make_video(root.path(), MBIT_S, film_s)?;
+    let root = common::scratch()?;
+    let mut table = Table::new(options.is_quick);
+    let (video_s, watched_s, rounds) = if options.is_quick { (30, 5.0, 1) } else { (240, 30.0, 7) };
+    let video = make_video(root.path(), MBIT_S, video_s)?;
 
     for part in PARTS.iter().filter(|part| options.wants(part.name)) {
         let dir = root.path().join(part.name);
@@ -63,7 +64,7 @@ fn measure(options: &Options) -> BenchResult<()> {
             Server::vsd(&dir, &["--bootstrap", "--set", &format!("gateway.cache={cache}")])?;
         vsd.start()?;
         vsd.await_ready()?;
-        let id = Tools::new(&dir.join("home"), vsd.addr.to_string())?.upload(&film, "auto")?;
+        let id = Tools::new(&dir.join("home"), vsd.addr.to_string())?.upload(&video, "auto")?;
         let pieces = list_pieces(&vsd, &id)?;
         beside_nginx(&mut table, part, &dir, &vsd, &pieces, rounds)?;
         players(&mut table, &vsd, &pieces, watched_s)?;
@@ -71,7 +72,7 @@ fn measure(options: &Options) -> BenchResult<()> {
     table.close(options.json.as_deref())
 }
 
-/// Those of picture and sound, in the order in which they are needed.
+/// Those of video and audio, in the order in which they are needed.
 fn list_pieces(vsd: &Server, id: &str) -> BenchResult<Vec<Piece>> {
     let mut connection = Connection::open(vsd.addr)?;
     let mut text = |path: &str| BenchResult::Ok(String::from_utf8(connection.get(path)?.to_vec())?);
@@ -102,8 +103,8 @@ fn beside_nginx(
     pieces: &[Piece],
     rounds: usize,
 ) -> BenchResult<()> {
-    let (paths, files) =
-        (pieces.iter().map(|(_, path)| path.clone()).collect::<Vec<_>>(), dir.join("files"));
+    let paths = pieces.iter().map(|(_, path)| path.clone()).collect::<Vec<_>>();
+    let files = dir.join("files");
     let mut connection = Connection::open(vsd.addr)?;
     for path in &paths {
         let file = files.join(&path[1..]);
@@ -111,7 +112,8 @@ fn beside_nginx(
         fs::write(file, connection.get(path)?)?;
     }
     let nginx = nginx::start(dir, &files)?;
-    let (mut own_cost, mut peer_cost) = (Samples::default(), Samples::default());
+    let mut own_cost = Samples::default();
+    let mut peer_cost = Samples::default();
     let run = |server: &Server, cost: &mut Samples| {
         load(server.addr, server.pid(), &paths, IN_FLIGHT, 1.5, cost)
     };
@@ -160,16 +162,20 @@ fn beside_nginx(
     Ok(())
 }
 
-/// All start at once, each at another place of the film.
+/// All start at once, each at another place of the video.
 fn players(table: &mut Table, vsd: &Server, pieces: &[Piece], watched_s: f64) -> BenchResult<()> {
-    let (addr, spent_ms, began) = (vsd.addr, cpu_time_ms(&[vsd.pid()])?, Instant::now());
+    let addr = vsd.addr;
+    let spent_ms = cpu_time_ms(&[vsd.pid()])?;
+    let began = Instant::now();
     let last_start = pieces
         .partition_point(|(at_s, _)| at_s + watched_s + BUFFER_S < pieces[pieces.len() - 1].0);
+
     let watch = move |pieces: &[Piece]| -> BenchResult<(f64, f64)> {
         let mut connection = Connection::open(addr)?;
         pieces[..2].iter().try_for_each(|(_, path)| connection.get(path).map(drop))?;
-        let (startup_ms, playing, mut stalls) =
-            (began.elapsed().as_secs_f64() * 1e3, Instant::now(), 0.0);
+        let startup_ms = began.elapsed().as_secs_f64() * 1e3;
+        let playing = Instant::now();
+        let mut stalls = 0.0;
         for (due_s, path) in pieces[2..].iter().map(|(at_s, path)| (at_s - pieces[0].0, path)) {
             if due_s > watched_s + BUFFER_S {
                 break;
@@ -182,6 +188,7 @@ fn players(table: &mut Table, vsd: &Server, pieces: &[Piece], watched_s: f64) ->
         }
         Ok((startup_ms, stalls))
     };
+
     let watched = thread::scope(|scope| {
         let players: Vec<_> = (0..PLAYERS)
             .map(|nth| scope.spawn(move || watch(&pieces[nth * last_start / PLAYERS..])))
@@ -191,6 +198,7 @@ fn players(table: &mut Table, vsd: &Server, pieces: &[Piece], watched_s: f64) ->
             .map(|player| player.join().unwrap_or(Err("panicked".into())))
             .collect::<BenchResult<Vec<_>>>()
     })?;
+
     let percent = (cpu_time_ms(&[vsd.pid()])? - spent_ms) / began.elapsed().as_secs_f64() / 10.0;
     let (startup_ms, stalls): (Vec<_>, Vec<_>) = watched.into_iter().unzip();
     for (what, unit, figures, target) in [

@@ -33,14 +33,17 @@ fn main() -> ExitCode {
 }
 
 fn measure(options: &Options) -> BenchResult<()> {
-    let (root, mut table) = (common::scratch()?, Table::new(options.is_quick));
+    let root = common::scratch()?;
+    let mut table = Table::new(options.is_quick);
     let (rounds, long_s) = if options.is_quick { (1, 1_200) } else { (3, 36_000) };
+
     let mut vsd = Server::vsd(&root.path().join("node"), &["--bootstrap"])?;
     vsd.start()?;
     vsd.await_ready()?;
     let tools = Tools::new(&root.path().join("home"), vsd.addr.to_string())?;
-    let film = make_film(root.path(), "854x480 -b:v 1M", 600)?;
-    let id = tools.upload(&film, "auto")?;
+    let video = make_video(root.path(), "854x480 -b:v 1M", 600)?;
+    let id = tools.upload(&video, "auto")?;
+
     let play = |id: &str, mode: &str, bytes_per_s| {
         let mut terminal = Terminal::open(
             tools.command("vsplay")?.args([id, "--no-resume", "--video", mode]),
@@ -53,11 +56,12 @@ fn measure(options: &Options) -> BenchResult<()> {
     let mut row = |what: &str, unit, ours: &Samples, peer: Option<(&str, &Samples)>, target| {
         table.row(&Row { what, unit, ours, peer, target })
     };
+
     if options.wants("picture") {
         let mut mpv = Command::new(package::program("mpv", "mpv")?);
         let (_, peer) = watch(
             &Terminal::open(
-                mpv.args(["--no-config", "--really-quiet", "--vo=tct"]).arg(&film),
+                mpv.args(["--no-config", "--really-quiet", "--vo=tct"]).arg(&video),
                 f64::INFINITY,
             )?,
             rounds,
@@ -74,6 +78,7 @@ fn measure(options: &Options) -> BenchResult<()> {
             );
         }
     }
+
     if options.wants("seek") {
         row(
             "from a seek to its frame",
@@ -84,7 +89,7 @@ fn measure(options: &Options) -> BenchResult<()> {
         );
         let small = |seconds| {
             seeks(play(
-                &tools.upload(&make_film(root.path(), "160x90 -b:v 40k", seconds)?, "auto")?,
+                &tools.upload(&make_video(root.path(), "160x90 -b:v 40k", seconds)?, "auto")?,
                 "half",
                 f64::INFINITY,
             )?)
@@ -97,8 +102,10 @@ fn measure(options: &Options) -> BenchResult<()> {
             Some(Target::AtMost(1.2)),
         );
     }
+
     if options.wants("keys") {
-        let (mut terminal, mut took) = (play(&id, "half", SLOW_BYTES_PER_S)?, Samples::default());
+        let mut terminal = play(&id, "half", SLOW_BYTES_PER_S)?;
+        let mut took = Samples::default();
         for nth in 0..rounds * 7 {
             sleep(Duration::from_millis(300 + 13 * nth));
             took.push(terminal.press(" ", |update| update.contains("PAUSED"))?);
@@ -112,6 +119,7 @@ fn measure(options: &Options) -> BenchResult<()> {
             Some(Target::OursAtMost(100.0)),
         );
     }
+
     table.close(options.json.as_deref())
 }
 
@@ -120,7 +128,7 @@ fn has_picture(update: &str) -> bool {
 }
 
 /// A camera pan, so that most cells change. `format` is a size and options of the encoder.
-fn make_film(folder: &Path, format: &str, seconds: u32) -> BenchResult<PathBuf> {
+fn make_video(folder: &Path, format: &str, seconds: u32) -> BenchResult<PathBuf> {
     let clip = format!(
         "-f lavfi -i testsrc2=s=854x480:r=24,scroll=h=0.004:v=0.002 -t {CLIP_S} -s {format} \
          -preset veryfast -g 48 clip.mp4"
@@ -142,7 +150,8 @@ fn make_film(folder: &Path, format: &str, seconds: u32) -> BenchResult<PathBuf> 
 /// Frames a second, and percent of a core.
 fn watch(terminal: &Terminal, rounds: u64) -> BenchResult<(Samples, Samples)> {
     const ROUND_S: f64 = 3.0;
-    let (mut frames, mut percent) = (Samples::default(), Samples::default());
+    let mut frames = Samples::default();
+    let mut percent = Samples::default();
     for _ in 0..rounds {
         let spent_ms = cpu_time_ms(&[terminal.child.id()])?;
         terminal.updates.try_iter().for_each(drop);

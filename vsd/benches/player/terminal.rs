@@ -30,11 +30,17 @@ impl Terminal {
         )?;
         command.env("TERM", "xterm-256color").env("COLORTERM", "truecolor").env_remove("NO_COLOR");
         let child = command.stdin(pty.slave.try_clone()?).stdout(pty.slave).spawn()?;
+
         let keys = File::from(pty.master);
-        let (mut output, mut answers) = (keys.try_clone()?, keys.try_clone()?);
-        let ((buffer, line), (shown, updates)) = (mpsc::channel::<Vec<u8>>(), mpsc::channel());
+        let mut output = keys.try_clone()?;
+        let mut answers = keys.try_clone()?;
+        let (buffer, line) = mpsc::channel::<Vec<u8>>();
+        let (shown, updates) = mpsc::channel();
+
+        // Split the output into updates, each of which ends with a status request.
         thread::spawn(move || {
-            let (mut block, mut update) = (vec![0; 1 << 16], Vec::new());
+            let mut block = vec![0; 1 << 16];
+            let mut update = Vec::new();
             while let Ok(count @ 1..) = output.read(&mut block) {
                 update.extend_from_slice(&block[..count]);
                 if update.ends_with(STATUS_REQUEST.as_bytes()) {
@@ -42,6 +48,8 @@ impl Terminal {
                 }
             }
         });
+
+        // Answer each update after the time that it would take on a line of this speed.
         thread::spawn(move || {
             for update in line {
                 thread::sleep(Duration::from_secs_f64(update.len() as f64 / bytes_per_s));
@@ -49,6 +57,7 @@ impl Terminal {
                 let _ = shown.send(String::from_utf8(update).unwrap_or_default());
             }
         });
+
         Ok(Self { child, keys, updates })
     }
 

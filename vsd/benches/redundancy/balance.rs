@@ -42,6 +42,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
             });
         }
     }
+
     for nodes in [10, 100, 1_000] {
         let before = placement::compute_layout(Epoch(1), None, (1..nodes).map(equal).collect());
         let next =

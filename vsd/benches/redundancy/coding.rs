@@ -112,6 +112,7 @@ fn rebuild(
     let lengths = [u32::try_from(CHUNK_BYTES)?; STRIPE_DATA + STRIPE_PARITY];
     let mut results = vec![vec![vec![0; CHUNK_BYTES]; LOST.len()]; stripes.len()];
     let mut peer_results = results.clone();
+
     let ours = |nth: usize| {
         let at = nth % stripes.len();
         let left = stripes[at].left(&stripes[at].parity);
@@ -126,6 +127,7 @@ fn rebuild(
             isal.rebuild(&left, &LOST, &mut peer_results[at])
         }
     });
+
     compare(lab, &format!("rebuild two of RS(3+2) of 2 MiB, {place}"), ours, peer)?;
     stripes[0].check(&results[0])?;
     isal.map_or(Ok(()), |_| stripes[0].check(&peer_results[0]))
@@ -137,7 +139,8 @@ fn compare(
     mut ours: impl FnMut(usize) -> BenchResult<()>,
     peer: Option<impl FnMut(usize) -> BenchResult<()>>,
 ) -> BenchResult<()> {
-    let (rounds, seconds) = (lab.effort.rounds, lab.effort.coding_s);
+    let rounds = lab.effort.rounds;
+    let seconds = lab.effort.coding_s;
     let mut ours = |_| rate(seconds, &mut ours);
     let (ours, peer) = match peer {
         Some(mut peer) => {
@@ -146,6 +149,7 @@ fn compare(
         }
         None => ((0..rounds).map(&mut ours).collect::<BenchResult<Samples>>()?, None),
     };
+
     let peer = peer.as_ref().map(|peer| ("ISA-L", peer));
     lab.table.row(&Row {
         what,

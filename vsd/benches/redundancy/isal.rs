@@ -99,11 +99,14 @@ impl Isal {
         {
             return Err("ISA-L needs members of one length, and a coefficient for each pair".into());
         }
-        let (rows, columns) = (int(results.len())?, int(inputs.len())?);
+
+        let rows = int(results.len())?;
+        let columns = int(inputs.len())?;
         let mut coefficients = coefficients.to_vec();
         let mut tables = vec![0; TABLE_BYTES * coefficients.len()];
         let mut from: Vec<*mut u8> = inputs.iter().map(|input| input.as_ptr().cast_mut()).collect();
         let mut to: Vec<*mut u8> = results.iter_mut().map(Vec::as_mut_ptr).collect();
+
         // SAFETY: the tables have the required size, all members have `length` bytes, and only the
         // results are written.
         unsafe {

@@ -1,5 +1,5 @@
-//! Uploads to one node of many tracks, long films and small videos, compared with what ffmpeg alone
-//! needs.
+//! Uploads to one node of many tracks, long videos and small videos, compared with what ffmpeg
+//! alone needs.
 
 use std::{
     fs,
@@ -23,11 +23,12 @@ const SMALL_JOBS: usize = 4;
 const COPY: &str = "-y -c copy -movflags +frag_keyframe+delay_moov -f mp4 /dev/null";
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
-    let (node, film) = (BenchCluster::start(lab, "media", 1)?, make_video(lab.root, 2, 20)?);
-    many_tracks(lab, &node, &film)?;
+    let node = BenchCluster::start(lab, "media", 1)?;
+    let video = make_video(lab.root, 2, 20)?;
+    many_tracks(lab, &node, &video)?;
     small_videos(lab, &node)?;
     for minutes in [12, 120] {
-        long_film(lab, &node, &film, minutes / lab.effort.video_divisor)?;
+        long_video(lab, &node, &video, minutes / lab.effort.video_divisor)?;
     }
     Ok(())
 }
@@ -49,10 +50,10 @@ fn seconds<T>(work: impl FnOnce() -> BenchResult<T>) -> BenchResult<f64> {
     done.map(|_| took.as_secs_f64())
 }
 
-fn many_tracks(lab: &mut BenchContext<'_>, node: &BenchCluster, film: &Path) -> BenchResult<()> {
+fn many_tracks(lab: &mut BenchContext<'_>, node: &BenchCluster, video: &Path) -> BenchResult<()> {
     fs::write(lab.root.join("a.srt"), "1\n00:00:01,000 --> 00:00:02,000\nhello\n")?;
     let maps = "-map 0:a ".repeat(22) + &"-map 1 ".repeat(47);
-    run("ffmpeg", "", film, "-c:v copy -c:a aac one.mkv")?;
+    run("ffmpeg", "", video, "-c:v copy -c:a aac one.mkv")?;
     run(
         "ffmpeg",
         "",
@@ -62,16 +63,19 @@ fn many_tracks(lab: &mut BenchContext<'_>, node: &BenchCluster, film: &Path) -> 
     let upload = |name| seconds(|| node.tools.upload(&lab.root.join(name), "auto"));
     let (ours, peer) =
         run_alternating(lab.effort.rounds, |_| upload("many.mkv"), |_| upload("one.mkv"))?;
-    let (peer, target) = (Some(("with one sound track", &peer)), Some(Target::AtMost(1.5)));
+    let peer = Some(("with one sound track", &peer));
+    let target = Some(Target::AtMost(1.5));
     lab.table.row(&Row { what: "upload of 70 tracks", unit: "s", ours: &ours, peer, target });
     Ok(())
 }
 
 fn small_videos(lab: &mut BenchContext<'_>, node: &BenchCluster) -> BenchResult<()> {
-    let (video, folder) = (make_video(lab.root, 1, 2)?, lab.root.join("small"));
+    let video = make_video(lab.root, 1, 2)?;
+    let folder = lab.root.join("small");
     let files: Vec<PathBuf> =
         (0..SMALL_VIDEOS).map(|nth| folder.join(format!("{nth}.mp4"))).collect();
     fs::create_dir(&folder)?;
+
     let upload = |_| {
         for file in &files {
             make_different(&video)?;
@@ -81,6 +85,8 @@ fn small_videos(lab: &mut BenchContext<'_>, node: &BenchCluster) -> BenchResult<
         let args = ["upload", "-r", &folder.to_string_lossy(), "-j", &SMALL_JOBS.to_string()];
         Ok(SMALL_VIDEOS as f64 / seconds(|| node.tools.vsctl(&args))?)
     };
+
+    // The baseline runs only ffprobe and ffmpeg, with as many jobs at a time.
     let job = || {
         (0..SMALL_VIDEOS / SMALL_JOBS).try_for_each(|_| {
             run("ffprobe", "", &video, "").and_then(|()| run("ffmpeg", "", &video, COPY))
@@ -94,6 +100,7 @@ fn small_videos(lab: &mut BenchContext<'_>, node: &BenchCluster) -> BenchResult<
                 .try_for_each(|job| job.join().unwrap_or(Err("panicked".into())))
         })
     };
+
     let (ours, peer) =
         run_alternating(lab.effort.uploads, upload, |_| Ok(SMALL_VIDEOS as f64 / seconds(jobs)?))?;
     lab.table.row(&Row {
@@ -106,14 +113,16 @@ fn small_videos(lab: &mut BenchContext<'_>, node: &BenchCluster) -> BenchResult<
     Ok(())
 }
 
-fn long_film(
+fn long_video(
     lab: &mut BenchContext<'_>,
     node: &BenchCluster,
-    film: &Path,
+    video: &Path,
     minutes: u32,
 ) -> BenchResult<()> {
-    run("ffmpeg", "-stream_loop -1", film, &format!("-y -t {} -c copy long.mp4", minutes * 60))?;
-    let (long, mut written) = (lab.root.join("long.mp4"), Samples::default());
+    run("ffmpeg", "-stream_loop -1", video, &format!("-y -t {} -c copy long.mp4", minutes * 60))?;
+    let long = lab.root.join("long.mp4");
+
+    let mut written = Samples::default();
     let upload = |_| {
         make_different(&long)?;
         let before = node.written_bytes()?;
@@ -125,6 +134,7 @@ fn long_film(
     let (ours, peer) = run_alternating(lab.effort.repairs, upload, |_| {
         seconds(|| run("ffmpeg", "", &long, COPY))
     })?;
+
     let what = format!("{minutes} minutes at 2 Mbit/s: last byte to ready");
     lab.table.row(&Row {
         what: &what,

@@ -55,10 +55,12 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     for (before, after, schemes) in CHANGES {
         schemes.iter().for_each(|scheme| computed_moves(lab, before, after, *scheme));
     }
+
     let mut figures = Figures::default();
     for _ in 0..lab.effort.repairs {
         grow(lab, &mut figures)?;
     }
+
     let Figures { moved_mb, planned_mb, ideal_mb, took_s, quiet_p99_ms, moving_p99_ms } = &figures;
     let mut row =
         |what, unit, ours, peer, target| lab.table.row(&Row { what, unit, ours, peer, target });
@@ -84,6 +86,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         Some(("before", quiet_p99_ms)),
         Some(QUIET_TARGET),
     );
+
     reclaimed::measure(lab)
 }
 
@@ -91,7 +94,9 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
 fn computed_moves(lab: &mut BenchContext<'_>, before: u64, after: u64, scheme: Scheme) {
     let old = placement::compute_layout(Epoch(1), None, (1..=before).map(equal).collect());
     let new = placement::compute_layout(Epoch(2), Some(&old), (1..=after).map(equal).collect());
-    let (mut ours, mut ideal) = (Samples::default(), Samples::default());
+
+    let mut ours = Samples::default();
+    let mut ideal = Samples::default();
     for round in 1..=lab.effort.rounds as u64 {
         let groups = groups(round, scheme);
         let mut shift = LayoutDiff::default();
@@ -105,6 +110,7 @@ fn computed_moves(lab: &mut BenchContext<'_>, before: u64, after: u64, scheme: S
         )]
         ideal.push(minimal_moved_bytes(stored as u64, before, after) as f64 / 1e6);
     }
+
     let what = format!("{before} -> {after} nodes, {CHUNKS} chunks, {scheme}");
     lab.table.row(&Row {
         what: &what,
@@ -155,19 +161,23 @@ fn await_moved(
 ) -> BenchResult<(Instant, Instant)> {
     // the node must be a member before it is queried
     nodes.tools.vsctl(&["node", "add", addr, "--no-wait"])?;
+
     let began = Instant::now();
-    let (mut first, mut last) = (None, (began, 0.0));
+    let mut first = None;
+    let mut last = (began, 0.0);
     loop {
         let moved = nodes.moved_bytes();
         if moved > last.1 {
             last = (Instant::now(), moved);
             first.get_or_insert(last.0);
         }
+
         let now = status(nodes)?;
         let is_placed = now["epoch"].as_u64() > epoch && now["oldest_epoch"] == now["epoch"];
         if let Some(first) = first.filter(|_| is_placed && now["assets_behind"] == 0) {
             return Ok((first, last.0));
         }
+
         if began.elapsed() > TIME_LIMIT {
             return Err(format!("not everything was moved: {now}").into());
         }

@@ -65,6 +65,7 @@ impl BenchCluster {
         let mut first = Server::vsd(&dirs[0], &[&["--bootstrap"], args].concat())?;
         first.start()?;
         first.await_ready()?;
+
         let seed = first.addr.to_string();
         let mut servers = vec![first];
         for dir in &dirs[1..] {
@@ -73,6 +74,7 @@ impl BenchCluster {
             servers.push(server);
         }
         servers.iter_mut().try_for_each(Server::await_ready)?;
+
         let endpoints =
             servers.iter().map(|server| server.addr.to_string()).collect::<Vec<_>>().join(",");
         let nodes = Self { servers, dirs, tools: Tools::new(&root.join("home"), endpoints)? };
@@ -139,7 +141,8 @@ impl BenchCluster {
     /// From the death of the leader to the end of a `vsctl` that writes. The node is back when this
     /// returns.
     pub(crate) fn failover_ms(&mut self) -> BenchResult<f64> {
-        let (killed, began) = (self.kill(true)?, Instant::now());
+        let killed = self.kill(true)?;
+        let began = Instant::now();
         self.tools.vsctl(&["settings", "set", "trash.keep", "30d"])?;
         let took = began.elapsed();
         self.servers[killed].start()?;
@@ -154,7 +157,8 @@ impl BenchCluster {
     }
 
     pub(crate) fn stored_bytes(&self) -> BenchResult<StoredBytes> {
-        let (mut file_bytes, mut blocks) = (0, 0);
+        let mut file_bytes = 0;
+        let mut blocks = 0;
         for (_, dir) in self.running() {
             for file in fs::read_dir(dir.join("data").join("chunks"))? {
                 // compaction may have removed the file

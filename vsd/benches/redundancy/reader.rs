@@ -74,7 +74,8 @@ pub(crate) fn p99_ms(reads: &[Read], from: Instant, to: Instant) -> f64 {
 
 impl ChunkSet {
     async fn of(reach: &FailoverClient, videos: &[String]) -> BenchResult<Self> {
-        let (mut chunks, mut parts) = (Vec::new(), Vec::new());
+        let mut chunks = Vec::new();
+        let mut parts = Vec::new();
         for video in videos {
             let video = VideoManifest::load_from(reach, video, false, REQUEST_TIMEOUT).await?;
             for track in video.stored_tracks() {

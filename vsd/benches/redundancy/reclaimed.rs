@@ -49,11 +49,14 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let nodes = BenchCluster::start(lab, "given-back", NODES)?;
     let set = |name, value| nodes.tools.vsctl(&["settings", "set", name, value]).map(drop);
     set(DROP_DELAY.0, DROP_DELAY.1)?;
-    let (mut demoted, mut purged) = (Figures::default(), Figures::default());
+
+    let mut demoted = Figures::default();
+    let mut purged = Figures::default();
     for _ in 0..lab.effort.repairs {
         set(MIN_AGE, HOT)?;
         let id = nodes.tools.upload(&video, "auto")?;
         let (copied, _) = nodes.wait_until_stored(&id)?;
+
         let coded_bytes = || {
             let is_coded = nodes.tools.vsctl(&["show", &id])?["scheme"] == CODED;
             Ok(Some(nodes.tools.video(&id)?.physical_bytes).filter(|_| is_coded))
@@ -65,10 +68,12 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
             || set(MIN_AGE, COLD),
             coded_bytes,
         )?;
+
         let coded = nodes.tools.video(&id)?.physical_bytes;
         let purge = || nodes.tools.vsctl(&["video", "purge", &id, "--yes"]).map(drop);
         measure_reclaim(&nodes, &mut purged, coded, purge, || Ok(Some(0.0)))?;
     }
+
     for (what, figures) in
         [("reclaimed by erasure coding", &demoted), ("reclaimed by a purge", &purged)]
     {
@@ -93,6 +98,8 @@ fn measure_reclaim(
     let full = nodes.stored_bytes()?;
     let began = Instant::now();
     order()?;
+
+    // Wait until nearly all of the space is free and the disk usage has settled.
     let mut last = (began, full.disk_bytes);
     let gone = loop {
         let held = nodes.stored_bytes()?;
@@ -112,6 +119,7 @@ fn measure_reclaim(
         }
         thread::sleep(POLL_INTERVAL);
     };
+
     figures.freed_mb.push((full.disk_bytes - last.1) / 1e6);
     figures.chunks_mb.push(gone / 1e6);
     figures.took_s.push((last.0 - began).as_secs_f64());

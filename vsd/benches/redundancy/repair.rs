@@ -59,6 +59,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     for _ in 0..lab.effort.repairs {
         round(lab, &mut figures)?;
     }
+
     let Figures {
         rate_mb_s,
         configured_mb_s,
@@ -127,7 +128,9 @@ fn kill_and_await(nodes: &mut BenchCluster) -> BenchResult<Repair> {
     let killed = Instant::now();
     let total = |nodes: &BenchCluster| BenchResult::Ok(nodes.chunk_bytes()?.iter().sum::<f64>());
     let base = total(nodes)?;
-    let (mut first, mut last) = (None, (killed, base));
+
+    let mut first = None;
+    let mut last = (killed, base);
     loop {
         let held = total(nodes)?;
         let now = Instant::now();
@@ -135,12 +138,14 @@ fn kill_and_await(nodes: &mut BenchCluster) -> BenchResult<Repair> {
             last = (now, held);
             first.get_or_insert(last);
         }
+
         if let Some((first, first_bytes)) = first
             && last.0.elapsed() > QUIET
             && is_whole(nodes)?
         {
             return Ok(Repair { killed, first, last: last.0, bytes: last.1 - first_bytes });
         }
+
         if killed.elapsed() > TIME_LIMIT {
             let status = nodes.tools.vsctl(&["repair", "status"])?;
             return Err(format!("the node was not repaired: {status}").into());

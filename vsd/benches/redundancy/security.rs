@@ -21,22 +21,24 @@ use crate::{
 const KILLS_PER_ROUND: usize = 3;
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
-    let (video, key) = (
-        tools::make_video(lab.root, LARGE_MBIT_S, lab.effort.large_video_s)?,
-        lab.root.join("key"),
-    );
+    let video = tools::make_video(lab.root, LARGE_MBIT_S, lab.effort.large_video_s)?;
+    let key = lab.root.join("key");
     output_of("vsd", Command::new(env!("CARGO_BIN_EXE_vsd")).arg("new-key").arg(&key).output()?)?;
+
     let plain = BenchCluster::start(lab, "plain", 1)?;
     let with_key = ["--set", &format!("storage.key_file={}", key.display())];
     for (name, nodes) in [
         ("TLS", secured(lab, "tls", 1)?),
         ("encrypted", BenchCluster::start_with(lab, "encrypted", 1, &with_key)?),
     ] {
-        let (mb, rounds) = (fs::metadata(&video)?.len() as f64 / 1e6, lab.effort.rounds);
+        let mb = fs::metadata(&video)?.len() as f64 / 1e6;
+        let rounds = lab.effort.rounds;
         let mut row = |what: &str, unit, (ours, peer)| {
-            let (what, peer) = (format!("{name}: {what}"), Some(("plain", &peer)));
+            let what = format!("{name}: {what}");
+            let peer = Some(("plain", &peer));
             lab.table.row(&Row { what: &what, unit, ours: &ours, peer, target: None });
         };
+
         let upload = |nodes: &BenchCluster| {
             Ok(mb / seconds(|| nodes.tools.upload(&video, "auto").map(drop))?)
         };
@@ -45,14 +47,16 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
         row("download", "MB/s", run_alternating(rounds, |_| speed(&nodes), |_| speed(&plain))?);
     }
     drop(plain);
-    let (mut tls, mut plain) = (secured(lab, "tls-3", 3)?, BenchCluster::start(lab, "plain-3", 3)?);
+
+    let mut tls = secured(lab, "tls-3", 3)?;
+    let mut plain = BenchCluster::start(lab, "plain-3", 3)?;
     let (ours, peer) = run_alternating(
         lab.effort.rounds * KILLS_PER_ROUND,
         |_| tls.failover_ms(),
         |_| plain.failover_ms(),
     )?;
-    let (what, target) =
-        ("TLS: first write after kill -9 of the leader", Some(Target::OursAtMost(1_000.0)));
+    let what = "TLS: first write after kill -9 of the leader";
+    let target = Some(Target::OursAtMost(1_000.0));
     lab.table.row(&Row { what, unit: "ms", ours: &ours, peer: Some(("plain", &peer)), target });
     Ok(())
 }

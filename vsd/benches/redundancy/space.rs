@@ -41,12 +41,14 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let begin = nodes.stored_bytes()?;
     let mut before = begin;
     let mut chunks = 0;
+
     for sample in SAMPLES {
         let seconds = (sample.seconds / lab.effort.video_divisor).max(4);
         let video = tools::make_video(lab.root, sample.mbit_s, seconds)?;
         let id = nodes.tools.upload(&video, sample.redundancy)?;
         let file_bytes = std::fs::metadata(&video)?.len() as f64;
         let (video, held) = nodes.wait_until_stored(&id)?;
+
         let per_video_byte = |bytes: f64| Samples::from_iter([bytes / file_bytes]);
         let what =
             format!("{}, {} Mbit/s, {} chunks", sample.redundancy, sample.mbit_s, video.chunks);
@@ -57,12 +59,15 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
             peer: Some(("as reported", &per_video_byte(video.physical_bytes))),
             target: sample.target,
         });
+
         chunks += video.chunks;
         before = held;
     }
+
     let StoredBytes { bytes, file_bytes, .. } = before;
     let around = ((file_bytes - begin.file_bytes) / (bytes - begin.bytes) - 1.0) * 100.0;
     print_line(&format!("  superblock overhead: {around:.2} %"));
+
     let spread = Samples::from_iter([deviation_percent(&nodes.chunk_bytes()?)]);
     let what = format!("{chunks} real chunks on {NODES} nodes, both schemes");
     lab.table.row(&Row {

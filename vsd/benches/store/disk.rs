@@ -17,7 +17,8 @@ const SMALL_BYTES: usize = 4096;
 
 pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchResult<()> {
     let pieces = vec![random_bytes(1, CHUNK_BYTES); effort.chunks];
-    let (mut streamed, mut small) = (Samples::default(), Samples::default());
+    let mut streamed = Samples::default();
+    let mut small = Samples::default();
     for _ in 0..effort.rounds {
         streamed.push(write_baseline(&root.join("plain"), &pieces, usize::MAX)?);
         small.push(small_sync_ms(root)?);

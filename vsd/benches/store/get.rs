@@ -25,7 +25,8 @@ const HEADER_BYTES: u64 = 128;
 pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchResult<()> {
     let dir = root.join("get");
     let chunks = BenchDir::open(&dir, config())?;
-    let (mut keys, runtime) = (Vec::new(), Runtime::new()?);
+    let mut keys = Vec::new();
+    let runtime = Runtime::new()?;
     for nth in 0..effort.chunks {
         let bytes = Bytes::from(random_bytes(nth as u64, CHUNK_BYTES));
         let hash = Hash::of(&bytes);
@@ -33,11 +34,14 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         runtime.block_on(chunks.write(put.into()))?;
         keys.push(ChunkKey { hash, asset: AssetId(1) });
     }
+
+    // The baseline reads the same bytes directly from the superblock files.
     let places: Vec<Location> = keys.iter().filter_map(|key| chunks.locate(key)).collect();
     let numbers = places.iter().map(|place| place.superblock);
     let files = numbers
         .map(|number| File::open(dir.join(format!("{number:08}.vsb"))))
         .collect::<Result<Vec<_>, _>>()?;
+
     let total = PASSES * keys.len() * CHUNK_BYTES;
     let mut buffer = Arc::<BufferPool>::default().take(CHUNK_BYTES);
     let (ours, peer) = run_alternating(
@@ -63,8 +67,10 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
             Ok(mb_per_s(total, took))
         },
     )?;
+
     drop(chunks);
     std::fs::remove_dir_all(&dir)?;
+
     table.row(&Row {
         what: "GET 2 MiB through the engine, page cache",
         unit: "MB/s",

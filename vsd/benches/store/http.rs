@@ -34,7 +34,9 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     let mut vsd = Server::vsd(&root.join("vsd"), &["--bootstrap"])?;
     vsd.start()?;
     vsd.await_ready()?;
-    let (mut paths, mut names) = (Vec::new(), Vec::new());
+
+    let mut paths = Vec::new();
+    let mut names = Vec::new();
     for nth in 0..effort.chunks {
         let bytes = random_bytes(nth as u64, CHUNK_BYTES);
         let name = Hash::of(&bytes).to_string();
@@ -44,6 +46,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         paths.push(path);
         names.push(format!("/{name}"));
     }
+
     let nginx = match nginx::start(root, &files) {
         Ok(nginx) => Some(nginx),
         Err(why) => {
@@ -51,6 +54,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
             None
         }
     };
+
     for in_flight in IN_FLIGHT {
         compare(
             table,
@@ -70,10 +74,12 @@ fn compare(
     (vsd, paths): (&Server, &[String]),
     nginx: Option<(&Server, &[String])>,
 ) -> BenchResult<()> {
-    let (mut own_cores, mut peer_cores) = (Samples::default(), Samples::default());
+    let mut own_cores = Samples::default();
+    let mut peer_cores = Samples::default();
     let mut ours = |_| load(vsd.addr, vsd.pid(), paths, in_flight, effort.seconds, &mut own_cores);
     let what = format!("GET 2 MiB over HTTP/1.1, {in_flight} in flight");
     let cores = format!("  … processor time of the server, {in_flight}");
+
     let (row, cost) = if let Some((nginx, names)) = nginx {
         let peer =
             |_| load(nginx.addr, nginx.pid(), names, in_flight, effort.seconds, &mut peer_cores);
@@ -83,6 +89,7 @@ fn compare(
         let ours = (0..effort.rounds).map(&mut ours).collect::<BenchResult<Samples>>()?;
         ((ours, None), None)
     };
+
     table.row(&Row {
         what: &what,
         unit: "MB/s",

@@ -45,6 +45,8 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         VerifiedChunk::verify(bytes, hash)
     });
     let ready: Arc<[VerifiedChunk]> = ready.collect::<Result<_, _>>()?;
+
+    // Fill the store and delete every other chunk, so that compaction has work to do.
     let maintainer = chunks.start_maintenance()?;
     maintainer.pause();
     let mut garbage = Vec::new();
@@ -56,6 +58,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         }
     }
     delete(&runtime, &chunks, &garbage)?;
+
     let next = Arc::new(AtomicU64::new(0));
     let seconds = effort.seconds * ROUND_TIME_FACTOR;
     let round = || -> BenchResult<f64> {
@@ -70,10 +73,13 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         p99_ms
     };
     let (busy, quiet) = run_alternating(effort.rounds, busy, |_| round())?;
-    let (moved, scrubbed) = (chunks.stats().moved_bytes >> 20, maintainer.scrubbed_bytes() >> 20);
+    let moved = chunks.stats().moved_bytes >> 20;
+    let scrubbed = maintainer.scrubbed_bytes() >> 20;
+
     drop(maintainer);
     drop(chunks);
     std::fs::remove_dir_all(&dir)?;
+
     print_line(&format!(
         "compacted {moved} MiB and scrubbed {scrubbed} MiB in {:.0} s",
         seconds * effort.rounds as f64
@@ -97,25 +103,30 @@ async fn put_for(
 ) -> BenchResult<(f64, Vec<ChunkKey>)> {
     let end = Instant::now() + Duration::from_secs_f64(seconds);
     let client = || {
-        let (chunks, ready, next) = (Arc::clone(chunks), Arc::clone(ready), Arc::clone(next));
+        let chunks = Arc::clone(chunks);
+        let ready = Arc::clone(ready);
+        let next = Arc::clone(next);
         async move {
             let mut done = Vec::new();
             while Instant::now() < end {
                 let nth = next.fetch_add(1, Relaxed);
                 let chunk = ready[usize::try_from(nth)? % ready.len()].clone();
                 let put = Put::new(AssetId(nth), chunk);
-                let (key, began) = (put.key(), Instant::now());
+                let key = put.key();
+                let began = Instant::now();
                 chunks.write(put.into()).await?;
                 done.push((began.elapsed().as_secs_f64() * 1e3, key));
             }
             BenchResult::Ok(done)
         }
     };
+
     let clients: Vec<_> = (0..IN_FLIGHT).map(|_| tokio::spawn(client())).collect();
     let mut all = Vec::new();
     for client in clients {
         all.extend(client.await??);
     }
+
     let (times, keys): (Vec<f64>, Vec<ChunkKey>) = all.into_iter().unzip();
     Ok((times.into_iter().collect::<Samples>().percentile(99), keys))
 }
@@ -125,7 +136,8 @@ fn delete(runtime: &Runtime, chunks: &Arc<BenchDir>, keys: &[ChunkKey]) -> Bench
         let deletes: Vec<_> = keys
             .iter()
             .map(|key| {
-                let (chunks, key) = (Arc::clone(chunks), *key);
+                let chunks = Arc::clone(chunks);
+                let key = *key;
                 tokio::spawn(async move { chunks.write(WriteOp::Delete(key)).await })
             })
             .collect();

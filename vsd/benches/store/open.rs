@@ -29,8 +29,11 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
     let mut sizes = effort.sparse.to_vec();
     let timed_at = sizes[0];
     sizes.sort_unstable();
-    let (mut built, mut seconds, mut cold, mut resident) =
-        (0, Samples::default(), Samples::default(), Samples::default());
+
+    let mut built = 0;
+    let mut seconds = Samples::default();
+    let mut cold = Samples::default();
+    let mut resident = Samples::default();
     std::fs::create_dir(&dir)?;
     let mut number = 1;
     for size in sizes {
@@ -38,6 +41,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
             built += add(&dir, number, built)?;
             number += 1;
         }
+
         let opened = open_in_child(&dir)?;
         resident.push(figure(&opened, "resident_bytes")? / figure(&opened, "chunks")?);
         if size == timed_at {
@@ -49,6 +53,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         }
     }
     std::fs::remove_dir_all(&dir)?;
+
     print_line(&format!(
         "{} superblocks of 2 MiB chunks, all records holes; opened by a fresh process",
         number - 1

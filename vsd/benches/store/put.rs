@@ -50,8 +50,9 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
             compare(table, &runtime, root, effort, (&what, Target::AtLeast(0.9)), load, None)?;
         }
     }
-    let (bytes, threads) =
-        (random_bytes(0, CHUNK_BYTES), std::thread::available_parallelism()?.get());
+
+    let bytes = random_bytes(0, CHUNK_BYTES);
+    let threads = std::thread::available_parallelism()?.get();
     let hash = || {
         (0..effort.chunks).for_each(|_| {
             black_box(Hash::of(black_box(&bytes)));
@@ -68,6 +69,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, effort: Effort) -> BenchRe
         peer: None,
         target: None,
     });
+
     let chunks = effort.chunks * CHUNK_BYTES / SMALL_BYTES / 2;
     let load = Load { chunk_bytes: SMALL_BYTES, chunks, in_flight: 64, hashed: false };
     let what = ("PUT 64 KiB, 64 in flight", Target::AtLeast(0.7));
@@ -86,6 +88,7 @@ fn compare(
 ) -> BenchResult<()> {
     let dir = root.join("put");
     let chunks = Arc::new(BenchDir::open(&dir, config())?);
+
     let named: Vec<(Hash, Bytes)> = (0..load.chunks)
         .map(|nth| {
             let bytes = Bytes::from(random_bytes(nth as u64, load.chunk_bytes));
@@ -97,6 +100,7 @@ fn compare(
     let named: Arc<[(Hash, Bytes)]> = named.into();
     let plain: Vec<Bytes> = named.iter().map(|(_, bytes)| bytes.clone()).collect();
     let total = load.chunks * load.chunk_bytes;
+
     // use the store's last sync interval; a warm-up gives the first value
     let sync_interval = Cell::new(0);
     let put = |asset| {
@@ -110,8 +114,10 @@ fn compare(
         |round| put(1 + round as u64),
         |_| write_baseline(&root.join("plain"), &plain, sync_interval.get()),
     )?;
+
     drop(chunks);
     std::fs::remove_dir_all(&dir)?;
+
     let name =
         format!("plain writer, sync every {:.1} MiB", sync_interval.get() as f64 / 1_048_576.0);
     table.row(&Row {
@@ -139,8 +145,11 @@ async fn put_all(
 ) -> BenchResult<Run> {
     let syncs_before = chunks.stats().fsyncs;
     let next = Arc::new(AtomicUsize::new(0));
+
     let client = || {
-        let (chunks, ready, named) = (Arc::clone(chunks), Arc::clone(ready), Arc::clone(named));
+        let chunks = Arc::clone(chunks);
+        let ready = Arc::clone(ready);
+        let named = Arc::clone(named);
         let next = Arc::clone(&next);
         async move {
             loop {
@@ -157,11 +166,13 @@ async fn put_all(
             }
         }
     };
+
     let began = Instant::now();
     let clients: Vec<_> = (0..load.in_flight).map(|_| tokio::spawn(client())).collect();
     for client in clients {
         client.await??;
     }
+
     let mb_per_s = mb_per_s(ready.len() * load.chunk_bytes, began.elapsed());
     let syncs = usize::try_from(chunks.stats().fsyncs - syncs_before)?;
     Ok(Run { mb_per_s, syncs })

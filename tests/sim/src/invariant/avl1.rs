@@ -69,7 +69,8 @@ pub(crate) fn watch(world: &Arc<World>, sides: u64, lasts: Duration) {
 impl Minority {
     fn of(world: &Arc<World>, machine: &Arc<Machine>) -> Option<Self> {
         let running = machine.node().filter(|node| node.store().is_some())?;
-        let (node, process) = (running.id(), running.process());
+        let node = running.id();
+        let process = running.process();
         let faults = world.oracle.counts().faults;
         Some(Self { machine: Arc::clone(machine), node, process, faults })
             .filter(|minority| minority.holds(world))
@@ -96,6 +97,7 @@ impl Minority {
         let chunk = self.some_chunk(world);
         let chunk_read =
             chunk.map(|key| Request::Get { to: self.node, asset: key.asset, chunk: key.hash });
+
         for (what, request) in [
             ("a write", Some(write)),
             ("a read", Some(read(Consistency::Linearizable))),
@@ -106,6 +108,7 @@ impl Minority {
             if !self.holds(world) {
                 return;
             }
+
             let is_allowed = !matches!(request, Request::Order { .. })
                 && !matches!(
                     request,
@@ -115,6 +118,7 @@ impl Minority {
             world
                 .trace
                 .say(|| format!("{} asks {} without a majority for {what}", client.end, self.node));
+
             let is_as_promised = match &answer {
                 Ok(Reply::Ordered(Err(refused)) | Reply::VideoInfo(Err(refused))) => {
                     !is_allowed && is_no_quorum(refused)

@@ -59,7 +59,8 @@ fn well(world: &Arc<World>, video: VideoId) -> Option<((Epoch, Version), usize)>
     if away > 1 || !world.net.is_calm() {
         return None;
     }
-    let (truth, copies) = (world.log.truth(), Replicas::of(world));
+    let truth = world.log.truth();
+    let copies = Replicas::of(world);
     with_view(&truth, |view| {
         let epoch = view.current_epoch().ok()??;
         let asset = view.asset(view.video(video).ok()??.asset).ok()??;

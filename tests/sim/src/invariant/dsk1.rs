@@ -16,7 +16,8 @@ use crate::{
 /// A node is about to acknowledge a replica.
 pub(crate) fn taken(world: &World, machine: &Machine, key: &ChunkKey) {
     if !machine.lists(key) {
-        let (hash, asset) = (key.hash.short(), key.asset);
+        let hash = key.hash.short();
+        let asset = key.asset;
         world.violated(
             "DSK-1",
             format!("m{} acknowledges {hash} of {asset}, but does not list it", machine.at),
@@ -38,10 +39,12 @@ pub(crate) fn opened(
     let is_gone = |key: &&ChunkKey| !drive.lists(key);
     let hidden: BTreeSet<ChunkKey> = drive.hidden.keys().copied().collect();
     let gone: BTreeSet<ChunkKey> = before.union(&hidden).filter(is_gone).copied().collect();
+
     // a failed delete may take effect, even as late as the repair of the disk
     let in_doubt =
         before.union(&hidden).filter(|key| former.is_some_and(|former| former.is_suspect(key)));
     drive.dropping.extend(in_doubt.copied());
+
     if is_blind {
         let now = world.kernel.now();
         // if it was written again meanwhile, it is hidden from now
@@ -51,6 +54,7 @@ pub(crate) fn opened(
         drive.hidden = gone.iter().map(|key| (*key, since(key))).collect();
         return;
     }
+
     drive.hidden.clear();
     let dropping = std::mem::take(&mut drive.dropping);
     for key in gone {

@@ -30,6 +30,7 @@ pub(crate) fn part_named(
             return;
         }
         let Ok(Some(layout)) = view.layout(record.placement_epoch) else { return };
+
         for group in part.groups(asset, record.scheme) {
             let mut nodes: Vec<NodeId> = Vec::new();
             let handoffs = part.misplaced.iter().filter_map(|row| Some((row.handoff?, row.chunk)));
@@ -42,6 +43,7 @@ pub(crate) fn part_named(
                     nodes.push(node);
                 }
             }
+
             let quorum = quorum(&group, layout.width());
             if nodes.len() < quorum {
                 let chunk = group.members[0].hash.short();

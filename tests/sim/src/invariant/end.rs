@@ -23,6 +23,7 @@ use crate::{replica::Replica, world::World};
 pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
     let copies = Replicas::of(world);
     let mut left = Vec::new();
+
     let active_machines = world.active_machines();
     let idle = active_machines
         .iter()
@@ -36,6 +37,7 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
     if !world.log.leader().is_some_and(|(leader, term)| world.confirms(leader, term)) {
         left.push("nobody leads".to_owned());
     }
+
     with_view(truth, |view| {
         let uploads = view.uploads(None, PAGE_ITEMS_MAX).unwrap_or_default();
         let open = uploads.iter().filter(|upload| {
@@ -44,6 +46,7 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
         left.extend(open.map(|upload| {
             format!("upload {} is not finished: {:?}", upload.id.short(), upload.phase)
         }));
+
         let current = view.current_epoch().ok().flatten().unwrap_or_default();
         for asset in live(&view) {
             let id = asset.id;
@@ -62,6 +65,7 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
             if asset.damaged {
                 left.push(format!("{id} is damaged"));
             }
+
             let Ok(Some(layout)) = view.layout(current) else { continue };
             left.extend(otherwise(&view, &asset, layout.width()));
             for group in groups(&view, &asset) {
@@ -74,6 +78,7 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
             }
         }
     });
+
     left.extend(with_view(truth, |view| open_jobs(&view)));
     left.extend(sweep1::garbage(world, truth));
     left
@@ -81,11 +86,9 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
 
 /// An asset that is not stored as requested.
 fn otherwise(view: &View<'_>, asset: &AssetRecord, room: usize) -> Option<String> {
-    let (policy, views, now) = (
-        RedundancyPolicy::from_settings(*view).ok()?,
-        total_views(*view, asset.id).ok()?,
-        view.cluster_time().ok()?,
-    );
+    let policy = RedundancyPolicy::from_settings(*view).ok()?;
+    let views = total_views(*view, asset.id).ok()?;
+    let now = view.cluster_time().ok()?;
     let desired = desired_scheme(asset, views, now, &policy, room).scheme;
     let is_otherwise = asset.is_finished() && desired != asset.scheme;
     is_otherwise.then(|| format!("{} has scheme {} instead of {desired}", asset.id, asset.scheme))

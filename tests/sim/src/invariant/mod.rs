@@ -62,6 +62,7 @@ pub(crate) fn committed(
     if response.clone().into_result().is_err() {
         return;
     }
+
     plan1::accepted(world, &entry.command);
     match &entry.command {
         Command::PartPut { asset, version, ballot: _, part } => {

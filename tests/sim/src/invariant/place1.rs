@@ -39,17 +39,20 @@ pub(crate) fn part_named(
         if let Some(what) = miscounted(&view, &record).filter(|_| is_current) {
             world.violated("PLACE-1", what);
         }
+
         let Some(layout) =
             view.layout(record.placement_epoch).ok().flatten().filter(|_| is_current)
         else {
             return;
         };
+
         let groups: Vec<_> = part.groups(asset, record.scheme).collect();
         let all: Vec<_> =
             groups.iter().flat_map(|group| group.replica_locations(&layout)).collect();
         let is_of_one = |row: &&MisplacedReplica| {
             all.iter().filter(|at| at.0 == row.location && at.1.hash == row.chunk).count() == 1
         };
+
         for group in &groups {
             let placed: Vec<_> =
                 group.replica_locations(&layout).map(|(node, chunk)| (node, chunk.hash)).collect();
@@ -77,8 +80,8 @@ pub(crate) fn part_named(
 fn miscounted(view: &View<'_>, asset: &AssetRecord) -> Option<String> {
     let rows = misplaced_rows(view, asset.id);
     let handoffs = rows.iter().filter(|row| row.handoff.is_some()).count() as u64;
-    let (listed, counted) =
-        ((handoffs, rows.len() as u64 - handoffs), (asset.handoffs, asset.missing_replicas));
+    let listed = (handoffs, rows.len() as u64 - handoffs);
+    let counted = (asset.handoffs, asset.missing_replicas);
     // when all are at their locations, the list is removed step by step
     let is_right = counted == listed || asset.is_finished() && counted == (0, 0);
     (!is_right)
@@ -101,11 +104,13 @@ pub(super) fn misplaced(
                 ));
                 continue;
             };
+
             let misplaced_rows = misplaced_rows(&view, asset.id);
             let is_missing = |node, chunk| {
                 !copies.has(node, asset.id, chunk)
                     && !copies.is_excused(&view, node, asset.id, chunk)
             };
+
             for group in groups(&view, &asset) {
                 for (node, chunk) in group.replica_locations(&layout) {
                     let is_recorded = misplaced_rows
@@ -121,6 +126,7 @@ pub(super) fn misplaced(
                     }
                 }
             }
+
             for row in misplaced_rows {
                 if let Some(node) = row.handoff.filter(|node| is_missing(*node, row.chunk)) {
                     found.push(format!(

@@ -106,7 +106,8 @@ pub(crate) fn misplaced_rows(
     view: &View<'_>,
     asset: AssetId,
 ) -> Vec<vs_core::manifest::MisplacedReplica> {
-    let (mut all, mut after) = (Vec::new(), None);
+    let mut all = Vec::new();
+    let mut after = None;
     loop {
         let page = view
             .misplaced_replicas(asset, after.as_ref(), vs_core::limit::PAGE_ITEMS_MAX)

@@ -21,6 +21,7 @@ pub(crate) fn garbage(world: &World, truth: &Replica) -> Vec<String> {
             }
         }
     });
+
     let mut found = Vec::new();
     for machine in world.active_machines() {
         let Some(node) = machine.id() else { continue };

@@ -21,7 +21,8 @@ pub(crate) fn decided(world: &World, node: NodeId, key: &ChunkKey, decided_at: u
 pub(crate) fn dropped(world: &World, node: NodeId, key: &ChunkKey, decided_at: u64) {
     let index = world.oracle.dropped(node, *key);
     if index > decided_at {
-        let (hash, asset) = (key.hash.short(), key.asset);
+        let hash = key.hash.short();
+        let asset = key.asset;
         let what = format!(
             "{node} drops {hash} of {asset} as of {decided_at}, but confirmed it at {index}"
         );

@@ -66,6 +66,7 @@ impl World {
                 self.machines().iter().filter(|other| other.at != machine.at).cloned().collect();
             let Some(other) = members.get(asked % members.len().max(1)) else { return };
             asked += 1;
+
             let order = Request::Order { client: None, command };
             if let Ok(Reply::Ordered(Ok(Response::Node { node, .. }))) =
                 self.call(from, other.at, order, CALL_TIMEOUT).await
@@ -122,6 +123,8 @@ impl Node {
         };
         let known = state.view().dirs_of(self.id).unwrap_or_default();
         drop(state);
+
+        // Register the directories. Without an answer, use the ids that they already have.
         let ids = loop {
             let update = Command::NodeUpdate {
                 node: self.id,
@@ -145,6 +148,7 @@ impl Node {
             }
             self.kernel().sleep(PAUSE).await;
         };
+
         let faulty = |key| {
             let dir = known.iter().find(|dir| dir.key == key);
             let is_repaired = specs.iter().any(|spec| spec.key == key && spec.fault_cleared);
@@ -155,6 +159,7 @@ impl Node {
             .enumerate()
             .filter_map(|(at, id)| self.open(at, *id, faulty(specs[at].key)))
             .collect();
+
         let rng = Stream::of(self.world.seed(), &format!("disks of {}", self.process_name()));
         let store = Arc::new(Store::new(
             Arc::clone(&self.world),
@@ -166,6 +171,7 @@ impl Node {
         if self.store.set(Arc::clone(&store)).is_err() {
             return;
         }
+
         self.say(|| "serves".to_owned());
         for dir in &store.dirs {
             self.world.begin(self.process, Arc::clone(&store).write(Arc::clone(dir)));
@@ -192,6 +198,7 @@ impl Node {
         let drive = &mut drives[at];
         (drive.dir, drive.repaired) = (Some(id), false);
         drive.opened += 1;
+
         let mut rng =
             Stream::of(self.world.seed(), &format!("salt of {} {}", drive.key, drive.opened));
         let config = EngineConfig {
@@ -200,6 +207,7 @@ impl Node {
             reserve_bytes: self.world.shape().reserve_bytes,
             ..EngineConfig::new(id, rng.bytes())
         };
+
         let mut is_blind = failed_fsync || drive.is_unreadable();
         drive.disk.with_faults(|faults| is_blind |= faults.read_errno.is_some());
         let former = drive.reader.take();

@@ -22,6 +22,7 @@ impl Node {
     pub(super) async fn run_gc(self: Arc<Self>) {
         let mut planner = GcPlanner::new(self.kernel().now());
         let mut watched: BTreeSet<AssetId> = BTreeSet::new();
+
         loop {
             let delay = self.snapshot().view().setting(SettingName::DropDelay);
             let delay =

@@ -68,7 +68,9 @@ impl Node {
         command: Command,
     ) -> Result<Response, Unavailable> {
         let now = self.kernel().now();
-        let (until, leaderless_until) = (now + PROPOSE_TIMEOUT, now + LEADERLESS_MAX);
+        let until = now + PROPOSE_TIMEOUT;
+        let leaderless_until = now + LEADERLESS_MAX;
+
         loop {
             let attempt = match self.await_leader(leaderless_until).await {
                 KnownLeader::Me(_) => self.propose_here(client, command.clone()).await,
@@ -106,7 +108,8 @@ impl Node {
                 self.kernel().sleep(POLL_INTERVAL * 5).await;
             }
         };
-        let (asked, deposed) = (std::pin::pin!(asked), std::pin::pin!(deposed));
+        let asked = std::pin::pin!(asked);
+        let deposed = std::pin::pin!(deposed);
         match futures::future::select(asked, deposed).await {
             futures::future::Either::Left((Ok(Reply::Proposed(answer)), _)) => answer,
             _ => Err(NotProposed::Unknown),
@@ -120,13 +123,16 @@ impl Node {
     /// The state for a linearizable read, and its index.
     pub(super) async fn read_at(&self) -> Result<(Snapshot, u64), Unavailable> {
         let now = self.kernel().now();
-        let (until, leaderless_until) = (now + READ_TIMEOUT, now + LEADERLESS_MAX);
+        let until = now + READ_TIMEOUT;
+        let leaderless_until = now + LEADERLESS_MAX;
+
         loop {
             let index = match self.await_leader(leaderless_until).await {
                 KnownLeader::Me(_) => self.own_index(),
                 KnownLeader::Other(leader) => self.ask_index(leader, until).await,
                 KnownLeader::Nobody => return Err(no_quorum()),
             };
+
             let now = self.kernel().now();
             if let Some(index) = index {
                 let applied = self.applied.wait_for(|applied| *applied >= index);
@@ -138,6 +144,7 @@ impl Node {
                 let index = state.applied_index()?;
                 return Ok((state, index));
             }
+
             if now >= until {
                 return Err(no_quorum());
             }
@@ -171,7 +178,8 @@ impl ChunkSource for Node {
 
     fn report_corrupt(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) {
         let Some(machine) = self.machine_of(node) else { return };
-        let (world, end) = (Arc::clone(&self.world), self.end());
+        let world = Arc::clone(&self.world);
+        let end = self.end();
         self.world.begin(self.process, async move {
             let check =
                 Request::Check { to: node, asset, chunks: vec![chunk], index: 0, deep: true };

@@ -106,6 +106,7 @@ impl Node {
             });
             NodeObservation { liveness, down_ms, has_reported: self.hears(node), usage }
         };
+
         let found = lock(&self.full_node_report).clone();
         let Ok(Some(next)) =
             planner.plan_next(&state.view(), self.layouts(), seen, &found, self.now())
@@ -123,6 +124,7 @@ impl Node {
             ),
         };
         drop(state);
+
         self.say(|| format!("proposes {} of {:?}", layout.epoch, layout.nodes));
         // the next check sees the result
         drop(self.propose(Command::LayoutSet { layout }).await);
@@ -152,6 +154,7 @@ impl Node {
         let records = state.view().all_nodes()?;
         let known: BTreeSet<NodeId> =
             records.iter().map(|node| node.id).chain(voters.iter().copied()).collect();
+
         let member = |node: NodeId| {
             let record = records.iter().find(|record| record.id == node);
             let has_role = record.is_some_and(|record| record.has_role(Role::Metadata));
@@ -168,6 +171,7 @@ impl Node {
                 is_caught_up: node == self.id || applied + LAG_MAX >= committed,
             }
         };
+
         Ok(known
             .into_iter()
             .map(member)

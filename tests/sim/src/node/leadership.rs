@@ -39,6 +39,7 @@ impl Node {
                 KnownLeader::Nobody
             };
         }
+
         let voters = self.world.log.voters();
         let answers = |voter: &&NodeId| {
             **voter == self.id
@@ -92,7 +93,8 @@ impl Node {
     }
 
     async fn keep_leading(self: Arc<Self>, term: LeaderTerm) {
-        let (mut others, mut looked) = (Vec::new(), None);
+        let mut others = Vec::new();
+        let mut looked = None;
         while self.is_leading(term) {
             self.look_at_itself();
             let now = self.kernel().now();
@@ -102,17 +104,20 @@ impl Node {
                 self.draw_as_leader();
                 others = self.others();
             }
+
             let beats = self.heartbeat.get();
             let committed = self.world.log.committed();
             // while it leads, it has everything that a majority has
             if self.world.confirms(self.id, term.term) {
                 self.committed.change(|known| *known = committed.max(*known));
             }
+
             for (other, machine) in others.clone() {
                 let node = Arc::clone(&self);
                 self.world
                     .begin(self.process, async move { node.heartbeat(term, other, machine).await });
             }
+
             let until = self.kernel().sleep(HEARTBEAT_INTERVAL);
             let announce_commit = self.heartbeat.wait_for(move |now| *now != beats);
             if let Either::Left(_) = select(pin!(announce_commit), pin!(until)).await {
@@ -124,7 +129,8 @@ impl Node {
 
     /// All members. Removed nodes are included while they vote.
     fn others(&self) -> Vec<(NodeId, usize)> {
-        let (state, voters) = (self.snapshot(), self.world.log.voters());
+        let state = self.snapshot();
+        let voters = self.world.log.voters();
         let nodes = state.view().all_nodes().unwrap_or_default();
         let takes_part = |node: &NodeRecord| !node.removed || voters.contains(&node.id);
         let others = nodes.into_iter().filter(|node| node.id != self.id && takes_part(node));
@@ -144,6 +150,7 @@ impl Node {
         if own.id != other {
             return;
         }
+
         let now = self.kernel().now();
         let mut leadership = self.leadership();
         if theirs > leadership.term {
@@ -244,6 +251,7 @@ impl Node {
         let reports = lock(&self.reports).clone();
         let health = lock(&self.health).clone();
         let records = view.all_nodes().unwrap_or_default();
+
         let nodes = records.into_iter().map(|record| {
             let id = record.id;
             let (own, shown, heard_ms) = if id == self.id {
@@ -259,6 +267,7 @@ impl Node {
                 ..own
             }
         });
+
         let epoch = view.current_epoch().ok().flatten().unwrap_or_default();
         let cluster = ClusterView { leader: Some(self.id), epoch, nodes: nodes.collect() };
         *lock(&self.cluster) = Arc::new(cluster);

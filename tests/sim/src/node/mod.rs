@@ -102,6 +102,7 @@ impl Node {
         let now_ms = millis(world.kernel.now());
         let rng = Stream::of(world.seed(), &format!("node {} {now_ms}", machine.at));
         let applied = machine.kept().replica.applied();
+
         Self {
             world,
             machine,

@@ -137,6 +137,7 @@ impl Node {
             };
             (Hash::of(spool), spool.len() as u64)
         };
+
         let state = match self.linearizable_state().await {
             Ok(state) => state,
             Err(error) => return Reply::Ordered(Err(error)),
@@ -148,6 +149,7 @@ impl Node {
             ))));
         };
         drop(state);
+
         let received = Command::UploadReceived { upload, ballot: record.ballot, sha256, bytes };
         Reply::Ordered(self.propose(received).await)
     }
@@ -183,8 +185,10 @@ impl Node {
             return Ok(None);
         };
         let Some(head) = view.head(record.asset)? else { return Ok(None) };
+
         let layouts = self.layouts().for_reader(&view, head.placement_epoch)?;
         let layouts = layouts.iter().map(|layout| (**layout).clone()).collect();
+
         let cluster = self.cluster_view();
         let mut nodes: Vec<NodeId> = view
             .all_nodes()?

@@ -175,7 +175,8 @@ impl Store {
         rng: Stream,
     ) -> Self {
         let dirs = dirs.into_iter().map(Arc::new).collect();
-        let (guard, ended) = (Mutex::default(), Watched::new(0));
+        let guard = Mutex::default();
+        let ended = Watched::new(0);
         Self { world, machine, node, dirs, guard, ended, rng: Mutex::new(rng) }
     }
 
@@ -234,7 +235,8 @@ impl Store {
 
     /// The first change and all that are queued behind it share an fsync.
     async fn write_batch(&self, dir: &Dir, op: WriteOp, answer: Answer<WriteOutcome>) {
-        let (mut ops, mut answers) = (vec![op], vec![answer]);
+        let mut ops = vec![op];
+        let mut answers = vec![answer];
         {
             let mut asked = lock(&dir.asked);
             while let Some(Ask::Write(..)) = asked.front() {
@@ -262,7 +264,8 @@ impl Store {
         decided_at: u64,
         answer: Answer<DeleteOutcome>,
     ) {
-        let (mut keys, mut answers) = (vec![(key, decided_at)], vec![answer]);
+        let mut keys = vec![(key, decided_at)];
+        let mut answers = vec![answer];
         {
             let mut asked = lock(&dir.asked);
             while let Some(Ask::Drop { .. }) = asked.front() {
@@ -271,6 +274,8 @@ impl Store {
                 answers.push(answer);
             }
         }
+
+        // Delete only the keys whose decisions still hold.
         let decisions: Vec<_> = keys
             .iter()
             .map(|(key, index)| DeleteDecision { asset: key.asset, index: *index })
@@ -280,10 +285,12 @@ impl Store {
         held.clone()
             .for_each(|((key, index), _)| sweep2::decided(&self.world, self.node, key, *index));
         let ops: Vec<_> = held.map(|((key, _), _)| WriteOp::Delete(*key)).collect();
+
         lock(&dir.under_way).clone_from(&ops);
         self.take(dir.drive, WRITE_MAX, 3).await;
         lock(&dir.under_way).clear();
         let mut outcomes = lock(&dir.engine).write_batch(&ops).into_iter();
+
         let to_outcome = |outcome| {
             if outcome == WriteOutcome::Absent {
                 DeleteOutcome::Absent
@@ -299,6 +306,7 @@ impl Store {
             }
         };
         let made: Vec<_> = hold.into_iter().map(made).collect();
+
         for ((key, decided_at), made) in keys.iter().zip(&made) {
             let drive = &mut self.machine.drives()[dir.drive];
             drive.dropping.remove(key);
@@ -310,6 +318,7 @@ impl Store {
                 mig2::dropped(&self.world, self.node, key);
             }
         }
+
         self.take(dir.drive, WRITE_MAX, 1).await;
         lock(&self.guard).end_deletes(batch);
         self.ended.change(|ended| *ended += 1);
@@ -375,7 +384,8 @@ impl Store {
     fn condition(&self, dir: &Dir) -> DirHealth {
         let drives = self.machine.drives();
         let drive = &drives[dir.drive];
-        let (is_slow, is_read_only) = (drive.slow >= SLOW_AFTER, dir.read_only_reason().is_some());
+        let is_slow = drive.slow >= SLOW_AFTER;
+        let is_read_only = dir.read_only_reason().is_some();
         DirHealth { is_slow, is_read_only, space: drive.disk.space().ok() }
     }
 
@@ -431,6 +441,7 @@ impl Store {
     ) -> Vec<ReplicaState> {
         self.on_newer_index(asset, index);
         let is_settled = self.settle(asset).await;
+
         let mut held = Vec::with_capacity(chunks.len());
         for chunk in chunks {
             let key = ChunkKey { hash: *chunk, asset };

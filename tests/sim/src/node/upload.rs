@@ -181,7 +181,8 @@ impl MediaHost for SimUploadHost {
         _: &MediaPlan,
         tracks: &[TrackPlan],
     ) -> Result<SimProcess, Failure> {
-        let (file, mut rng) = (self.file()?, self.rng("ffmpeg"));
+        let file = self.file()?;
+        let mut rng = self.rng("ffmpeg");
         let mut outputs: Vec<_> =
             tracks.iter().map(|track| Bytes::from(file.output(track))).enumerate().collect();
         let mut pieces = VecDeque::new();
