@@ -38,7 +38,7 @@ export async function until(what, check, ms = PATIENCE_MS) {
   assert.fail(`waited in vain for ${what}`);
 }
 
-// H.264 with B pictures and a key picture every 2 s, and AAC.
+// H.264 with B pictures and a keyframe every 2 s, and AAC.
 export async function clip(name, picture, sound, more = '') {
   await run('ffmpeg', words(`-v error -copyts -f lavfi -i ${picture} -f lavfi -i ${sound} ${more} -c:v libx264 -preset superfast
     -pix_fmt yuv420p -sc_threshold 0 -force_key_frames expr:gte(t,2*n_forced) -c:a aac -aac_coder fast -b:a 24k ${name}`));

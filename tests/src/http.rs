@@ -60,6 +60,7 @@ pub fn ask(
     let mut stream = TcpStream::connect(addr)?;
     stream.set_read_timeout(Some(TIMEOUT))?;
     stream.set_write_timeout(Some(TIMEOUT))?;
+
     let mut head = format!("{method} {path} HTTP/1.1\r\nconnection: close\r\n");
     if !headers.iter().any(|(name, _)| name.eq_ignore_ascii_case("host")) {
         head.push_str(&format!("host: {addr}\r\n"));
@@ -68,9 +69,11 @@ pub fn ask(
         head.push_str(&format!("{name}: {value}\r\n"));
     }
     head.push_str(&format!("content-length: {}\r\n\r\n", body.len()));
+
     stream.write_all(head.as_bytes())?;
     // a server may refuse a body before it has read all of it, and answers all the same
     let sent = stream.write_all(body);
+
     let mut answer = Vec::new();
     let read = stream.read_to_end(&mut answer);
     match parse(&answer, method == "HEAD") {

@@ -24,6 +24,7 @@ fn change(bytes: &mut Vec<u8>, others: &[Vec<u8>], rng: &mut Rng) {
     if bytes.is_empty() {
         bytes.resize(1 + rng.index(64), 0);
     }
+
     let at = position(bytes.len(), rng);
     match rng.below(10) {
         0..=1 => bytes[at] ^= 1 << rng.below(8),

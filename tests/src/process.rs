@@ -23,7 +23,8 @@ pub fn descendants(of: u32) -> Vec<Process> {
     for process in all() {
         children.entry(process.parent).or_default().push(process);
     }
-    let (mut found, mut pending) = (Vec::new(), vec![of]);
+    let mut found = Vec::new();
+    let mut pending = vec![of];
     while let Some(pid) = pending.pop() {
         for process in children.remove(&pid).unwrap_or_default() {
             pending.push(process.pid);

@@ -61,6 +61,7 @@ pub fn test_modules(sources: &[String]) -> Vec<String> {
             let Some(module) = words.get(at + 1).and_then(|word| word.strip_suffix(';')) else {
                 continue;
             };
+
             let path = Path::new(name);
             let is_root = matches!(
                 path.file_name().and_then(|name| name.to_str()),
@@ -75,6 +76,7 @@ pub fn test_modules(sources: &[String]) -> Vec<String> {
             found.push(format!("{}/", folder.join(module).display()));
         }
     }
+
     found
 }
 
@@ -82,7 +84,8 @@ pub fn test_modules(sources: &[String]) -> Vec<String> {
 /// indentation.
 #[must_use]
 pub fn without_tests(text: &str) -> String {
-    let (mut kept, mut closing): (Vec<&str>, Option<String>) = (Vec::new(), None);
+    let mut kept: Vec<&str> = Vec::new();
+    let mut closing: Option<String> = None;
     let mut lines = text.lines().peekable();
     while let Some(line) = lines.next() {
         if let Some(end) = &closing {

@@ -161,8 +161,9 @@ impl Tunnel {
     #[must_use]
     pub fn to(node: &str, token: &str, preface: &'static [u8]) -> Self {
         let token: Token = token.parse().expect("it is a token");
-        let (node, tls) =
-            (node.to_owned(), Arc::new(Credentials::of_client(token.authority, None)));
+        let node = node.to_owned();
+        let tls = Arc::new(Credentials::of_client(token.authority, None));
+
         let runtime = Builder::new_multi_thread()
             .worker_threads(1)
             .enable_all()
@@ -171,9 +172,11 @@ impl Tunnel {
         let listener =
             runtime.block_on(tokio::net::TcpListener::bind("127.0.0.1:0")).expect("a port is free");
         let addr = listener.local_addr().expect("it has an address").to_string();
+
         runtime.spawn(async move {
             while let Ok((mut near, _)) = listener.accept().await {
-                let (node, tls) = (node.clone(), tls.clone());
+                let node = node.clone();
+                let tls = tls.clone();
                 tokio::spawn(async move {
                     let mut far = TcpStream::connect(node).await?;
                     near.set_nodelay(true).and(far.set_nodelay(true))?;

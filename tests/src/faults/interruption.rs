@@ -76,6 +76,7 @@ impl StoredVideos {
         // a different one each time
         let killed =
             others.get(self.videos.len() % others.len()).copied().filter(|_| hit.len() < 2);
+
         eprintln!("{fault:?} of {target:?}: nodes {hit:?}; {killed:?} is killed too");
         for at in &hit {
             match fault {
@@ -84,11 +85,14 @@ impl StoredVideos {
             }
         }
         killed.iter().for_each(|at| cluster.kill(*at));
+
+        // Reads and uploads must work while these nodes are down.
         let down: Vec<_> = hit.iter().chain(&killed).copied().collect();
         self.assert_reads_without(cluster, &down);
         self.uploads += 1;
         let file = numbered(Clip::Short, 1_000 + self.uploads, &cluster.work_dir());
         self.videos.push(Video::store_when_available(&cluster.any_node(), &file));
+
         for at in &hit {
             match fault {
                 Fault::Kill => cluster.node_mut(*at).launch(),

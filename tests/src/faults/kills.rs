@@ -45,13 +45,17 @@ const SNAPSHOT_ENTRIES: &str = "metadata.snapshot_entries=100";
 pub fn survive_kills(kills: u32) {
     let mut rng = Rng::new();
     let mut node = Node::start(&[SNAPSHOT_ENTRIES]);
+
     // the id of each acknowledged video and its file's SHA-256
     let acknowledged = Mutex::new(Vec::new());
-    let (next, is_stopped) = (AtomicU64::new(0), AtomicBool::new(false));
-    let (chunks, addr) = (ChunkLoad::default(), node.addr().to_owned());
+    let next = AtomicU64::new(0);
+    let is_stopped = AtomicBool::new(false);
+    let chunks = ChunkLoad::default();
+    let addr = node.addr().to_owned();
     let work_dir = node.work_dir();
     let users: Vec<_> =
         (0..UPLOAD_CLIENTS).map(|no| node.tools().other_user(&format!("client-{no}"))).collect();
+
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         for tools in &users {
@@ -66,14 +70,19 @@ pub fn survive_kills(kills: u32) {
                 }
             });
         }
+
         for _ in 0..CHUNK_CLIENTS {
             let mut rng = rng.fork();
-            let (chunks, addr, is_stopped) = (&chunks, &addr, &is_stopped);
+            let chunks = &chunks;
+            let addr = &addr;
+            let is_stopped = &is_stopped;
             scope.spawn(move || chunks.run(addr, is_stopped, &mut rng));
         }
+
         for _ in 0..kills {
             rng.pause(0..LIFE_MS_MAX);
             node.kill();
+            // Half of the time, the node is also killed while it starts.
             if rng.below(2) == 0 {
                 node.launch();
                 rng.pause(0..START_MS_MAX);
@@ -85,9 +94,11 @@ pub fn survive_kills(kills: u32) {
         }
         drop(stop);
     });
+
     node.assert_alive();
     chunks.check(&addr);
     assert_no_loss(&node);
+
     let acknowledged = acknowledged.into_inner().expect("no client failed");
     eprintln!("{kills} kills, {} videos uploaded, {} chunks put", acknowledged.len(), chunks.len());
     assert!(!acknowledged.is_empty() && !chunks.is_empty(), "nothing was stored between the kills");

@@ -34,6 +34,7 @@ pub fn disturb(cluster: &mut Cluster, round: usize, rng: &mut Rng) {
     let fault = FAULTS[round % FAULTS.len()];
     let cut = if rng.below(2) == 0 { Cut::Silent } else { Cut::Refused };
     eprintln!("round {round}: {fault:?}, node {leader} leads");
+
     match fault {
         Fault::KillLeader => {
             cluster.kill(leader);
@@ -57,6 +58,7 @@ pub fn disturb(cluster: &mut Cluster, round: usize, rng: &mut Rng) {
             cluster.heal();
         }
     }
+
     let _ = cluster.await_leader();
     rng.pause(HEALTHY_MS);
 }

@@ -108,11 +108,14 @@ pub fn survive_storm(duration: Duration) {
     let mut cluster = Cluster::start(NODES, &["storage.scrub_rate=1GiB/s"]);
     let tools = cluster.any_node();
     tools.configure(&NO_DELAY);
-    let (library, work_dir, is_stopped) =
-        (Library::default(), cluster.work_dir(), AtomicBool::new(false));
+
+    let library = Library::default();
+    let work_dir = cluster.work_dir();
+    let is_stopped = AtomicBool::new(false);
     let counts = [const { AtomicU64::new(0) }; 3];
     let [viewer, uploader, librarian] =
         ["viewer", "uploader", "librarian"].map(|name| tools.other_user(name));
+
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         let [downloads, uploads, changes] = &counts;
@@ -126,27 +129,32 @@ pub fn survive_storm(duration: Duration) {
             scope
                 .spawn(repeat(&is_stopped, changes, |number| change(&librarian, number, &library))),
         ];
+
         let until = Instant::now() + duration;
         while Instant::now() < until && !threads.iter().any(thread::ScopedJoinHandle::is_finished) {
             run_round(&mut cluster, &mut rng, &library);
         }
+
         drop(stop);
         threads.into_iter().for_each(|thread| thread.join().expect("no client got a wrong answer"));
     });
+
     tools.await_available();
-    let (left, acknowledged) =
-        (library.videos().clone(), library.acknowledged.load(Ordering::SeqCst));
+    let left = library.videos().clone();
+    let acknowledged = library.acknowledged.load(Ordering::SeqCst);
     let [downloads, _, changes] = counts.map(AtomicU64::into_inner);
     eprintln!(
         "{acknowledged} videos acknowledged, {} left; {downloads} downloads, {changes} changes",
         left.len()
     );
     assert!(!left.is_empty(), "nothing was stored, so nothing is tested");
+
     let videos: Vec<_> =
         left.into_iter().map(|video| Video::load(&tools, video.id, &video.path)).collect();
     await_healthy(&tools, &videos.iter().collect::<Vec<_>>());
     await_repair_idle(&tools);
     videos.iter().for_each(|video| video.assert_reads(&tools));
+
     cluster.await_voters();
     cluster.assert_replicas_agree();
     cluster.assert_raft_safety();
@@ -157,6 +165,7 @@ fn run_round(cluster: &mut Cluster, rng: &mut Rng, library: &Library) {
     let mut down: Vec<(usize, Fault)> = Vec::new();
     let damage_from = rng.below(EVENTS_PER_ROUND);
     let mut damaged = None;
+
     for event in 0..EVENTS_PER_ROUND {
         rng.pause(0..PAUSE_MS_MAX);
         let choice = rng.index(NODES);
@@ -168,6 +177,7 @@ fn run_round(cluster: &mut Cluster, rng: &mut Rng, library: &Library) {
             None if down.len() < DOWN_MAX => down.push((choice, take_down(cluster, rng, choice))),
             None => {}
         }
+
         if event >= damage_from && damaged.is_none() {
             let choice = rng.index(NODES);
             if down.iter().all(|(at, _)| *at != choice) {
@@ -176,11 +186,13 @@ fn run_round(cluster: &mut Cluster, rng: &mut Rng, library: &Library) {
             }
         }
     }
+
     while let Some((at, fault)) = down.pop() {
         bring_up(cluster, at, fault, &down);
     }
     (0..NODES).for_each(|at| cluster.node_mut(at).await_ready());
     eprintln!("all nodes are up");
+
     if let Some(damaged) = damaged {
         // only a scrub finds damage in chunks that nobody reads
         let scrub = ["scrub", "start", "--wait", "--timeout", COMMAND_TIMEOUT];
@@ -189,6 +201,7 @@ fn run_round(cluster: &mut Cluster, rng: &mut Rng, library: &Library) {
             matches!(output.code, 0 | 1 | INTEGRITY).then_some(())
         });
     }
+
     cluster.any_node().await_available();
     await_ids_healthy(&cluster.any_node(), &library.ids(), |id| library.has(id));
     eprintln!("all videos are healthy");

@@ -167,11 +167,13 @@ impl Client {
         let called = self.shared.now();
         let answer = self.repeat_until_known(video, request, call_id.as_ref()).await;
         let returned = self.shared.now();
+
         if answer.is_none() {
             self.session = None;
         } else {
             self.shared.completed.fetch_add(1, Ordering::SeqCst);
         }
+
         let is_known = answer.is_some();
         let (output, videos) = match answer {
             Some(Ok(videos)) => {
@@ -180,6 +182,7 @@ impl Client {
             Some(Err(())) => (Some(Output::Conflict), Vec::new()),
             None => (None, Vec::new()),
         };
+
         let operation =
             |input, output| Operation { client: self.no, input, output, called, returned };
         let change = input(request).map(|input| (video, operation(input, output)));
@@ -195,6 +198,7 @@ impl Client {
         };
         let reads: Vec<_> = self.seen(&videos).into_iter().map(read).collect();
         let operations = change.into_iter().chain(reads).collect();
+
         let target = (!matches!(request, Call::List)).then_some(video);
         Record { kind, video: target, client: self.no, called, returned, is_known, operations }
     }
@@ -264,6 +268,7 @@ impl Client {
         let connection = self.connection().await?;
         let shared = &self.shared.videos[video];
         let video = shared.id.clone();
+
         match (request, call_id) {
             (Call::Create { upload }, Some(call_id)) => {
                 let request = v1::BeginRequest {

@@ -104,7 +104,8 @@ impl History {
             .collect();
         let overlaps: Vec<_> =
             self.overlaps().iter().map(|share| format!("{:.0} %", share * 100.0)).collect();
-        let (completed, all) = (self.completed(), self.records.len());
+        let completed = self.completed();
+        let all = self.records.len();
         format!(
             "{completed} operations of known outcome and {} of unknown on {} videos\nkinds \
              (known+unknown): {}\noverlapping operations of each video: {}",

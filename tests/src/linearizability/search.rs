@@ -135,6 +135,7 @@ impl<'a, M: Model> Search<'a, M> {
         }
         // at the same time, a call may have come before a return
         events.sort_by_key(|event| (event.at, event.is_return, event.operation));
+
         let mut rank_max = vec![u64::MAX; events.len()];
         let mut lowest = u64::MAX;
         for (at, event) in events.iter().enumerate().rev() {
@@ -143,10 +144,12 @@ impl<'a, M: Model> Search<'a, M> {
                 lowest = lowest.min(rank_max_of::<M>(&operations[event.operation]));
             }
         }
+
         let used = vec![0; inputs.len()].into_boxed_slice();
         let mut frontier = Frontier::new();
         frontier.insert(&Configuration { state: initial.clone(), done: 0, used: used.clone() });
-        let (pending, called) = (Vec::new(), used);
+        let pending = Vec::new();
+        let called = used;
         Self {
             operations,
             events,
@@ -210,7 +213,9 @@ impl<'a, M: Model> Search<'a, M> {
             .iter()
             .position(|known| *known == Some(operation))
             .expect("the operation was called");
-        let (mut visited, mut after) = (Frontier::new(), Frontier::new());
+
+        let mut visited = Frontier::new();
+        let mut after = Frontier::new();
         let mut queue: VecDeque<_> = self.frontier.configurations().collect();
         while let Some(current) = queue.pop_front() {
             if visited.len > self.frontier_max {
@@ -227,6 +232,7 @@ impl<'a, M: Model> Search<'a, M> {
                 }
             }
         }
+
         self.pending[bit] = None;
         self.frontier = after;
         true

@@ -104,8 +104,8 @@ fn the_result_is_the_same_as_by_trying_every_order() {
         with_an_order[0] += u32::from(expected);
         assert_eq!(check::<Register>(&0, &history).is_ok(), expected, "{history:#?}");
 
-        let (history, begin) =
-            (random_history(&mut rng, random_video_operation), state(false, 0, 1));
+        let history = random_history(&mut rng, random_video_operation);
+        let begin = state(false, 0, 1);
         let expected = has_an_order::<VideoModel>(&begin, &history, 0);
         with_an_order[1] += u32::from(expected);
         assert_eq!(check::<VideoModel>(&begin, &history).is_ok(), expected, "{history:#?}");
@@ -167,6 +167,7 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
     let mut history = Vec::new();
     let mut effects: Vec<(u64, usize)> = Vec::new();
     let mut titles = 0;
+
     for _ in 0..operations {
         let client = (0..CLIENTS).min_by_key(|client| clocks[*client]).expect("there are clients");
         let called = clocks[client] + rng.below(20);
@@ -180,6 +181,7 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
             5 => Input::Delete,
             _ => Input::Read,
         };
+
         let is_lost = lost_one_in > 0 && rng.below(lost_one_in) == 0;
         let takes_effect = match rng.below(3) {
             _ if !is_lost => Some(called + rng.below(returned - called)),
@@ -191,6 +193,8 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
         history.push((Operation { client, input, output: None, called, returned }, is_lost));
         clocks[client] = returned;
     }
+
+    // The answers come from applying the operations in the order in which they take effect.
     effects.sort_unstable();
     for (_, at) in effects {
         let (operation, is_lost) = &mut history[at];
@@ -199,6 +203,7 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
         }
         let after = VideoModel::step(&now, &operation.input, None)
             .expect("an unknown outcome is always possible");
+
         let answers =
             [Output::Done(Some(after.revision).filter(|_| rng.below(2) == 0)), Output::Conflict];
         let reads = [Output::Seen(now.clone()), without_revision(&now)];
@@ -211,6 +216,7 @@ fn atomic_history(rng: &mut Rng, operations: usize, lost_one_in: u64) -> Vec<Vid
         operation.output = answer.filter(|_| !*is_lost);
         now = after;
     }
+
     history.into_iter().map(|(operation, _)| operation).collect()
 }
 
@@ -236,7 +242,8 @@ fn stale_read(history: &[VideoOperation], rng: &mut Rng) -> (usize, VideoState) 
     let reads: Vec<_> =
         (0..history.len()).filter(|at| revision_seen(&history[*at]).is_some()).collect();
     loop {
-        let (older, victim) = (reads[rng.index(reads.len())], reads[rng.index(reads.len())]);
+        let older = reads[rng.index(reads.len())];
+        let victim = reads[rng.index(reads.len())];
         let known = reads.iter().filter(|at| history[**at].returned < history[victim].called);
         let known = known.filter_map(|at| revision_seen(&history[*at])).max();
         if let Some(Output::Seen(state)) = &history[older].output
@@ -319,8 +326,10 @@ fn a_violation_names_the_operations_without_an_order() {
         operation(0, Input::Read, seen(1, 2), 31, 40),
         operation(3, Input::Read, seen(2, 3), 50, 60),
     ];
+
     let violation = check::<VideoModel>(&state(false, 0, 1), &history).expect_err("a stale read");
     assert_eq!(violation.operations, [history[3].clone(), history[4].clone()], "{violation}");
+
     // a rename whose answer was lost explains both reads
     history[4].output = seen(9, 4);
     history[5].output = seen(9, 4);

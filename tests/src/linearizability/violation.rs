@@ -51,14 +51,17 @@ impl<M: Model> Violation<M> {
         if let Some(pair) = find_older_state::<M>(operations) {
             return Self { from: initial.clone(), operations: pair.to_vec(), others: 0 };
         }
+
         let failed = operations[stuck.operation].clone();
-        let (mut from, mut window) = (initial.clone(), operations.to_vec());
+        let mut from = initial.clone();
+        let mut window = operations.to_vec();
         if let Some(certain) = stuck.certain {
             let later = remaining_after(&certain, operations);
             if has_no_order::<M>(&certain.state, &later) {
                 (from, window) = (certain.state, later);
             }
         }
+
         let earlier: Vec<_> = window
             .iter()
             .filter(|operation| operation.called <= failed.returned)
@@ -70,6 +73,7 @@ impl<M: Model> Violation<M> {
         if window.len() <= WINDOW_MAX {
             window = reduce_window::<M>(&from, window, &failed);
         }
+
         window.sort_by_key(|operation| operation.called);
         let all = window.len();
         window.retain(|operation| operation.output.is_some());
@@ -83,11 +87,13 @@ fn find_older_state<M: Model>(operations: &[OperationOf<M>]) -> Option<[Operatio
         let output = operation.output.as_ref()?;
         Some((M::rank_min(&operation.input, output), M::rank_max(&operation.input, output)))
     };
+
     let mut by_return: Vec<_> =
         operations.iter().filter_map(|operation| Some((operation, ranks(operation)?))).collect();
     let mut by_call = by_return.clone();
     by_return.sort_by_key(|(operation, _)| operation.returned);
     by_call.sort_by_key(|(operation, _)| operation.called);
+
     let mut returned = by_return.into_iter().peekable();
     let mut furthest: Option<(&OperationOf<M>, u64)> = None;
     for (later, (_, rank_max)) in by_call {

@@ -77,6 +77,7 @@ impl ClientLoad {
             let tools = tools.other_user(&format!("client-{no}")).low_priority();
             let folder = work_dir.join(format!("client-{no}"));
             std::fs::create_dir_all(&folder).expect("the folder is new");
+
             scope.spawn(move || {
                 let mut rng = Rng::seeded(no.wrapping_mul(0x9e37_79b9_7f4a_7c15));
                 for turn in 0.. {
@@ -91,6 +92,7 @@ impl ClientLoad {
                 }
             })
         };
+
         (0..CLIENTS).map(client).collect()
     }
 

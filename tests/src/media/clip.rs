@@ -9,7 +9,7 @@ use std::{
 use super::ffmpeg::ffmpeg;
 use crate::{claim::Claim, hash::sha256_of, program::build_dir};
 
-/// A generated file. Pictures change and sound is audible, so that they do not compress to nothing.
+/// A generated file. Pictures change and audio is audible, so that they do not compress to nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Clip {
     /// 2 s, H.264 and AAC: when any video will do.
@@ -18,11 +18,11 @@ pub enum Clip {
     Standard,
     /// 8 s of noise, about 24 MB: an upload that takes a while.
     Heavy,
-    /// 4 s with sound in English and German and subtitles in both.
+    /// 4 s with audio in English and German and subtitles in both.
     Bilingual,
     /// 3 s, MPEG-4 and MP3 in AVI: video that must be transcoded.
     Old,
-    /// 3 s, only sound.
+    /// 3 s, only audio.
     Song,
     /// 12 s with a tiny picture: many chunks with few bytes when repeated.
     Tiny,
@@ -31,8 +31,8 @@ pub enum Clip {
 const VIDEO: &str = "testsrc2=size=640x360:rate=24";
 const TINY_VIDEO: &str = "testsrc2=size=64x64:rate=6";
 const NOISE: &str = "testsrc2=size=640x360:rate=24,noise=alls=60:allf=t";
-const SOUND: &str = "sine=frequency=330:sample_rate=48000";
-const OTHER_SOUND: &str = "sine=frequency=550:sample_rate=44100";
+const AUDIO: &str = "sine=frequency=330:sample_rate=48000";
+const OTHER_AUDIO: &str = "sine=frequency=550:sample_rate=44100";
 const H264: &[&str] =
     &["-c:v", "libx264", "-preset", "ultrafast", "-g", "48", "-pix_fmt", "yuv420p"];
 const AAC: &[&str] = &["-c:a", "aac", "-ac", "2"];
@@ -45,9 +45,10 @@ impl Clip {
     fn recipe(self) -> (&'static str, Vec<&'static str>) {
         let encode = |video, seconds, more: &[&'static str]| {
             let inputs =
-                vec!["-f", "lavfi", "-i", video, "-f", "lavfi", "-i", SOUND, "-t", seconds];
+                vec!["-f", "lavfi", "-i", video, "-f", "lavfi", "-i", AUDIO, "-t", seconds];
             [inputs, H264.to_vec(), AAC.to_vec(), more.to_vec()].concat()
         };
+
         match self {
             Self::Short => ("mp4", encode(VIDEO, "2", &[])),
             Self::Standard => ("mp4", encode(VIDEO, "12", &[])),
@@ -63,11 +64,11 @@ impl Clip {
                     "-f",
                     "lavfi",
                     "-i",
-                    SOUND,
+                    AUDIO,
                     "-f",
                     "lavfi",
                     "-i",
-                    OTHER_SOUND,
+                    OTHER_AUDIO,
                 ];
                 let maps = [
                     "-i",
@@ -98,7 +99,7 @@ impl Clip {
                 ("mkv", [&inputs[..], &maps, &languages, &more, H264, AAC].concat())
             }
             Self::Old => {
-                let inputs = ["-f", "lavfi", "-i", VIDEO, "-f", "lavfi", "-i", SOUND, "-t", "3"];
+                let inputs = ["-f", "lavfi", "-i", VIDEO, "-f", "lavfi", "-i", AUDIO, "-t", "3"];
                 (
                     "avi",
                     [
@@ -110,14 +111,14 @@ impl Clip {
             }
             Self::Tiny => {
                 let inputs = [
-                    "-f", "lavfi", "-i", TINY_VIDEO, "-f", "lavfi", "-i", SOUND, "-t", "12",
+                    "-f", "lavfi", "-i", TINY_VIDEO, "-f", "lavfi", "-i", AUDIO, "-t", "12",
                     "-c:v", "libx264",
                 ];
                 let small =
                     ["-preset", "ultrafast", "-crf", "35", "-g", "12", "-pix_fmt", "yuv420p"];
                 ("mp4", [&inputs[..], &small, AAC, &["-b:a", "32k"]].concat())
             }
-            Self::Song => ("m4a", [&["-f", "lavfi", "-i", SOUND, "-t", "3"], AAC].concat()),
+            Self::Song => ("m4a", [&["-f", "lavfi", "-i", AUDIO, "-t", "3"], AAC].concat()),
         }
     }
 

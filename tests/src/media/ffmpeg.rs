@@ -64,9 +64,10 @@ pub fn frame_times(path: &Path) -> Vec<f64> {
 /// Returns the index.
 #[track_caller]
 pub fn assert_indexed(tools: &Tools, id: &str, track: &str) -> Vec<Value> {
-    let (index, file) =
-        (tools.items(&["show", id, "--fragments", track]), tools.download_track(id, track));
-    let (bytes, times) = (std::fs::read(&file).expect("the track is readable"), frame_times(&file));
+    let index = tools.items(&["show", id, "--fragments", track]);
+    let file = tools.download_track(id, track);
+    let bytes = std::fs::read(&file).expect("the track is readable");
+    let times = frame_times(&file);
     let boxes = std::iter::successors(Some(0), |at| {
         Some(at + u32::from_be_bytes(*bytes[*at..].first_chunk()?) as usize)
     });
@@ -130,16 +131,19 @@ pub fn subtitle(path: &Path, stream: usize) -> String {
 fn count(command: &mut Command, measure: impl Fn(&[u8]) -> u64, by_line: bool) -> Decoded {
     let child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut child = child.expect("ffmpeg starts");
-    let (mut stdout, mut stderr) = (
-        child.stdout.take().expect("the stream is a pipe"),
-        child.stderr.take().expect("the stream is a pipe"),
-    );
+    let mut stdout = child.stdout.take().expect("the stream is a pipe");
+    let mut stderr = child.stderr.take().expect("the stream is a pipe");
+
+    // A thread reads the messages, so that ffmpeg never blocks on a full pipe.
     let messages = std::thread::spawn(move || {
         let mut messages = Vec::new();
         let _ = stderr.read_to_end(&mut messages);
         String::from_utf8_lossy(&messages).into_owned()
     });
-    let (mut buffer, mut buffered, mut count) = (vec![0; 256 << 10], Vec::new(), 0);
+
+    let mut buffer = vec![0; 256 << 10];
+    let mut buffered = Vec::new();
+    let mut count = 0;
     while let Ok(read @ 1..) = stdout.read(&mut buffer) {
         buffered.extend_from_slice(&buffer[..read]);
         let end = if by_line {
@@ -150,6 +154,7 @@ fn count(command: &mut Command, measure: impl Fn(&[u8]) -> u64, by_line: bool) -
         count += measure(&buffered[..end]);
         buffered.drain(..end);
     }
+
     let status = child.wait().expect("ffmpeg ends");
     let messages = messages.join().expect("the reader does not panic");
     Decoded {

@@ -74,7 +74,8 @@ impl Cluster {
     }
 
     fn start_node(&mut self, prepare: &impl Fn(usize, &mut Node)) {
-        let (at, link) = (self.size(), Link::new());
+        let at = self.size();
+        let link = Link::new();
         let first_start = if at == 0 {
             FirstStart::Bootstrap
         } else {

@@ -42,6 +42,7 @@ impl Dev {
         let root = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
         let home = root.path().join("home");
         fs::create_dir(&home).expect("the folder is created");
+
         for _ in 0..ATTEMPTS {
             let mut command = program::bare(program::path("vsd"));
             let port = free_ports(nodes).to_string();
@@ -50,6 +51,7 @@ impl Dev {
             timing.apply_to(&mut command);
             let log = File::create(root.path().join("log")).expect("the log is created");
             command.env("HOME", &home).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log);
+
             let mut child = command.spawn().expect("vsd starts");
             let mut line = String::new();
             let _ = BufReader::new(child.stdout.take().expect("standard output is a pipe"))
@@ -60,6 +62,7 @@ impl Dev {
             }
             let _ = child.wait();
         }
+
         panic!(
             "vsd dev does not start: {}",
             fs::read_to_string(root.path().join("log")).unwrap_or_default()

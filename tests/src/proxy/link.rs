@@ -135,10 +135,13 @@ mod tests {
     fn a_cut_sender_gets_no_answer_and_its_bytes_arrive_after_the_cut() {
         const ONE: [u8; 4] = [127, 0, 0, 10];
         const TWO: [u8; 4] = [127, 0, 0, 11];
+
         let link = Link::new();
         link.set_target(&echo());
-        let (mut one, mut other) = (connect(ONE, link.addr()), connect(TWO, link.addr()));
+        let mut one = connect(ONE, link.addr());
+        let mut other = connect(TWO, link.addr());
         assert_eq!((answers(&mut one, 1), answers(&mut other, 1)), (Some(true), Some(true)));
+
         link.cut(IpAddr::V4(Ipv4Addr::from(ONE)), Cut::Silent);
         let mut late = connect(ONE, link.addr());
         assert_eq!(
@@ -147,9 +150,11 @@ mod tests {
             "a silent cut notifies nobody"
         );
         assert_eq!(answers(&mut other, 2), Some(true), "other senders are served");
+
         link.cut(IpAddr::V4(Ipv4Addr::from(ONE)), Cut::Refused);
         let mut refused = connect(ONE, link.addr());
         assert_eq!((answers(&mut one, 3), answers(&mut refused, 3)), (Some(false), None));
+
         link.restore();
         for (stream, sent) in [(&mut one, &[2, 3][..]), (&mut late, &[2])] {
             stream.set_read_timeout(None).expect("the socket option exists");

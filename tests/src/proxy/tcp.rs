@@ -113,7 +113,8 @@ impl<P: Policy> Shared<P> {
         let Ok(node) = TcpStream::connect(target) else { return };
         let _ =
             client.set_nonblocking(false).and(client.set_nodelay(true)).and(node.set_nodelay(true));
-        let (client, node) = (Arc::new(client), Arc::new(node));
+        let client = Arc::new(client);
+        let node = Arc::new(node);
         let answers = (self.clone(), node.clone(), client.clone());
         thread::spawn(move || {
             let (shared, node, client) = answers;
@@ -127,12 +128,14 @@ impl<P: Policy> Shared<P> {
         let _ = from.set_read_timeout(Some(P::IDLE_POLL));
         let mut buffer = vec![0; PIECE_BYTES];
         let mut first = Vec::new();
+
         loop {
             if self.await_access(sender, false) == Access::Closed {
                 let _ = from.shutdown(Shutdown::Both);
                 let _ = to.shutdown(Shutdown::Both);
                 return;
             }
+
             let read = match from.read(&mut buffer) {
                 Ok(0) => break,
                 Ok(read) => read,
@@ -147,6 +150,7 @@ impl<P: Policy> Shared<P> {
             if first.is_empty() {
                 first = piece.to_vec();
             }
+
             // bytes that were read before the connection froze are held back too
             if self.await_access(sender, false) == Access::Closed {
                 continue;
@@ -156,6 +160,7 @@ impl<P: Policy> Shared<P> {
                 break;
             }
         }
+
         let _ = to.shutdown(Shutdown::Write);
     }
 

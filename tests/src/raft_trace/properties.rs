@@ -49,6 +49,7 @@ pub(super) fn election_safety(traces: &[Trace]) -> Vec<String> {
 pub(super) fn leader_append_only(traces: &[Trace]) -> Vec<String> {
     let last_term = leader_terms(traces).last().map_or(0, |(term, _)| *term);
     let mut found = Vec::new();
+
     for trace in traces {
         let mut log = Log::default();
         // the term that it may still lead, and the first entry that it has deleted since
@@ -67,7 +68,8 @@ pub(super) fn leader_append_only(traces: &[Trace]) -> Vec<String> {
                     *deleted = Some(*from);
                 }
                 (Event::Append { term, index, .. }, Some((led, deleted))) => {
-                    let (node, led) = (&trace.node, *led);
+                    let node = &trace.node;
+                    let led = *led;
                     match deleted {
                         Some(from) if *term == led => {
                             found.push(format!(
@@ -91,6 +93,7 @@ pub(super) fn leader_append_only(traces: &[Trace]) -> Vec<String> {
             log.apply(event);
         }
     }
+
     found
 }
 
@@ -103,6 +106,7 @@ pub(super) fn leader_append_only(traces: &[Trace]) -> Vec<String> {
 pub(super) fn log_matching(traces: &[Trace]) -> Vec<String> {
     let mut known: HashMap<(u64, u64), (u64, Option<Entry>, &str)> = HashMap::new();
     let mut found = Vec::new();
+
     for trace in traces {
         let mut log = Log::default();
         for event in &trace.events {
@@ -119,6 +123,7 @@ pub(super) fn log_matching(traces: &[Trace]) -> Vec<String> {
                         "entry {index} of term {term} differs on {there} and {node}"
                     ));
                 }
+
                 match (&before_there, before) {
                     (Some(one), Some(other)) if differ(*one, other) => {
                         found.push(format!(
@@ -132,6 +137,7 @@ pub(super) fn log_matching(traces: &[Trace]) -> Vec<String> {
             log.apply(event);
         }
     }
+
     found
 }
 
@@ -152,6 +158,7 @@ pub(super) fn leader_completeness(traces: &[Trace]) -> Vec<String> {
         _ => None,
     });
     let terms: BTreeMap<u64, u64> = applied.collect();
+
     let mut found = Vec::new();
     for trace in traces {
         let mut log = Log::default();
@@ -175,6 +182,7 @@ pub(super) fn leader_completeness(traces: &[Trace]) -> Vec<String> {
             log.apply(event);
         }
     }
+
     found
 }
 
@@ -182,6 +190,7 @@ pub(super) fn leader_completeness(traces: &[Trace]) -> Vec<String> {
 fn committed(traces: &[Trace]) -> BTreeMap<u64, u64> {
     let leaders: HashMap<u64, &str> = leader_terms(traces).into_iter().collect();
     let mut committed = BTreeMap::new();
+
     for trace in traces {
         // the term in which it appends as the leader, and the last entry that it has applied since
         let mut led_term: Option<(u64, Option<u64>)> = None;
@@ -212,6 +221,7 @@ fn committed(traces: &[Trace]) -> BTreeMap<u64, u64> {
             }
         }
     }
+
     committed
 }
 
@@ -222,8 +232,10 @@ fn committed(traces: &[Trace]) -> BTreeMap<u64, u64> {
 pub(super) fn state_machine_safety(traces: &[Trace]) -> Vec<String> {
     let mut known: HashMap<u64, (u64, &str, &str)> = HashMap::new();
     let mut found = Vec::new();
+
     for trace in traces {
-        let (mut log, mut last) = (Log::default(), None);
+        let mut log = Log::default();
+        let mut last = None;
         for event in &trace.events {
             let node = trace.node.as_str();
             if let Event::Apply { term, index, chain } | Event::Install { term, index, chain } =
@@ -238,6 +250,7 @@ pub(super) fn state_machine_safety(traces: &[Trace]) -> Vec<String> {
                     ));
                 }
             }
+
             match event {
                 Event::Apply { term, index, .. } => {
                     if last.is_some_and(|last| *index <= last) {
@@ -256,5 +269,6 @@ pub(super) fn state_machine_safety(traces: &[Trace]) -> Vec<String> {
             log.apply(event);
         }
     }
+
     found
 }

@@ -48,11 +48,13 @@ fn valid_traces() -> Vec<Trace> {
         apply(1, 2),
         apply(2, 3),
     ];
+
     let two =
         [&first[..], &[lead(2), append(2, 3), apply(1, 0), apply(1, 1), append(2, 4), apply(1, 2)]]
             .concat();
     let two_later =
         [apply(2, 3), append(2, 5), append(3, 6), purge(2, 3), apply(2, 4), apply(2, 5)];
+
     let three = [
         append(1, 0),
         install(2, 4),
@@ -62,6 +64,7 @@ fn valid_traces() -> Vec<Trace> {
         apply(2, 5),
         apply(3, 6),
     ];
+
     let one_at_last = [append(2, 5), append(3, 6), apply(2, 4), apply(2, 5), apply(3, 6)];
     vec![
         trace("n1", &[&one, &[Event::Start], &one_later, &one_at_last]),
@@ -195,15 +198,19 @@ fn a_log_is_read_over_kills_and_new_data_directories() {
         &line("\"message\":\"purge\",\"term\":1,\"leader\":2,\"index\":2"),
     ];
     let traces = read("n1", &log.concat()).expect("the log is valid");
-    let (first, chain) = (leader_term(1, 2), "12".to_owned());
+
+    let first = leader_term(1, 2);
+    let chain = "12".to_owned();
     let append = Event::Append { term: first, index: 2, crc: 3 };
     let applied = Event::Apply { term: first, index: 2, chain: chain.clone() };
     let events =
         [Event::Start, append, applied, Event::Start, lead(leader_term(4, 3)), truncate(5)];
     assert_eq!(traces[0].events, events);
+
     let installed = Event::Install { term: first, index: 2, chain };
     assert_eq!(traces[1].events, [Event::Start, installed, purge(first, 2)]);
     assert_eq!((traces[0].node.as_str(), traces[1].node.as_str()), ("n1", "n1, data directory 2"));
+
     for wrong in [
         "\"message\":\"lead\"",
         "\"message\":\"append\",\"term\":1,\"leader\":2,\"index\":2",

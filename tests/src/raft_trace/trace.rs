@@ -50,6 +50,7 @@ pub enum Event {
 pub fn read(node: &str, log: &str) -> Result<Vec<Trace>, String> {
     let mut traces: Vec<Trace> = Vec::new();
     let mut lines = log.lines().peekable();
+
     while let Some(line) = lines.next() {
         if let Some(suffix) = line.strip_prefix(STARTED) {
             if suffix == NEW_NODE || traces.is_empty() {
@@ -72,6 +73,7 @@ pub fn read(node: &str, log: &str) -> Result<Vec<Trace>, String> {
             }
         }
     }
+
     Ok(traces)
 }
 

@@ -54,7 +54,8 @@ pub fn flip_bit(node: &Node, chunk: &Value) -> io::Result<()> {
     let number = |key: &str| chunk[key].as_u64().unwrap_or_else(|| panic!("no {key}: {chunk}"));
     let name = format!("chunks/{:08}.vsb", number("superblock"));
     let file = OpenOptions::new().read(true).write(true).open(node.data_dir().join(name))?;
-    let (mut byte, at) = ([0], number("offset") + RECORD_HEADER_BYTES + number("bytes") / 2);
+    let mut byte = [0];
+    let at = number("offset") + RECORD_HEADER_BYTES + number("bytes") / 2;
     file.read_exact_at(&mut byte, at)?;
     file.write_all_at(&[byte[0] ^ 1], at)
 }

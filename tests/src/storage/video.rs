@@ -183,7 +183,8 @@ fn find_problem(tools: &Tools, id: &str) -> Option<String> {
         return Some(output.err);
     }
     let shown = output.json();
-    let (redundancy, chunks) = (&shown["redundancy"], data_chunks(&shown));
+    let redundancy = &shown["redundancy"];
+    let chunks = data_chunks(&shown);
     let is_healthy =
         redundancy["healthy"] == chunks && PROBLEMS.iter().all(|key| redundancy[key] == 0);
     (!is_healthy).then(|| format!("{id} of {chunks} chunks: {redundancy}"))

@@ -197,22 +197,22 @@ fn assert_no_way_back(cluster: &mut Cluster, at: usize, old: &Path) {
 #[ignore = "needs earlier builds; run by `make mixed`"]
 fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished() {
     let old = previous_vsd();
-    let (new, mut cluster) = (
-        program::path("vsd"),
-        Cluster::start_with(3, &[], |_, node| node.set_program(old.clone())),
-    );
-    let (tools, work_dir) = (cluster.any_node(), cluster.work_dir());
+    let new = program::path("vsd");
+    let mut cluster = Cluster::start_with(3, &[], |_, node| node.set_program(old.clone()));
+    let tools = cluster.any_node();
+    let work_dir = cluster.work_dir();
     let store =
         |number| Video::store_when_available(&tools, &numbered(Clip::Short, number, &work_dir));
-    let film = Video::store(&tools, &numbered(Clip::Standard, 0, &work_dir), &[]);
-    await_healthy(&tools, &[&film]);
-    let (is_stopped, reads, mut videos) =
-        (AtomicBool::new(false), AtomicU64::new(0), vec![film.clone()]);
+    let watched = Video::store(&tools, &numbered(Clip::Standard, 0, &work_dir), &[]);
+    await_healthy(&tools, &[&watched]);
+    let is_stopped = AtomicBool::new(false);
+    let reads = AtomicU64::new(0);
+    let mut videos = vec![watched.clone()];
     thread::scope(|scope| {
         let _stop = StopOnDrop(&is_stopped);
         let reader = [scope.spawn(repeat(&is_stopped, &reads, |_| {
-            assert_eq!(tools.download(&film.id, &work_dir.join("read")), sha256(&film.path));
-            film.assert_plays(&tools, &[]);
+            assert_eq!(tools.download(&watched.id, &work_dir.join("read")), sha256(&watched.path));
+            watched.assert_plays(&tools, &[]);
         }))];
         switch(&mut cluster, 0, &new);
         let upgraded = cluster.tools(0).clone();

@@ -206,7 +206,8 @@ fn a_stored_node_can_be_opened_at_another_address_and_extended() {
         let mut cluster = Cluster::start_with(1, &[], |_, node| {
             fs::rename(stored.path().join("n1"), node.data_dir()).expect("the file is renamed");
         });
-        let (tools, work_dir) = (cluster.tools(0).clone(), cluster.work_dir());
+        let tools = cluster.tools(0).clone();
+        let work_dir = cluster.work_dir();
         assert_shows(&tools, &expected);
         assert_reads(&tools, &expected, &work_dir);
         await_indexed(&tools, &expected);
@@ -248,7 +249,8 @@ fn a_stored_cluster_can_be_opened_and_extended() {
     for fixture in fixtures() {
         let (stored, expected) = unpack(&fixture, "five-nodes");
         let Some(mut nodes) = nodes(&stored, &expected) else { continue };
-        let (tools, work_dir) = (start(&mut nodes), nodes[0].work_dir());
+        let tools = start(&mut nodes);
+        let work_dir = nodes[0].work_dir();
         assert_shows(&tools, &expected);
         assert_reads(&tools, &expected, &work_dir);
         await_indexed(&tools, &expected);

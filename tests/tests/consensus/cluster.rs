@@ -125,6 +125,7 @@ fn a_node_with_a_new_disk_waits_for_the_others() {
 fn one_of_three_nodes_is_read_only_until_another_one_returns() {
     let mut cluster = Cluster::start(3, &[]);
     let id = cluster.tools(0).upload(&Clip::Short.path(), &["--title", "Before"]).id;
+
     let survivor = cluster.await_leader();
     let dead = cluster.others(survivor);
     cluster.kill_all(&dead);
@@ -133,6 +134,7 @@ fn one_of_three_nodes_is_read_only_until_another_one_returns() {
             .then_some(())
     });
     assert_read_only(cluster.tools(survivor), &id, "Without a quorum");
+
     // it also starts without the others
     cluster.kill(survivor);
     cluster.restart(survivor);
@@ -145,12 +147,14 @@ fn one_of_three_nodes_is_read_only_until_another_one_returns() {
         &copy,
         &sha256(&Clip::Short.path()),
     );
+
     cluster.restart(dead[0]);
     let _ = cluster.await_leader();
     wait_for("a change to be accepted", || {
         (rename(cluster.tools(survivor), &id, "With a quorum").code == 0).then_some(())
     });
     assert_eq!(title(cluster.tools(dead[0]), &id).as_deref(), Some("With a quorum"));
+
     cluster.restart(dead[1]);
     cluster.await_voters();
     assert_eq!(title(cluster.tools(dead[1]), &id).as_deref(), Some("With a quorum"));
@@ -163,11 +167,14 @@ fn no_edit_fails_when_the_leader_is_stopped() {
     let mut cluster = Cluster::start(3, &[]);
     let id = cluster.tools(0).upload(&Clip::Short.path(), &[]).id;
     let editor = cluster.any_node().other_user("editor");
-    let (is_stopped, edits) = (AtomicBool::new(false), AtomicU64::new(0));
+
+    let is_stopped = AtomicBool::new(false);
+    let edits = AtomicU64::new(0);
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         let edit = |no| drop(rename(&editor, &id, &format!("edit {no}")).ok());
         let threads = [scope.spawn(repeat(&is_stopped, &edits, edit))];
+
         for _ in 0..2 {
             await_progress(&[&edits], &threads);
             let leader = cluster.await_leader();
@@ -177,11 +184,13 @@ fn no_edit_fails_when_the_leader_is_stopped() {
             cluster.restart(leader);
             cluster.await_voters();
         }
+
         drop(stop);
         for thread in threads {
             thread.join().expect("no edit failed");
         }
     });
+
     let last = format!("edit {}", edits.load(Ordering::SeqCst) - 1);
     assert_eq!(title(&cluster.any_node(), &id), Some(last));
     cluster.assert_replicas_agree();
@@ -194,12 +203,14 @@ fn a_rolling_restart_loses_nothing_and_fails_no_read() {
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
     let id = cluster.tools(0).upload(&file, &[]).id;
     let hash = sha256(&file);
+
     let users = ["editor", "reader", "viewer"].map(|name| cluster.any_node().other_user(name));
     let [editor, reader, viewer] = &users;
     let copy = cluster.work_dir().join("copy.mp4");
     let is_stopped = AtomicBool::new(false);
     let [edits, reads, downloads] = &[const { AtomicU64::new(0) }; 3];
     let counts = [edits, reads, downloads];
+
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         let edit = |no| drop(rename(editor, &id, &format!("edit {no}")).ok());
@@ -210,6 +221,7 @@ fn a_rolling_restart_loses_nothing_and_fails_no_read() {
             scope.spawn(repeat(&is_stopped, reads, read)),
             scope.spawn(repeat(&is_stopped, downloads, download)),
         ];
+
         for at in 0..3 {
             await_progress(&counts, &threads);
             assert_eq!(cluster.terminate(at), 128 + Signal::SIGTERM as i32, "node {at}");
@@ -217,11 +229,13 @@ fn a_rolling_restart_loses_nothing_and_fails_no_read() {
             cluster.await_voters();
         }
         await_progress(&counts, &threads);
+
         drop(stop);
         for thread in threads {
             thread.join().expect("nothing failed");
         }
     });
+
     let last = format!("edit {}", edits.load(Ordering::SeqCst) - 1);
     assert_eq!(title(&cluster.any_node(), &id), Some(last));
     cluster.assert_replicas_agree();
@@ -236,6 +250,7 @@ fn a_node_without_its_data_directory_returns_as_a_new_node() {
     let id = cluster.tools(0).upload(&Clip::Short.path(), &["--title", "Kept"]).id;
     let leader = cluster.await_leader();
     let replaced = cluster.others(leader)[0];
+
     let at_address = |cluster: &Cluster, state: Option<&str>| {
         let matches = |node: &&Value| {
             node["addr"] == cluster.advertised_addr(replaced)
@@ -246,12 +261,14 @@ fn a_node_without_its_data_directory_returns_as_a_new_node() {
     };
     let before = at_address(&cluster, Some("up"));
     assert_eq!(before.len(), 1, "{before:?}");
+
     cluster.replace(replaced);
     let after = wait_for("the new node to be up", || {
         let up = at_address(&cluster, Some("up"));
         (up.len() == 1 && up != before).then_some(up)
     });
     assert!(!before.contains(&after[0]), "ids are never reused: {before:?} {after:?}");
+
     wait_for("the new node to have the library", || {
         let output = cluster.tools(replaced).vsctl(&["show", "--stale", "-o", "json", &id]);
         (output.code == 0).then(|| output.json()).filter(|shown| shown["title"] == "Kept")
@@ -296,6 +313,7 @@ fn a_clock_that_shows_2030_does_no_harm() {
         eprintln!("skipped: faketime is not installed");
         return;
     };
+
     let preload = format!("LD_PRELOAD={faketime}");
     let offset = format!("FAKETIME={CLOCK_AHEAD}");
     let prepare = |at, node: &mut Node| {
@@ -305,6 +323,7 @@ fn a_clock_that_shows_2030_does_no_harm() {
     };
     let mut cluster = Cluster::start_with(3, &[], prepare);
     assert_eq!(cluster.await_leader(), 0, "the first node leads, with the wrong clock");
+
     let [kept, trashed] = [1, 2].map(|number| {
         let file = numbered(Clip::Short, number, &cluster.work_dir());
         cluster.tools(1).upload(&file, &["--title", &format!("Video {number}")]).id
@@ -315,11 +334,13 @@ fn a_clock_that_shows_2030_does_no_harm() {
         assert_eq!(tools.show(&trashed)["status"], "trashed");
     };
     assert_unchanged(&cluster.any_node());
+
     cluster.kill(0);
     let _ = cluster.await_leader_among(&[1, 2]);
     assert_unchanged(cluster.tools(1));
     cluster.restart(0);
     cluster.await_voters();
+
     cluster.kill(1);
     let _ = cluster.await_leader_among(&[0, 2]);
     assert_unchanged(cluster.tools(0));
@@ -327,6 +348,7 @@ fn a_clock_that_shows_2030_does_no_harm() {
     cluster.restart(1);
     cluster.await_voters();
     assert_eq!(cluster.tools(1).ls(&[]).len(), 2);
+
     cluster.assert_replicas_agree();
     cluster.assert_raft_safety();
 }
@@ -336,8 +358,10 @@ fn three_nodes_hold_three_replicas_and_any_one_of_them_is_enough() {
     let mut cluster = Cluster::start(3, &[]);
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
     let id = cluster.tools(0).upload(&file, &[]).id;
-    let (hash, copy) = (sha256(&file), cluster.work_dir().join("copy.mp4"));
+    let hash = sha256(&file);
+    let copy = cluster.work_dir().join("copy.mp4");
     let tools = cluster.any_node();
+
     let shown = tools.show(&id);
     assert_eq!(shown["scheme"], "replicate(3)", "{shown}");
     let chunks = data_chunks(&shown);
@@ -346,11 +370,13 @@ fn three_nodes_hold_three_replicas_and_any_one_of_them_is_enough() {
         let held: Vec<_> = nodes.iter().filter_map(|node| node["chunks"].as_u64()).collect();
         (held == [chunks; 3]).then_some(nodes)
     });
+
     let verified = tools.vsctl(&["cluster", "verify"]).ok();
     for node in nodes {
         let name = node["id"].as_str().expect("the id is text");
         assert!(verified.out().contains(name), "{name} is compared: {verified}");
     }
+
     for dead in 0..3 {
         cluster.kill(dead);
         let _ = cluster.await_leader();
@@ -358,6 +384,8 @@ fn three_nodes_hold_three_replicas_and_any_one_of_them_is_enough() {
         cluster.restart(dead);
         cluster.await_voters();
     }
+
+    // A single node has no quorum, but still serves stale reads.
     for survivor in 0..3 {
         let dead = cluster.others(survivor);
         cluster.kill_all(&dead);
@@ -365,6 +393,7 @@ fn three_nodes_hold_three_replicas_and_any_one_of_them_is_enough() {
         cluster.restart_all(&dead);
         cluster.await_voters();
     }
+
     cluster.assert_replicas_agree();
     cluster.assert_raft_safety();
 }

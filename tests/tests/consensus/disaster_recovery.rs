@@ -48,7 +48,8 @@ fn list_folder(folder: &Path) -> Vec<String> {
 fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() {
     let mut cluster = Cluster::start(3, &[]);
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
-    let (hash, copy) = (sha256(&file), cluster.work_dir().join("copy.mp4"));
+    let hash = sha256(&file);
+    let copy = cluster.work_dir().join("copy.mp4");
     let id = cluster.tools(0).upload(&file, &["--title", "Before"]).id;
     let chunks = data_chunks(&cluster.tools(0).show(&id));
     wait_for("three replicas", || (chunks_held(&cluster, 0) == [chunks; 3]).then_some(()));
@@ -134,7 +135,8 @@ fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() 
 fn lost_metadata_is_restored_from_a_saved_snapshot() {
     let mut cluster = Cluster::start(3, &[]);
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
-    let (hash, copy) = (sha256(&file), cluster.work_dir().join("copy.mp4"));
+    let hash = sha256(&file);
+    let copy = cluster.work_dir().join("copy.mp4");
     let id = cluster.tools(0).upload(&file, &[]).id;
     let chunks = data_chunks(&cluster.tools(0).show(&id));
     wait_for("three replicas", || (chunks_held(&cluster, 0) == [chunks; 3]).then_some(()));

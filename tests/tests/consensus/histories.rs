@@ -37,6 +37,7 @@ fn run_history(nodes: usize, (operations, changes): (usize, usize)) {
     let mut rng = Rng::new();
     let mut cluster = Cluster::start(nodes, &[SNAPSHOT_ENTRIES]);
     let recording = Recording::start(&cluster, CLIENTS, VIDEOS, &mut rng);
+
     let mut round = 0;
     while !recording.has_failed()
         && (recording.completed() < operations || cluster.leader_changes() < changes)
@@ -45,10 +46,12 @@ fn run_history(nodes: usize, (operations, changes): (usize, usize)) {
         recording.await_completed(OPERATIONS_PER_FAULT);
         round += 1;
     }
+
     cluster.await_voters();
     let history = recording.finish();
     eprintln!("{nodes} nodes, {round} faults, {} leader changes", cluster.leader_changes());
     eprintln!("{}", history.summary());
+
     assert!(history.completed() >= operations);
     assert!(
         history.overlaps().iter().all(|share| *share >= OVERLAP_MIN),

@@ -37,8 +37,8 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
     let other = (at + 1) % 3;
     let old = cluster.id(at, other).expect("it is listed");
     cluster.kill(at);
-    let (meta, aside) =
-        (cluster.node(at).data_dir().join("meta"), cluster.work_dir().join("old meta"));
+    let meta = cluster.node(at).data_dir().join("meta");
+    let aside = cluster.work_dir().join("old meta");
     fs::rename(&meta, &aside).expect("the folder is moved");
     cluster.node_mut(at).set_first_start(FirstStart::Refuse);
     cluster.restart(at);
@@ -77,7 +77,8 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     let mut cluster = Cluster::start(3, &[]);
     let (video, at) = only_copy(&cluster);
     let other = (at + 1) % 3;
-    let (tools, id) = (cluster.tools(other).clone(), cluster.id(at, other).expect("it is listed"));
+    let tools = cluster.tools(other).clone();
+    let id = cluster.id(at, other).expect("it is listed");
     let _ = tools.upload(&Clip::Short.path(), &["--title", "Safe"]);
     // its death is a change of the leader, too
     let _ = tools.vsctl(&["cluster", "transfer", &id]).ok();
@@ -159,8 +160,9 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
 fn an_upload_goes_to_another_node_when_its_node_dies() {
     let mut cluster = Cluster::start(3, &[]);
     let at = (cluster.await_leader() + 1) % 3;
-    let (file, other) =
-        (numbered(Clip::Short, 1, &cluster.work_dir()), cluster.tools((at + 1) % 3).clone());
+    let file = numbered(Clip::Short, 1, &cluster.work_dir());
+    let other = cluster.tools((at + 1) % 3).clone();
+
     let mut command = cluster.tools(at).command("vsctl");
     let upload = program::start(
         command.args(["upload", "-q", "--title", "Moved", "--bwlimit", "64KiB/s"]).arg(&file),
@@ -170,6 +172,7 @@ fn an_upload_goes_to_another_node_when_its_node_dies() {
         other.sessions(&[]).pop().filter(|session| session["durable_bytes"] != 0)
     });
     assert_eq!(session["state"], "receiving", "every node shows the progress");
+
     cluster.kill(at);
     let killed = Instant::now();
     let id = upload.wait().ok().out();
@@ -177,6 +180,7 @@ fn an_upload_goes_to_another_node_when_its_node_dies() {
         killed.elapsed() < Duration::from_secs(55),
         "it does not wait a minute for the dead node"
     );
+
     assert_eq!(
         (other.show(id.trim())["title"].as_str(), other.sessions(&[])),
         (Some("Moved"), vec![])

@@ -191,10 +191,12 @@ impl Target {
     fn run(self) {
         let mut rng = Rng::new();
         let mut pool = self.corpus();
-        let (started, limit) = (Instant::now(), minutes());
+        let started = Instant::now();
+        let limit = minutes();
         let mut accepted = 0;
         let continues =
             |runs: u32| limit.map_or(runs < self.runs, |limit| started.elapsed() < limit);
+
         let mut runs = 0;
         while continues(runs) {
             runs += 1;
@@ -203,6 +205,8 @@ impl Target {
             if rng.below(2) == 0 {
                 (self.fix_checksums)(&mut input);
             }
+
+            // Accepted inputs become the starting points of further mutations.
             if self.check(&input) {
                 accepted += 1;
                 if pool.len() < POOL_MAX {
@@ -213,6 +217,7 @@ impl Target {
                 }
             }
         }
+
         eprintln!("{}: {runs} inputs, {accepted} accepted", self.name);
         assert!(accepted > 0, "some mutations must pass the checks");
     }
@@ -237,6 +242,7 @@ impl Target {
                 self.name
             );
         }
+
         let kept = fs::read_dir(&folder)
             .expect("the folder is readable")
             .map(|entry| entry.expect("the entry is readable").path());
@@ -246,6 +252,7 @@ impl Target {
             .map(|name| repo::root().join(name));
         let mut paths: Vec<_> = kept.chain(golden).collect();
         paths.sort();
+
         let read = |path: PathBuf| {
             let bytes = fs::read(&path).expect("the file is readable");
             let accepted = self.check(&bytes);
@@ -267,6 +274,8 @@ impl Target {
         if let Some(accepted) = accepted.filter(|_| used.bytes_max <= allowed) {
             return accepted;
         }
+
+        // The failing input joins the corpus, so that the next run repeats it.
         let name = kept_name("found", input);
         fs::write(self.folder().join(&name), input).expect("the file is written");
         let why = if accepted.is_some() {
@@ -375,6 +384,7 @@ fn head(tracks: u32) -> ManifestHead {
         }],
         sources: Vec::new(),
     };
+
     let scheme =
         if tracks > 1 { Scheme::Erasure { data: 3, parity: 2 } } else { Scheme::Replicate(3) };
     ManifestHead {

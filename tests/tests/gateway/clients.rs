@@ -85,7 +85,8 @@ fn the_original_has_its_type_and_follows_rfc_9110() {
     );
 
     let etag = whole.header("etag").expect("it has a tag");
-    let (weak, listed) = (format!("W/{etag}"), format!("\"other\", {etag}"));
+    let weak = format!("W/{etag}");
+    let listed = format!("\"other\", {etag}");
     let range = ("range", "bytes=0-9");
     let cases: [(u16, &str, Headers<'_>); 12] = [
         (304, "GET", &[("if-none-match", etag)]),

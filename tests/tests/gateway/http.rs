@@ -44,6 +44,7 @@ impl Playlist {
         let uri =
             master.split(['\n', '"']).find(|part| part.starts_with(&format!("tracks/{track}/")));
         let url = format!("{video}/{}", uri.unwrap_or_else(|| panic!("no {track} in {master}")));
+
         let file = |name: &str| {
             let answer = get(node, &url.replace("index.m3u8", name));
             assert!([".m4s", ".mp4", ".vtt"].iter().any(|ending| name.ends_with(ending)), "{name}");
@@ -53,6 +54,7 @@ impl Playlist {
             );
             answer.body
         };
+
         let text = text(&get(node, &url));
         let init = text
             .lines()
@@ -81,6 +83,7 @@ fn assert_conforms(api: &Value, schema: &Value, value: &Value, place: &str) {
     let schema = schema["anyOf"].get(usize::from(value.is_null())).unwrap_or(schema);
     let name = schema["$ref"].as_str().unwrap_or_default();
     let schema = name.strip_prefix('#').and_then(|name| api.pointer(name)).unwrap_or(schema);
+
     let kind = match value {
         Value::Null => "null",
         Value::Bool(_) => "boolean",
@@ -91,6 +94,7 @@ fn assert_conforms(api: &Value, schema: &Value, value: &Value, place: &str) {
         Value::Object(_) => "object",
     };
     assert!(schema["type"].to_string().contains(kind), "{place} is {value}, described as {schema}");
+
     value
         .as_array()
         .into_iter()
@@ -132,10 +136,12 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         &format!("{PICTURE} -f lavfi -i sine=r=48000 -t 1 {H264} -c:a ac3"),
     ));
     let upload = location(&expect(202, &node, "POST", "/upload", &[FORM], &form("Film", &file)));
-    let (video, api) = (await_video(&node, &upload, &file), parsed(&get(&node, "/openapi.json")));
+    let video = await_video(&node, &upload, &file);
+    let api = parsed(&get(&node, "/openapi.json"));
     wait_for("a job to list", || {
         (parsed(&get(&node, "/jobs"))["items"][0]["state"] == "done").then_some(())
     });
+
     for (method, path, route) in routes(&api) {
         let Some(schema) = route.pointer("/responses/200/content/application~1json/schema") else {
             continue;
@@ -155,6 +161,8 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
             expect(200, &node, "POST", &format!("{video}/restore"), &[], &[]);
         }
     }
+
+    // The gateway and vsctl use the same keys.
     let row_keys = |value: Value| -> BTreeSet<_> {
         keys(value.pointer("/items/0").unwrap_or(&value))
             .into_iter()
@@ -178,6 +186,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
             .json();
         assert_eq!(row_keys(parsed(&get(&node, url))), row_keys(printed), "{url}");
     }
+
     for (status, method, url) in [
         (404, "GET", "/videos/none"),
         (404, "GET", "/none"),
@@ -196,6 +205,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         assert_eq!(answer.header("content-type"), Some("application/problem+json"), "{url}");
         assert_conforms(&api, &api["components"]["schemas"]["Problem"], &parsed(&answer), url);
     }
+
     let problem = parsed(&expect(404, &node, "GET", "/videos/none", &[], &[]));
     node.tools().vsctl(&["show", "none"]).fails(5, &string(&problem["code"]));
 }
@@ -207,7 +217,8 @@ fn videos_are_listed_edited_counted_and_read_in_ranges() {
     let [_, cat, ant] = [(0, "Bee"), (1, "Cat"), (2, "Ant")]
         .map(|(at, title)| store(&node, &files[at], &["--title", title, "--tag", "old"]));
     let titles = |query: &str| {
-        let (mut titles, mut from) = (Vec::new(), String::new());
+        let mut titles = Vec::new();
+        let mut from = String::new();
         loop {
             let page = parsed(&get(&node, &format!("/videos?limit=2&{query}{from}")));
             titles.extend(
@@ -252,8 +263,10 @@ fn videos_are_listed_edited_counted_and_read_in_ranges() {
     assert!(views["last_viewed_at"].is_string(), "{views}");
     assert!(titles("sort=popular").starts_with("Dog"));
 
-    let (file, stream) = (read(&files[2]), format!("{ant}/stream"));
-    let (end, mut served) = (file.len(), 0);
+    let file = read(&files[2]);
+    let stream = format!("{ant}/stream");
+    let end = file.len();
+    let mut served = 0;
     for (asked, range) in [
         ("0-0", 0..1),
         ("9-2999999", 9..3_000_000),
@@ -292,6 +305,7 @@ fn playlists_describe_what_is_served() {
         cues.display()
     );
     let video = store(&node, &generate(&node, "film.mkv", &args), &[]);
+
     let master = text(&get(&node, &format!("{video}/master.m3u8")));
     assert!(master.contains("#EXT-X-INDEPENDENT-SEGMENTS\n"), "{master}");
     let variant = master
@@ -308,6 +322,7 @@ fn playlists_describe_what_is_served() {
             [[attribute(variant, kind), "en", "YES"], [attribute(variant, kind), other, "NO"]]
         );
     }
+
     let lists = ["v0", "a0", "a1", "s0", "s1"].map(|track| Playlist::fetch(&node, &video, track));
     for Playlist { text, pieces, .. } in &lists {
         assert!(
@@ -318,7 +333,8 @@ fn playlists_describe_what_is_served() {
         );
         assert!((pieces.iter().map(|piece| piece.0).sum::<f64>() - 24.0).abs() < 0.3, "{text}");
     }
-    let [picture, sound, _, subtitles, _] = &lists;
+
+    let [picture, audio, _, subtitles, _] = &lists;
     assert_eq!(
         picture.pieces.iter().map(|piece| piece.0.round()).collect::<Vec<_>>(),
         [4.0, 4.0, 8.0, 4.0, 4.0]
@@ -330,15 +346,15 @@ fn playlists_describe_what_is_served() {
             "a piece of {seconds} s alone has {frames} frames"
         );
     }
+
     let level = streams(&write(&node, "v0.mp4", &picture.joined()))[0]["level"]
         .as_u64()
         .expect("it has a level");
     assert_eq!(attribute(variant, "CODECS"), format!("avc1.6400{level:02x},mp4a.40.2"));
-    let (told, peak) = (
-        attribute(variant, "BANDWIDTH").parse::<f64>().expect("a number"),
-        picture.peak_bps() + sound.peak_bps(),
-    );
+    let told = attribute(variant, "BANDWIDTH").parse::<f64>().expect("a number");
+    let peak = picture.peak_bps() + audio.peak_bps();
     assert!((0.99..1.02).contains(&(told / peak)), "{told} is not the peak {peak}");
+
     for (at, (_, bytes)) in subtitles.pieces.iter().enumerate() {
         let cues = String::from_utf8_lossy(bytes);
         assert!(
@@ -346,6 +362,7 @@ fn playlists_describe_what_is_served() {
             "{at}: {cues}"
         );
     }
+
     for name in ["master.m3u8", "manifest.mpd"] {
         let args = "-v error -select_streams v -count_packets -show_streams -of json".split(' ');
         let probed =
@@ -364,14 +381,16 @@ fn begins_with_empty_edit(mp4: &[u8]) -> bool {
 #[test]
 fn empty_edits_are_patched_at_unchanged_length_and_sync() {
     let node = Node::start(&[]);
-    for (name, late_picture, late_sound) in
+    for (name, late_picture, late_audio) in
         [("a.mkv", 0.5, 0.0), ("b.flv", 0.5, 0.0), ("c.mkv", 0.0, 0.5)]
     {
         let inputs =
-            format!("-itsoffset {late_picture} {PICTURE} -itsoffset {late_sound} -f lavfi -i sine");
+            format!("-itsoffset {late_picture} {PICTURE} -itsoffset {late_audio} -f lavfi -i sine");
         let path = generate(&node, name, &format!("{inputs} -t 9 {H264} -g 20 -c:a aac"));
-        let (id, mut had_one) = (node.tools().upload(&path, &[]).id, false);
-        let [picture, sound] = ["v0", "a0"].map(|track| {
+        let id = node.tools().upload(&path, &[]).id;
+
+        let mut had_one = false;
+        let [picture, audio] = ["v0", "a0"].map(|track| {
             let stored = read(&node.tools().download_track(&id, track));
             let served = Playlist::fetch(&node, &format!("/videos/{id}"), track).joined();
             had_one |= begins_with_empty_edit(&stored);
@@ -382,7 +401,8 @@ fn empty_edits_are_patched_at_unchanged_length_and_sync() {
             frame_times(&write(&node, "served.mp4", &served))
         });
         assert!(had_one, "{name} has nothing to patch");
-        let off = picture[0] - sound[0] - (late_picture - late_sound);
+
+        let off = picture[0] - audio[0] - (late_picture - late_audio);
         assert!(off.abs() < 0.04, "{name}: the picture is {off} s late");
         assert!(
             picture.windows(2).all(|pair| (pair[1] - pair[0] - 0.1).abs() < 0.002),
@@ -400,8 +420,8 @@ fn grey(media: &[u8], filter: &str) -> Vec<u8> {
 }
 
 #[track_caller]
-fn assert_tiles(node: &Node, video: &str, film: &Path) {
-    let frames = grey(&read(film), "null");
+fn assert_tiles(node: &Node, video: &str, source: &Path) {
+    let frames = grey(&read(source), "null");
     let url = string(&parsed(&get(node, &format!("{video}/manifest")))["storyboard_url"]);
     let board = text(&get(node, &url));
     assert!(board.contains("\n1.jpg#"), "{board}");
@@ -424,22 +444,22 @@ fn assert_tiles(node: &Node, video: &str, film: &Path) {
 #[test]
 fn a_film_with_open_gops_has_a_storyboard() {
     let node = Node::start(&[]);
-    let film = generate(
+    let source = generate(
         &node,
         "open.mkv",
         &format!("{CLOCK} -t 50 {H264} -x264-params open-gop=1:keyint=24:b-adapt=0"),
     );
-    assert_tiles(&node, &store(&node, &film, &[]), &film);
+    assert_tiles(&node, &store(&node, &source, &[]), &source);
 }
 
 #[test]
 fn posters_and_storyboard_tiles_show_the_right_times() {
     let node = Node::start(&[]);
-    let film = generate(&node, "clock.mkv", &format!("{CLOCK} -t 50 {H264} -g 20"));
-    let video = store(&node, &film, &[]);
+    let source = generate(&node, "clock.mkv", &format!("{CLOCK} -t 50 {H264} -g 20"));
+    let video = store(&node, &source, &[]);
     let poster = |video: &str| get(&node, &format!("{video}/thumbnail")).body;
     assert!(grey(&poster(&video), "null")[0] > 245);
-    assert_tiles(&node, &video, &film);
+    assert_tiles(&node, &video, &source);
     let short = store(&node, &generate(&node, "short.mp4", &format!("{CLOCK} -t 0.5 {H264}")), &[]);
     assert!(grey(&poster(&short), "null")[0] < 5);
     let sidecar = generate(
@@ -458,7 +478,8 @@ fn posters_and_storyboard_tiles_show_the_right_times() {
 #[test]
 fn tus_checks_terminates_and_resumes_after_a_kill() {
     const STEP: usize = 1_000_003;
-    let (mut node, file) = (Node::start(&[]), padded(4 << 20));
+    let mut node = Node::start(&[]);
+    let file = padded(4 << 20);
     assert_eq!(
         expect(204, &node, "OPTIONS", "/uploads", &[], &[]).header("tus-extension"),
         Some("creation,termination,checksum")
@@ -523,7 +544,8 @@ fn a_tiny_form_is_received() {
 
 #[test]
 fn a_large_form_is_stored_whole_or_not_at_all_and_the_cache_stays_bounded() {
-    let (node, file) = (Node::start(&["gateway.cache=16MiB"]), padded(50_000_000));
+    let node = Node::start(&["gateway.cache=16MiB"]);
+    let file = padded(50_000_000);
     let body = form("Large", &file);
     let cut = begin_request(&node, "POST /upload", &[FORM], body.len(), &body[..3 << 20]);
     wait_for("bytes in the spool", || (node.spool_bytes() > 1 << 20).then_some(()));
@@ -556,7 +578,9 @@ fn a_large_form_is_stored_whole_or_not_at_all_and_the_cache_stays_bounded() {
 #[test]
 fn every_route_refuses_foreign_hosts_and_origins() {
     let node = Node::start(&[]);
-    let (api, mut open) = (parsed(&get(&node, "/openapi.json")), Vec::new());
+    let api = parsed(&get(&node, "/openapi.json"));
+    let mut open = Vec::new();
+
     // Prometheus and load balancers reach these by any name, and they name no video.
     let probes = ["/metrics", "/ping", "/livez", "/readyz"];
     for (method, path, _) in routes(&api).into_iter().filter(|(_, path, _)| !probes.contains(path))
@@ -580,6 +604,7 @@ fn every_route_refuses_foreign_hosts_and_origins() {
             );
         }
     }
+
     assert!(open.is_empty(), "{open:#?}");
 }
 
@@ -588,6 +613,7 @@ fn configured_sites_reach_the_gateway_but_neither_grpc_nor_chunks() {
     let node =
         Node::start(&["gateway.hosts=films.test", "gateway.cors_origins=https://friend.test"]);
     let friend = ("origin", "https://friend.test");
+
     for host in ["localhost:7400", "[::1]:7400", "FILMS.test", node.addr()] {
         let answer = expect(
             200,
@@ -599,19 +625,24 @@ fn configured_sites_reach_the_gateway_but_neither_grpc_nor_chunks() {
         );
         assert_eq!(answer.header("access-control-allow-origin"), None);
     }
+
     for (status, method) in [(200, "GET"), (204, "OPTIONS")] {
         let preflight = ("access-control-request-method", "PATCH");
         let answer = expect(status, &node, method, "/videos", &[friend, preflight], &[]);
         assert_eq!(answer.header("access-control-allow-origin"), Some(friend.1));
         expect(403, &node, method, "/videos", &[("origin", "http://friend.test"), preflight], &[]);
     }
+
     let asset = &parsed(&get(&node, &store(&node, &Clip::Short.path(), &[])))["asset"];
-    let (chunk, index) = (format!("/chunk/{asset}/{}", sha256_of(b"chunk")), ("vs-index", "0"));
-    let (call, grpc) = ("/vs.v1.Meta/ListVideos", ("content-type", "application/grpc"));
+    let chunk = format!("/chunk/{asset}/{}", sha256_of(b"chunk"));
+    let index = ("vs-index", "0");
+    let call = "/vs.v1.Meta/ListVideos";
+    let grpc = ("content-type", "application/grpc");
     for (status, origin) in [(404, friend), (403, ("origin", "http://other.test"))] {
         expect(status, &node, "POST", call, &[grpc, origin], &[0; 5]);
         expect(403, &node, "PUT", &chunk, &[index, origin], b"chunk");
     }
+
     expect(200, &node, "POST", call, &[grpc], &[0; 5]);
     expect(201, &node, "PUT", &chunk, &[index], b"chunk");
 }
@@ -644,13 +675,16 @@ fn assert_escaped(node: &Node, method: &str, path: &str, headers: Headers<'_>, b
     let answer =
         http::ask(node.addr(), method, path, &[&[("accept", "text/html")], headers].concat(), body)
             .expect("it answers");
-    let (text, kind) = (text(&answer), answer.header("content-type").unwrap_or_default());
+    let text = text(&answer);
+    let kind = answer.header("content-type").unwrap_or_default();
+
     assert!(answer.status < 500 && answer.header("zq").is_none(), "{path} {headers:?}: {text}");
     assert_eq!(answer.header("x-content-type-options"), Some("nosniff"), "{path}");
     assert!(
         answer.header("content-security-policy").is_some_and(|rules| !rules.contains("unsafe")),
         "{path}"
     );
+
     if kind.ends_with("json") {
         parsed(&answer);
     } else if kind.starts_with("video/") {
@@ -668,7 +702,8 @@ fn assert_escaped(node: &Node, method: &str, path: &str, headers: Headers<'_>, b
 
 #[test]
 fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
-    let (node, mut rng) = (Node::start(&[]), Rng::new());
+    let node = Node::start(&[]);
+    let mut rng = Rng::new();
     for no in 0..3 {
         let [name, title, language] =
             [no > 0, false, true].map(|has_controls| hostile(&mut rng, has_controls));
@@ -686,6 +721,7 @@ fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
             &format!("title={language}"),
             &path.to_string_lossy(),
         ]);
+
         let file = read(&path);
         let upload = tus_create(
             &node,
@@ -696,8 +732,10 @@ fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
         let video = await_video(&node, &upload, &file);
         let watch = video.replace("videos", "watch");
         assert!(text(&get(&node, &watch)).contains("&lt;zq"));
+
         for round in 0..12 {
-            let (any, line) = (hostile(&mut rng, round % 2 == 0), hostile(&mut rng, false));
+            let any = hostile(&mut rng, round % 2 == 0);
+            let line = hostile(&mut rng, false);
             for edit in [
                 json!({ "title": any }),
                 json!({ "description": any }),
@@ -706,6 +744,7 @@ fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
             ] {
                 assert_escaped(&node, "PATCH", &video, &[], edit.to_string().as_bytes());
             }
+
             let pages =
                 ["/".to_owned(), "/status".to_owned(), watch.clone(), upload.replace("s/", "?id=")];
             let files = ["stream", "master.m3u8", "source.m3u8", "manifest.mpd"]
@@ -725,6 +764,7 @@ fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
                 .chain(&files)
                 .chain(&echoes)
                 .for_each(|url| assert_escaped(&node, "GET", url, &[], &[]));
+
             for header in ["host", "origin", "range", "if-range", "referer", "x-forwarded-host"] {
                 [&watch, &files[0], &files[1]]
                     .iter()
@@ -745,6 +785,7 @@ fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
 fn a_node_that_is_only_a_gateway_plays_and_takes_uploads() {
     let storage = Node::start(&["node.roles=metadata,storage,uploader"]);
     expect(404, &storage, "GET", "/videos", &[], &[]);
+
     let addr = TcpListener::bind("127.0.0.9:0")
         .and_then(|port| port.local_addr())
         .expect("a port is free");
@@ -753,12 +794,15 @@ fn a_node_that_is_only_a_gateway_plays_and_takes_uploads() {
     node.add_setting("node.roles=gateway");
     node.restart();
     node.tools().await_available();
-    let (first, second) = (padded(8), padded(16));
+
+    let first = padded(8);
+    let second = padded(16);
     let by_form = location(&expect(202, &node, "POST", "/upload", &[FORM], &form("Form", &first)));
     let by_tus = tus_create(&node, second.len(), &[("filename", "tus.mp4")]);
     tus_append(204, &node, &by_tus, 0, &[], &second);
     let by_vsctl = Video::store(node.tools(), &numbered(Clip::Short, 1, &node.work_dir()), &[]);
     by_vsctl.assert_reads(node.tools());
+
     let frames = grey(&read(&node.tools().download_track(&by_vsctl.id, "v0")), "null");
     for video in [
         await_video(&node, &by_form, &first),
@@ -780,6 +824,7 @@ fn pieces_are_served_with_two_of_five_nodes_dead_and_without_quorum() {
             Video::store(&tools, &numbered(clip, 1, &cluster.work_dir()), &["--redundancy", scheme])
         });
     await_healthy(&tools, &stored.each_ref());
+
     let fetch = |node: &Node, at: usize| {
         ["v0", "a0"]
             .map(|track| Playlist::fetch(node, &format!("/videos/{}", stored[at].id), track))
@@ -791,8 +836,10 @@ fn pieces_are_served_with_two_of_five_nodes_dead_and_without_quorum() {
     // of another node, so that the gateway has nothing in its cache
     let wanted = [0, 1].map(|at| fetch(cluster.node(leader), at));
     assert_eq!(cluster.tools(gateway).ls(&[]).len(), 2);
+
     cluster.kill_all(&[leader, second]);
     assert!(fetch(cluster.node(gateway), 0) == wanted[0]);
+
     cluster.kill(third);
     let node = cluster.node(gateway);
     assert!(fetch(node, 1) == wanted[1]);

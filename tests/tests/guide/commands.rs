@@ -144,7 +144,8 @@ const NAMES: &[(&str, &str)] = &[
 
 /// The commands of a page: lines of code, and code within sentences.
 fn commands(page: &str) -> Vec<String> {
-    let (mut is_code, mut found) = (false, Vec::new());
+    let mut is_code = false;
+    let mut found = Vec::new();
     for line in page.lines() {
         is_code ^= line.starts_with("```");
         if is_code || line.starts_with("    ") {
@@ -153,6 +154,7 @@ fn commands(page: &str) -> Vec<String> {
             found.extend(line.split('`').skip(1).step_by(2).filter(|code| !is_only_a_name(code)));
         }
     }
+
     let is_ours = |line: &&str| {
         ["vsd ", "vsctl ", "vsplay ", "sh -c 'vsd "]
             .iter()
@@ -164,6 +166,7 @@ fn commands(page: &str) -> Vec<String> {
             commands.push(line.to_owned());
         }
     }
+
     // these leave the cluster with fewer nodes, or with one that is down
     commands.sort_by_key(|command| {
         (command.contains("--join"), command.contains("node rm") || command.contains("node hide"))
@@ -204,9 +207,11 @@ impl Scene {
         let mentions = |words: &[&str]| {
             commands.iter().any(|command| words.iter().any(|word| command.contains(word)))
         };
+
         let cluster =
             Cluster::start(if mentions(&[" n2", " n3", "10.0.0.12"]) { 4 } else { 1 }, &[]);
-        let (tools, home) = (cluster.tools(0), cluster.tools(0).home());
+        let tools = cluster.tools(0);
+        let home = cluster.tools(0).home();
         let _ = tools
             .shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(",")))
             .ok();
@@ -214,6 +219,7 @@ impl Scene {
             let _ =
                 tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
         }
+
         fs::create_dir(home.join("Videos")).expect("the folder is created");
         for (number, name) in (1..).zip(["bunny.mp4", "film.mkv", "diary.mp4", "Videos/a.mp4"]) {
             fs::rename(numbered(Clip::Short, number, home), home.join(name))
@@ -227,6 +233,7 @@ impl Scene {
         let large = "ffmpeg -v error -f lavfi -i testsrc2=s=1280x720:r=2 -t 1 -preset ultrafast \
                      -pix_fmt yuv420p large.mp4";
         let _ = tools.shell(&format!("{large} && touch -d yesterday large.mp4")).ok();
+
         Self {
             context: fs::read_to_string(tools.context_file()).expect("there is a context"),
             cluster,
@@ -243,6 +250,7 @@ impl Scene {
             .shell(&format!("rm -rf stopped marker file dir v.snapshot && {UPLOAD} -q"))
             .ok()
             .out();
+
         let line = match end {
             End::AsksForPassword => {
                 format!(
@@ -257,7 +265,9 @@ impl Scene {
         };
         let mut shell =
             tools.shell_command(&format!("set -e\n{{ :\n{before}\n}} >&2\ntouch ~/begun\n{line}"));
-        let (port, dev) = (free_port(), matches!(end, End::RunsOnInDev).then(|| Dev::start(3)));
+
+        let port = free_port();
+        let dev = matches!(end, End::RunsOnInDev).then(|| Dev::start(3));
         shell.envs(dev.iter().map(|dev| ("VSCTL_ENDPOINT", dev.tools().endpoint())));
         shell.envs(["N1", "N2", "N3"].into_iter().zip(self.cluster.endpoints()));
         shell.envs([
@@ -275,6 +285,7 @@ impl Scene {
             .env("VSD_NODE_DATA_DIR", tools.home().join("stopped"))
             .env("VSD_NODE_MARKER_DIR", tools.home().join("marker"));
         shell.env("VSD_NODE_LISTEN", format!("127.0.0.1:{port}")).env("TMPDIR", tools.home());
+
         let begun = tools.home().join("begun");
         let _ = fs::remove_file(&begun);
         let mut running = program::start(shell.process_group(0), None);
@@ -289,8 +300,9 @@ impl Scene {
                 return None;
             }
         }
-        let (output, expected) =
-            (running.wait(), if let End::Refused(code) = end { code } else { 0 });
+
+        let output = running.wait();
+        let expected = if let End::Refused(code) = end { code } else { 0 };
         (output.code != expected || !begun.exists())
             .then(|| format!("`{command}`: {} {}{}", output.code, output.out(), output.err))
     }

@@ -137,12 +137,14 @@ fn the_consensus_lab_shows_what_the_nodes_did() {
         assert!(order[0].is_some() && order.is_sorted(), "{output}");
     }
     assert!(dev.tools().ls(&[]).is_empty());
+
     for (flags, expected) in [(&[][..], [3, 2, 1, 0]), (&["--nodes", "4"], [4, 3, 1, 1])] {
         let row =
             dev.tools().vsctl(&[&["cluster", "explain", "--json"], flags].concat()).ok().json();
         let keys = ["voters", "quorum", "survives_failed", "byzantine_protocol_survives_lying"];
         assert_eq!(keys.map(|key| row[key].clone()), expected);
     }
+
     let schemes = dev
         .tools()
         .vsctl(&["lab", "redundancy", "--downtime", "50", "-o", "jsonl"])
@@ -203,11 +205,13 @@ fn a_second_lab_on_the_same_cluster_is_refused() {
     let first =
         program::start(lab.args(["lab", "chaos", "--faults", "latency", "--seconds", "600"]), None);
     wait_for("the first lab to upload", || (!dev.tools().ls(&[]).is_empty()).then_some(()));
+
     for second in [&["lab", "failover"][..], &["lab", "chaos", "--seconds", "1"]] {
         let refused = dev.tools().vsctl(second);
         refused.fails(6, "VS-E0601");
         assert!(refused.err.contains("another lab"), "{refused}");
     }
+
     let pid = Pid::from_raw(i32::try_from(first.pid()).expect("a process id fits"));
     kill(pid, Signal::SIGINT).expect("the process runs");
     let ended = first.wait();
@@ -216,6 +220,7 @@ fn a_second_lab_on_the_same_cluster_is_refused() {
         ended.err.contains("vsctl ls --filter tag=lab="),
         "it names the videos that it leaves: {ended}"
     );
+
     let after = dev
         .tools()
         .vsctl(&["lab", "failover", "--times", "1", "--pause-max", PAUSE_MAX, "-o", "json"])
@@ -243,6 +248,7 @@ fn a_failover_lab_kills_leaders_and_measures_the_time_until_the_next_write() {
 fn a_broken_promise_is_reported() {
     let dev = Dev::start(3);
     let lab = |more: &[&str]| dev.tools().vsctl(&[&["lab", "chaos", "-o", "json"], more].concat());
+
     // no cluster recovers within 1 ms
     let output = lab(&[
         "--seconds",
@@ -256,6 +262,7 @@ fn a_broken_promise_is_reported() {
         "--keep",
     ]);
     output.fails(8, "VS-E0801");
+
     let report = output.json();
     assert_eq!(report["outcome"], "broken");
     assert!(promises(&report).contains(&("AVL-2", &Value::Bool(false))), "{report:#}");
@@ -264,6 +271,7 @@ fn a_broken_promise_is_reported() {
         output.err.contains("repeat it: `vsctl lab chaos --seed 1 "),
         "it names the command that repeats it: {output}"
     );
+
     let left = dev.tools().ls(&[]);
     assert!(left.len() >= 3, "--keep leaves the videos: {left:?}");
 }

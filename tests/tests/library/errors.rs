@@ -97,6 +97,7 @@ fn files_that_are_no_videos_are_rejected() {
         fs::write(folder.join(name), bytes).expect("the file is written");
         folder.join(name)
     };
+
     let pipe = folder.join("pipe");
     nix::unistd::mkfifo(&pipe, nix::sys::stat::Mode::S_IRUSR).expect("the pipe is created");
     let link = folder.join("loop");
@@ -114,6 +115,7 @@ fn files_that_are_no_videos_are_rejected() {
         (make("byte.mp4", b"\0"), 1, "VS-E0102"),
         (unreadable, 1, "VS-E0103"),
     ];
+
     for (path, exit, code) in &cases {
         let output = tools.vsctl(&["upload", text(path)]);
         output.fails(*exit, code);
@@ -128,6 +130,7 @@ fn files_that_are_no_videos_are_rejected() {
             "{data}"
         );
     }
+
     assert!(
         tools.ls(&[]).is_empty() && tools.sessions(&[]).is_empty(),
         "they leave nothing behind"
@@ -140,6 +143,7 @@ fn invalid_command_lines_are_errors() {
     let node = Node::start(&[]);
     let tools = node.tools();
     let file = Clip::Short.path();
+
     for args in [
         &["upload"][..],
         &["frobnicate"],
@@ -159,6 +163,7 @@ fn invalid_command_lines_are_errors() {
         tools.vsctl(args).fails(2, "VS-E0201");
     }
     tools.vsctl(&["upload", text(&file), "--renditions", "4k"]).fails(2, "VS-E0201");
+
     for args in [
         &["x", "--no-clock"][..],
         &["x", "--mem", "1MiB"],
@@ -168,6 +173,7 @@ fn invalid_command_lines_are_errors() {
         tools.vsplay(args).fails(2, "VS-E0201");
     }
     tools.vsplay(&["x", "--headless", "--video", "braille"]).fails(2, "VS-E0201");
+
     for program in ["vsd", "vsctl", "vsplay"] {
         let output = run(&mut tools.command(program));
         assert!(
@@ -175,6 +181,7 @@ fn invalid_command_lines_are_errors() {
             "{output}"
         );
     }
+
     tools.vsctl(&["ls", "-C", "nowhere"]).fails(5, "VS-E0501");
     assert!(tools.ls(&[]).is_empty(), "nothing was uploaded");
 }
@@ -184,6 +191,7 @@ fn a_missing_server_is_an_error() {
     let home = tempfile::tempdir().expect("a temporary folder is created");
     let tools = Tools::new(home.path(), NO_SERVER.to_owned());
     let file = Clip::Short.path();
+
     for args in [
         &["ls"][..],
         &["show", UNKNOWN],
@@ -197,6 +205,7 @@ fn a_missing_server_is_an_error() {
         assert!(output.err.contains(NO_SERVER), "it names the address: {output}");
     }
     tools.vsplay(&[UNKNOWN, "--headless", "--timeout", "2s"]).fails(7, "VS-E0702");
+
     // neither is a web server a node
     let web_server = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is free");
     let addr = web_server.local_addr().expect("the socket has an address").to_string();
@@ -213,8 +222,10 @@ fn a_missing_server_is_an_error() {
             );
         }
     });
+
     let output = tools.at(&addr).vsctl(&["ls", "--timeout", "2s"]);
     assert!([7, 10].contains(&output.code) && output.error_code().is_some(), "{output}");
+
     let mut end = std::net::TcpStream::connect(&addr).expect("the server accepts connections");
     std::io::Write::write_all(&mut end, b"END").expect("the bytes are sent");
     serving.join().expect("the server ends");
@@ -320,6 +331,7 @@ fn an_endpoint_comes_from_flag_environment_context_or_default() {
             .expect("endpoints are listed");
         ["value", "origin"].map(|key| item[key].as_str().expect("the value is text").to_owned())
     };
+
     assert_eq!(origin_of(&[]), ["127.0.0.1:7400", "default"]);
     let _ = bare_tools(&["context", "add", "home", node.addr()]).ok();
     assert_eq!(origin_of(&[]), [node.addr(), "context home"]);
@@ -327,14 +339,18 @@ fn an_endpoint_comes_from_flag_environment_context_or_default() {
     let _ = bare_tools(&["context", "add", "away", NO_SERVER]).ok();
     bare_tools(&["ls", "-C", "away", "--timeout", "1s"]).fails(7, "VS-E0702");
     assert_eq!(origin_of(&["-e", NO_SERVER]), [NO_SERVER, "flag --endpoint"]);
+
     // the second of two endpoints answers
     let endpoints = format!("{NO_SERVER},{}", node.addr());
     let _ = bare_tools(&["ls", "-e", &endpoints]).ok();
+
     let mut command = node.tools().command("vsctl");
     let output = run(command.env("VSCTL_ENDPOINT", NO_SERVER).args(["ls", "--timeout", "1s"]));
     output.fails(7, "VS-E0702");
+
     let _ = bare_tools(&["config", "set", "timeout", "7s"]).ok();
     assert_eq!(bare_tools(&["config", "get", "timeout"]).ok().out(), "7.0s\n");
+
     let path = bare_tools(&["config", "path"]).ok().out();
     fs::write(path.trim(), "[defaults]\n\ntimeuot = '1s'\n").expect("the file is written");
     let output = bare_tools(&["ls"]);

@@ -28,7 +28,8 @@ fn titles(tools: &Tools, args: &[&str]) -> Vec<Value> {
 #[test]
 fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     let node = Node::start(&[]);
-    let (tools, release) = (node.tools(), "City.Lights.1931.1080p.BluRay.x264-GRP");
+    let tools = node.tools();
+    let release = "City.Lights.1931.1080p.BluRay.x264-GRP";
     let files =
         [&format!("in/{release}.mp4"), "in/Heat (1995)/movie.mkv", "in/Up (2009)/movie.mkv"];
     make_files(&node, &files);
@@ -104,6 +105,7 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
     let node = Node::start(&[]);
     let tools = node.tools();
     make_files(&node, &["in/a.mp4", "in/b.mp4", "c.mp4"]);
+
     for (args, name, progress) in [
         (&["-r", "in", "--on-duplicate", "new"][..], "b.mp4", "1 uploaded, 1 left"),
         (&["c.mp4", "--title", "It's C"], "c.mp4", "interrupted"),
@@ -119,18 +121,21 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
                 && session["durable_bytes"] != session["size_bytes"]
         };
         wait_for("progress to show", || tools.sessions(&[]).into_iter().find(is_partly_there));
+
         let interrupted = upload.interrupt();
         assert!(!interrupted.says(&[progress]).err.contains("all bytes are sent"), "{interrupted}");
         let _ = tools.shell(&format!("vsctl{}", interrupted.after(": vsctl"))).ok();
         assert!(tools.sessions(&[]).is_empty(), "it went on with the same session");
     }
+
     assert_eq!(titles(tools, &["ls", "--filter", "tag=a b"]), ["It's C", "b", "a"]);
 }
 
 #[test]
 fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     let node = Node::start(&[]);
-    let (tools, file) = (node.tools(), Clip::Short.path());
+    let tools = node.tools();
+    let file = Clip::Short.path();
     let id = tools.upload(&file, &["--title", "First"]).id;
     for shown in [tools.vsctl(&["status"]), tools.vsctl(&["show", &id])] {
         assert_eq!(shown.out().matches("1 copy, on 1 node").count(), 1, "{shown}");
@@ -180,7 +185,8 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
 #[test]
 fn names_and_dates_survive_other_spellings_and_the_trash() {
     let node = Node::start(&[]);
-    let (tools, of_a_mac) = (node.tools(), "Cafe\u{301} Straße");
+    let tools = node.tools();
+    let of_a_mac = "Cafe\u{301} Straße";
     make_files(&node, &["a.mp4", "b.mp4", "c.mp4"]);
     let _ = tools.shell("touch -d @1000000000 a.mp4").ok();
     let id = tools.upload(&tools.home().join("a.mp4"), &["--title", of_a_mac, "--tag", "old"]).id;

@@ -128,6 +128,7 @@ fn names_that_look_like_paths_or_flags_are_only_names() {
     let tools = node.tools();
     let folder = node.work_dir().join("here");
     fs::create_dir(&folder).expect("the folder is created");
+
     for name in ["--yes.mp4", "-rf", "..", "...mp4", "con:aux.mp4"] {
         let file = node.work_dir().join(format!("x{name}"));
         fs::copy(Clip::Short.path(), &file).expect("the file is copied");
@@ -140,6 +141,7 @@ fn names_that_look_like_paths_or_flags_are_only_names() {
             program::run(tools.command("vsctl").args(["download", &video.id]).current_dir(&folder))
                 .ok();
     }
+
     let names: Vec<_> = fs::read_dir(&folder)
         .expect("the folder is readable")
         .flatten()
@@ -152,6 +154,7 @@ fn names_that_look_like_paths_or_flags_are_only_names() {
             .all(|name| !name.as_bytes().starts_with(b"-") && !name.as_bytes().starts_with(b".")),
         "{names:?}"
     );
+
     // file names need not be UTF-8
     let file = node.work_dir().join(OsStr::from_bytes(b"odd-\xff\xfe.mp4"));
     fs::copy(Clip::Short.path(), &file).expect("the file is copied");

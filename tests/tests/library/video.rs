@@ -100,7 +100,8 @@ fn track<'a>(of: &'a Value, name: &str) -> &'a Value {
 #[test]
 fn a_video_is_uploaded_listed_downloaded_and_played() {
     let node = Node::start(&[]);
-    let (tools, file) = (node.tools(), Clip::Standard.path());
+    let tools = node.tools();
+    let file = Clip::Standard.path();
     let flags = [
         "--title",
         "Test Card",
@@ -172,6 +173,7 @@ fn check_playback(node: &Node, id: &str, shown: &Value, source: &Path) {
     let output =
         tools.vsplay(&[id, "--headless", "--no-clock", "-O", paths[0], "--report", paths[1]]).ok();
     assert!(output.stdout.is_empty(), "{output}");
+
     let report: Value =
         serde_json::from_slice(&fs::read(&report_path).expect("the file is readable"))
             .expect("it is JSON");
@@ -184,9 +186,11 @@ fn check_playback(node: &Node, id: &str, shown: &Value, source: &Path) {
         (&0.into(), &0.into()),
         "nothing stalls without a clock"
     );
+
     for (name, file, stream, kind) in [("v0", "v0.mp4", 0, "video"), ("a0", "a0.m4a", 1, "audio")] {
         let file = folder.join(file);
-        let (played, stored) = (track(&report, name), track(shown, name));
+        let played = track(&report, name);
+        let stored = track(shown, name);
         assert_eq!(keys(played), ["name", "sha256", "bytes"]);
         assert_eq!(
             (&played["sha256"], &played["bytes"]),
@@ -194,7 +198,9 @@ fn check_playback(node: &Node, id: &str, shown: &Value, source: &Path) {
             "{name}"
         );
         assert_eq!(stored["sha256"], sha256(&file).as_str(), "{name}");
-        let (actual, expected) = (decode(&file, 0, kind), decode(source, stream, kind));
+
+        let actual = decode(&file, 0, kind);
+        let expected = decode(source, stream, kind);
         assert_eq!((actual.code, &actual.messages), (0, &expected.messages), "{name}");
         let priming = if kind == "audio" { AAC_FRAME } else { 0 };
         assert!(
@@ -209,7 +215,8 @@ fn check_playback(node: &Node, id: &str, shown: &Value, source: &Path) {
 #[test]
 fn uploading_the_same_bytes_again_returns_the_same_video() {
     let node = Node::start(&[]);
-    let (tools, file) = (node.tools(), Clip::Short.path());
+    let tools = node.tools();
+    let file = Clip::Short.path();
     let first = tools.upload(&file, &["--title", "one"]);
     let again = tools.upload(&file, &["--title", "two"]);
     assert_eq!((&again.id, &again.report["deduplicated"]), (&first.id, &true.into()));
@@ -270,10 +277,10 @@ fn a_video_without_its_original_still_plays() {
 fn a_removed_video_can_be_restored_until_it_is_purged() {
     let node = Node::start(&[]);
     let tools = node.tools();
-    let (one, two) =
-        (numbered(Clip::Short, 1, &node.work_dir()), numbered(Clip::Short, 2, &node.work_dir()));
-    let (one, two) =
-        (tools.upload(&one, &["--title", "one"]), tools.upload(&two, &["--title", "two"]));
+    let one = numbered(Clip::Short, 1, &node.work_dir());
+    let two = numbered(Clip::Short, 2, &node.work_dir());
+    let one = tools.upload(&one, &["--title", "one"]);
+    let two = tools.upload(&two, &["--title", "two"]);
     let plan = tools.vsctl(&["rm", &one.id, "--dry-run"]).ok();
     assert!(plan.out().contains("plan:") && tools.ls(&[]).len() == 2, "{plan}");
 
@@ -333,6 +340,7 @@ fn trashed_videos_are_purged_after_the_configured_time() {
     let tools = node.tools();
     let stored = tools.upload(&numbered(Clip::Short, 1, &node.work_dir()), &[]);
     let removed = tools.upload(&numbered(Clip::Short, 2, &node.work_dir()), &[]);
+
     let _ = tools.vsctl(&["settings", "set", "trash.keep", "2s"]).ok();
     let settings = tools.vsctl(&["settings", "ls", "-o", "json"]).ok().json();
     let setting = settings["items"]
@@ -341,6 +349,7 @@ fn trashed_videos_are_purged_after_the_configured_time() {
         .iter()
         .find(|item| item["name"] == "trash.keep");
     assert_eq!(setting.map(|setting| &setting["value_ms"]), Some(&2_000.into()), "{settings}");
+
     let _ = tools.vsctl(&["rm", &removed.id]).ok();
     wait_for("the trash to be emptied", || {
         tools.ls(&["--filter", "status=trashed"]).is_empty().then_some(())
@@ -351,6 +360,7 @@ fn trashed_videos_are_purged_after_the_configured_time() {
         tools.download(&stored.id, &node.work_dir().join("copy.mp4")),
         sha256(&node.work_dir().join("short-1.mp4"))
     );
+
     let _ = tools.vsctl(&["settings", "reset", "trash.keep"]).ok();
     tools.vsctl(&["settings", "set", "trash.keep", "soon"]).fails(2, "VS-E0201");
     tools.vsctl(&["settings", "set", "trash.keep", "1ms"]).fails(2, "VS-E0201");
@@ -408,7 +418,8 @@ fn lists_have_formats_sorting_filters_and_pages() {
     assert_eq!(titles(&["--filter", "title=c,status=ready"]), ["c"]);
     assert!(titles(&["--filter", "views>1000"]).is_empty());
     for sort in [&[][..], &["--sort", "title"]] {
-        let (mut ids_seen, mut token) = (Vec::new(), None::<String>);
+        let mut ids_seen = Vec::new();
+        let mut token = None::<String>;
         loop {
             let more: Vec<_> =
                 token.iter().flat_map(|token| ["--page-token", token.as_str()]).collect();
@@ -520,7 +531,9 @@ fn one_command_uploads_many_files() {
     }
     fs::write(folder.join("notes.txt"), "no video").expect("the file is written");
     fs::write(folder.join("broken.mp4"), "no video either").expect("the file is written");
-    let (path, ids) = (folder.to_str().expect("the path is UTF-8"), node.work_dir().join("ids"));
+
+    let path = folder.to_str().expect("the path is UTF-8");
+    let ids = node.work_dir().join("ids");
     let all = [
         "upload",
         "-r",
@@ -543,6 +556,7 @@ fn one_command_uploads_many_files() {
     );
     assert_eq!(output.code, 9, "{output}");
     output.fails(9, "VS-E0901");
+
     let lines = output.json_lines();
     assert_eq!(lines.len(), 4, "one line per file: {output}");
     assert!(lines.iter().all(|line| keys(line) == UPLOAD_KEYS), "{output}");
@@ -556,6 +570,7 @@ fn one_command_uploads_many_files() {
         rejected[0]["path"].as_str().is_some_and(|path| path.ends_with("broken.mp4")),
         "{output}"
     );
+
     let mut written: Vec<_> = fs::read_to_string(&ids)
         .expect("the file is readable")
         .lines()
@@ -569,6 +584,7 @@ fn one_command_uploads_many_files() {
     written.sort();
     listed.sort();
     assert_eq!((written.len(), &written), (3, &listed));
+
     let single =
         tools.vsctl(&["upload", folder.join("broken.mp4").to_str().expect("the path is UTF-8")]);
     single.fails(1, "VS-E0102");
@@ -578,8 +594,10 @@ fn one_command_uploads_many_files() {
 #[test]
 fn every_audio_and_subtitle_language_can_be_played() {
     let node = Node::start(&[]);
-    let (tools, file) = (node.tools(), Clip::Bilingual.path());
+    let tools = node.tools();
+    let file = Clip::Bilingual.path();
     let video = tools.upload(&file, &[]);
+
     let shown = tools.show(&video.id);
     let described: Vec<_> =
         shown["tracks"].as_array().expect("tracks are a list").iter().map(describe).collect();
@@ -595,6 +613,7 @@ fn every_audio_and_subtitle_language_can_be_played() {
         described.iter().zip(expected).all(|(track, start)| track.starts_with(start)),
         "{described:?}"
     );
+
     let play = |flags: &[&str], out: &Path| {
         let common = [
             &video.id,
@@ -613,6 +632,7 @@ fn every_audio_and_subtitle_language_can_be_played() {
             .map(|t| t["name"].as_str().expect("the name is text").to_owned());
         names.collect::<Vec<_>>()
     };
+
     let out = node.work_dir().join("out");
     assert_eq!(play(&["--video", "off", "--audio", "deu"], &out), ["a1"]);
     assert_eq!(
@@ -622,11 +642,13 @@ fn every_audio_and_subtitle_language_can_be_played() {
     );
     assert_eq!(streams(&out)[0]["sample_rate"], "44100");
     assert_eq!(play(&["--audio", "off", "-Q", "v0"], &out), ["v0"]);
+
     for (language, stream) in [("eng", 3), ("deu", 4)] {
         let _ = play(&["--video", "off", "--audio", "off", "--subs", language], &out);
         let text = fs::read_to_string(&out).expect("the file is readable");
         assert_eq!(text, subtitle(&file, stream), "WebVTT of {language}");
     }
+
     let folder = node.work_dir().join("all");
     fs::create_dir(&folder).expect("the folder is created");
     assert_eq!(play(&["--subs", "deu"], &folder), ["v0", "a0", "s1"]);
@@ -637,6 +659,7 @@ fn every_audio_and_subtitle_language_can_be_played() {
         .collect();
     names.sort();
     assert_eq!(names, ["a0.m4a", "s1.vtt", "v0.mp4"]);
+
     tools.vsplay(&[&video.id, "--headless", "--audio", "fra"]).fails(5, "VS-E0501");
     assert_eq!(tools.download(&video.id, &out), sha256(&file));
 }
@@ -648,10 +671,13 @@ fn describe(track: &Value) -> String {
 #[test]
 fn an_old_codec_is_transcoded_frame_by_frame() {
     let node = Node::start(&[]);
-    let (tools, file) = (node.tools(), Clip::Old.path());
+    let tools = node.tools();
+    let file = Clip::Old.path();
     let video = tools.upload(&file, &[]);
+
     let shown = tools.show(&video.id);
-    let (video_track, audio) = (track(&shown, "v0"), track(&shown, "a0"));
+    let video_track = track(&shown, "v0");
+    let audio = track(&shown, "a0");
     assert_eq!(
         (&video_track["codec"], &video_track["transcoded_from"]),
         (&"h264".into(), &"mpeg4".into())
@@ -661,23 +687,26 @@ fn an_old_codec_is_transcoded_frame_by_frame() {
         (&"mp3".into(), &Value::Null),
         "CMAF supports MP3, so it is copied"
     );
+
     let out = node.work_dir().join("v0.mp4");
     let _ = tools
         .vsctl(&["download", &video.id, out.to_str().expect("the path is UTF-8"), "--track", "v0"])
         .ok();
-    let (actual, expected) = (decode(&out, 0, "video"), decode(&file, 0, "video"));
+    let actual = decode(&out, 0, "video");
+    let expected = decode(&file, 0, "video");
     assert_eq!(
         (actual.code, actual.count, &actual.messages),
         (0, expected.count, &expected.messages)
     );
     assert_eq!(streams(&out)[0]["pix_fmt"], "yuv420p");
     assert_eq!(tools.download(&video.id, &node.work_dir().join("copy.avi")), sha256(&file));
+
     let song = tools.upload(&Clip::Song.path(), &[]);
     let played = tools.vsplay(&[&song.id, "--headless", "--no-clock", "--report", "-"]).ok().json();
     assert_eq!(
         played["tracks"].as_array().map(Vec::len),
         Some(1),
-        "a file with only sound plays: {played}"
+        "a file with only audio plays: {played}"
     );
 }
 
@@ -718,7 +747,8 @@ fn a_part_of_a_video_is_played() {
             .vsplay(&[&[&video.id, "--headless", "--no-clock", "--report", "-"], flags].concat());
         output.ok().json()
     };
-    let (whole, part) = (report(&[]), report(&["--start", "0:11"]));
+    let whole = report(&[]);
+    let part = report(&["--start", "0:11"]);
     assert!(part["bytes_fetched"].as_u64() < whole["bytes_fetched"].as_u64(), "{part} {whole}");
     assert!(part["played_ms"].as_u64().is_some_and(|ms| ms < 2_000), "{part}");
     assert!(report(&["--end", "1s"])["bytes_fetched"].as_u64() < whole["bytes_fetched"].as_u64());
@@ -735,6 +765,7 @@ fn a_part_of_a_video_is_played() {
 fn damaged_chunks_are_detected_and_not_returned() {
     let mut node = Node::start(&[]);
     let video = node.tools().upload(&Clip::Standard.path(), &[]);
+
     let _ = node.stop(nix::sys::signal::Signal::SIGTERM);
     let chunks = node.data_dir().join("chunks");
     for file in fs::read_dir(&chunks)
@@ -745,12 +776,14 @@ fn damaged_chunks_are_detected_and_not_returned() {
         flip_bits(&file.path());
     }
     node.restart();
+
     let tools = node.tools();
     let dest = node.work_dir().join("copy.mp4");
     tools
         .vsctl(&["download", &video.id, dest.to_str().expect("the path is UTF-8")])
         .fails(8, "VS-E0801");
     assert!(!dest.exists(), "an incomplete download does not have the final name");
+
     let out = node.work_dir().join("out.mp4");
     tools
         .vsplay(&[
@@ -779,6 +812,7 @@ fn the_player_shows_a_picture_in_a_terminal_and_restores_it_on_exit() {
     let node = Node::start(&[]);
     let tools = node.tools();
     let _ = tools.upload(&Clip::Standard.path(), &["--title", "Test Card"]);
+
     let session = node.work_dir().join("session");
     let play = format!("stty rows 30 cols 100; exec {} @last", program::path("vsplay").display());
     // the flag overrules the variable
@@ -791,11 +825,13 @@ fn the_player_shows_a_picture_in_a_terminal_and_restores_it_on_exit() {
         .stderr(std::process::Stdio::null())
         .spawn()
         .expect("script is installed");
+
     let screen = || String::from_utf8_lossy(&fs::read(&session).unwrap_or_default()).into_owned();
     wait_for("the picture", || {
         (screen().contains('▀') && screen().contains("Test Card")).then_some(())
     });
     assert!(screen().contains("48;5;") || screen().contains("48;2;"), "the picture has colours");
+
     let mut input = child.stdin.take().expect("the stream is a pipe");
     std::io::Write::write_all(&mut input, b" q").expect("the player gets the keys");
     let code = wait_for("the player to quit", || {
@@ -815,6 +851,7 @@ fn a_pipe_that_is_closed_early_is_no_error() {
     let tools = node.tools();
     let video = tools.upload(&Clip::Standard.path(), &[]);
     let id = video.id.as_str();
+
     let cases: &[(&str, &[&str])] = &[
         ("vsctl", &["ls"]),
         ("vsctl", &["show", id, "-o", "json"]),
@@ -829,6 +866,7 @@ fn a_pipe_that_is_closed_early_is_no_error() {
         ("vsd", &["check-config"]),
         ("vsd", &["--help"]),
     ];
+
     for (program, args) in cases {
         let (reader, writer) = std::io::pipe().expect("the pipe is created");
         drop(reader);

@@ -33,10 +33,13 @@ const LIMITS: &[&str] = &["media.stall_timeout=20s", "media.timeout=60s"];
 
 /// Checks every file, and returns the problems.
 fn check_all(files: &[PathBuf], check: impl Fn(&Path, usize) -> Vec<String> + Sync) -> Vec<String> {
-    let (next, problems) = (AtomicUsize::new(0), Mutex::new(Vec::new()));
+    let next = AtomicUsize::new(0);
+    let problems = Mutex::new(Vec::new());
     std::thread::scope(|scope| {
         for worker in 0..WORKERS {
-            let (next, problems, check) = (&next, &problems, &check);
+            let next = &next;
+            let problems = &problems;
+            let check = &check;
             scope.spawn(move || {
                 while let Some(file) = files.get(next.fetch_add(1, Ordering::SeqCst)) {
                     let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -70,6 +73,7 @@ fn check_real_videos(every_nth: usize) {
     let mut node = Node::start(&["node.roles=metadata,storage,uploader"]);
     let tools = node.tools().clone();
     let work_dir = node.work_dir();
+
     let problems = check_all(&files, |file, worker| {
         let output = tools.try_upload(file, &["--on-duplicate", "new"]);
         if output.code != 0 {
@@ -81,6 +85,7 @@ fn check_real_videos(every_nth: usize) {
         if tools.download(&id, &copy) != sha256(file) {
             problems.push("the download differs".to_owned());
         }
+
         let shown = tools.show(&id);
         for (track, stream) in tracks_of(&shown, file, &mut problems) {
             problems.extend(compare(
@@ -94,6 +99,7 @@ fn check_real_videos(every_nth: usize) {
         }
         problems
     });
+
     assert!(
         problems.is_empty(),
         "{} of {} files:\n{}",
@@ -113,6 +119,7 @@ fn tracks_of(shown: &Value, file: &Path, problems: &mut Vec<String>) -> Vec<(Val
     if described.len() != probed.len() {
         problems.push(format!("{} of {} streams are described", described.len(), probed.len()));
     }
+
     let is_left_out = |stream: &Value| {
         stream["note"].as_str().is_some_and(|note| note.starts_with("kept in the original only"))
     };
@@ -134,6 +141,7 @@ fn tracks_of(shown: &Value, file: &Path, problems: &mut Vec<String>) -> Vec<(Val
         }
         pairs.extend(tracks.into_iter().zip(of_kind));
     }
+
     // only streams that cannot be played may be left out: still pictures, bitmap subtitles, data
     for stream in described.iter().filter(|stream| is_left_out(stream)) {
         let is_playable = stream["kind"] == "audio"
@@ -156,15 +164,14 @@ fn compare(
     stream: usize,
     out: &Path,
 ) -> Vec<String> {
-    let (name, kind) = (
-        track["name"].as_str().expect("the name is text"),
-        track["kind"].as_str().expect("the kind is text"),
-    );
+    let name = track["name"].as_str().expect("the name is text");
+    let kind = track["kind"].as_str().expect("the kind is text");
     let flags = match kind {
         "video" => ["-Q", name, "--audio", "off"].to_vec(),
         "audio" => ["--video", "off", "--audio", name].to_vec(),
         _ => ["--video", "off", "--audio", "off", "--subs", name].to_vec(),
     };
+
     let to = out.to_str().expect("the path is UTF-8");
     let played = tools.vsplay(
         &[&[id, "--headless", "--no-clock", "--report", "-", "-O", to], &flags[..]].concat(),
@@ -172,18 +179,22 @@ fn compare(
     if played.code != 0 {
         return vec![format!("{name}: {played}")];
     }
+
     let mut problems = Vec::new();
     let reported = &played.json()["tracks"][0];
     if reported["sha256"] != track["sha256"] || track["sha256"] != sha256(out).as_str() {
         problems.push(format!("{name}: the played bytes are not those of the manifest"));
     }
+
     if kind == "subtitle" {
         if fs::read_to_string(out).ok().as_deref() != Some(subtitle(file, stream).as_str()) {
             problems.push(format!("{name}: the text differs"));
         }
         return problems;
     }
-    let (actual, expected) = (decode(out, 0, kind), decode(file, stream, kind));
+
+    let actual = decode(out, 0, kind);
+    let expected = decode(file, stream, kind);
     let new: Vec<_> = actual.messages.difference(&expected.messages).collect();
     if actual.code != 0 || !new.is_empty() {
         problems
@@ -260,6 +271,7 @@ fn check_malformed(tools: &Tools, file: &Path, out: &Path) -> Vec<String> {
             vec![output.to_string()]
         };
     }
+
     let report = output.json_lines();
     let [report] = report.as_slice() else { return vec![format!("not one line: {output}")] };
     let id = report["video_id"].as_str();
@@ -286,6 +298,7 @@ fn check_malformed(tools: &Tools, file: &Path, out: &Path) -> Vec<String> {
         }
         _ => problems.push(format!("neither an error nor a video: {output}")),
     }
+
     if let Some(id) = id
         && tools.download(id, out) != sha256(file)
     {
@@ -313,15 +326,15 @@ impl Canary {
             "http://{}/secret.ts",
             listener.local_addr().expect("the socket has an address")
         );
+
         let [was_read, was_connected, is_stopped] =
             std::array::from_fn(|_| Arc::new(AtomicBool::new(false)));
         let canary = Self { pipe, url, was_read, was_connected, is_stopped };
-        let (pipe, was_read, was_connected, is_stopped) = (
-            canary.pipe.clone(),
-            canary.was_read.clone(),
-            canary.was_connected.clone(),
-            canary.is_stopped.clone(),
-        );
+
+        let pipe = canary.pipe.clone();
+        let was_read = canary.was_read.clone();
+        let was_connected = canary.was_connected.clone();
+        let is_stopped = canary.is_stopped.clone();
         std::thread::spawn(move || {
             while !is_stopped.load(Ordering::SeqCst) {
                 // opening a pipe for writing without waiting succeeds only while a reader has it
@@ -359,7 +372,9 @@ impl Drop for Canary {
 
 /// Files that refer to other files or addresses, each uploaded as `.mp4`.
 fn files_with_references(canary: &Canary) -> Vec<(&'static str, String)> {
-    let (pipe, url) = (canary.pipe.display().to_string(), &canary.url);
+    let pipe = canary.pipe.display().to_string();
+    let url = &canary.url;
+
     let playlist = |target: &str| {
         format!("#EXTM3U\n#EXT-X-TARGETDURATION:10\n#EXTINF:10,\n{target}\n#EXT-X-ENDLIST\n")
     };
@@ -372,6 +387,7 @@ fn files_with_references(canary: &Canary) -> Vec<(&'static str, String)> {
              media=\"{target}\"/></SegmentList></Representation></AdaptationSet></Period></MPD>"
         )
     };
+
     vec![
         ("playlist-local", playlist(&pipe)),
         ("playlist-file", playlist(&format!("file://{pipe}"))),
@@ -407,6 +423,7 @@ fn no_file_makes_the_node_read_another_file_or_the_network() {
     // two folders above the spool, where the relative name leads
     let canary = Canary::new(node.data_dir().parent().expect("the folder has a parent"));
     let file = node.work_dir().join("input.mp4");
+
     let mut fired_by_ffprobe = (false, false);
     for (name, text) in files_with_references(&canary) {
         fs::write(&file, text).expect("the file is written");
@@ -417,6 +434,7 @@ fn no_file_makes_the_node_read_another_file_or_the_network() {
             (false, false),
             "the reference in {name} was followed: {output}"
         );
+
         // ffprobe without restrictions does follow it, so the canary works
         let mut ffprobe = bare("ffprobe");
         ffprobe.args([
@@ -436,6 +454,7 @@ fn no_file_makes_the_node_read_another_file_or_the_network() {
         let fired = canary.fired();
         fired_by_ffprobe = (fired_by_ffprobe.0 || fired.0, fired_by_ffprobe.1 || fired.1);
     }
+
     assert_eq!(fired_by_ffprobe, (true, true), "both canaries work");
     assert!(node.tools().ls(&[]).is_empty());
     node.assert_alive();

@@ -137,7 +137,8 @@ fn assert_times(tools: &Tools) {
     // its picture begins with the first keyframe, and the file ends with both
     let end = |track| times("television.ts", track).pop().expect("it has frames");
     assert!((end("v0") - end("a0")).abs() < 0.04, "{} and {}", end("v0"), end("a0"));
-    for (name, sound_delay) in [
+
+    for (name, audio_delay) in [
         ("film.mp4", 0.0),
         ("late-sound.ts", 2.0),
         ("late-sound.mkv", 2.0),
@@ -146,10 +147,11 @@ fn assert_times(tools: &Tools) {
     ] {
         let delay = times(name, "a0")[0] - times(name, "v0")[0];
         assert!(
-            (delay - sound_delay).abs() < 0.04,
-            "{name}: the sound begins {delay} s after the picture"
+            (delay - audio_delay).abs() < 0.04,
+            "{name}: the audio begins {delay} s after the picture"
         );
     }
+
     for (name, frames) in [("xvid.avi", 248), ("television.ts", 450), ("interlaced.vob", 250)] {
         let times = times(name, "v0");
         assert!(
@@ -157,9 +159,10 @@ fn assert_times(tools: &Tools) {
             "{name}: {times:?}"
         );
     }
+
     assert!(
         times("pauses.ts", "a0").last() > Some(&39.9),
-        "the sound goes on in step after its pause"
+        "the audio goes on in step after its pause"
     );
     for name in ["uneven.mov", "slides.mov", "still-screen.mp4"] {
         assert_eq!(times(name, "v0"), frame_times(&everyday::folder().join(name)), "{name}");
@@ -197,7 +200,7 @@ fn assert_pictures(tools: &Tools) {
             .map(|file| measure(&[&file, &source("film.mp4")], filter, "average:"));
         assert!(
             psnr[0] < 18.0 && psnr[1] > 24.0,
-            "{name}: likeness to the film in dB, before and after: {psnr:?}"
+            "{name}: likeness to the video in dB, before and after: {psnr:?}"
         );
     }
 }
@@ -221,7 +224,8 @@ fn assert_indexes(tools: &Tools) {
 
 #[test]
 fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
-    let (node, folder) = (start_node(), everyday::folder().join("folder"));
+    let node = start_node();
+    let folder = everyday::folder().join("folder");
     let tools = node.tools();
     let _ = run(bare("cp").arg("-a").arg(&folder).arg(tools.home())).ok();
     tools.vsctl(&["upload", "-r", "folder"]).ok().says(&["2 uploaded, 4 other files skipped"]);
@@ -255,8 +259,10 @@ fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
 
 #[test]
 fn a_dvd_is_one_video_without_its_menus() {
-    let (node, film) = (start_node(), everyday::folder().join("interlaced.vob"));
-    let (tools, bytes) = (node.tools(), fs::read(&film).expect("the clip is readable"));
+    let node = start_node();
+    let original = everyday::folder().join("interlaced.vob");
+    let tools = node.tools();
+    let bytes = fs::read(&original).expect("the clip is readable");
     let disc = tools.home().join("discs/Wedding/VIDEO_TS");
     fs::create_dir_all(&disc).expect("the folder is created");
     let (start, rest) = bytes.split_at(100 * 2048);
@@ -274,7 +280,7 @@ fn a_dvd_is_one_video_without_its_menus() {
         .ok()
         .says(&["cat discs/Wedding/VIDEO_TS/VTS_01_1.VOB | vsctl upload -"]);
     assert_eq!(tools.ls(&[]).len(), 1);
-    assert_eq!(tools.download("Wedding", &node.work_dir().join("back")), sha256(&film));
+    assert_eq!(tools.download("Wedding", &node.work_dir().join("back")), sha256(&original));
 }
 
 #[test]

@@ -20,7 +20,7 @@ use vs_tests::{
 
 const H264: &str = "-c:v libx264 -preset veryfast -pix_fmt yuv420p -sc_threshold 0";
 
-/// A test picture of this size and rate, with sound.
+/// A test picture of this size and rate, with audio.
 fn generate(node: &Node, name: &str, picture: &str, args: &str) -> PathBuf {
     let path = node.work_dir().join(name);
     let args = format!("-f lavfi -i testsrc2=s={picture} -f lavfi -i sine=r=48000 -c:a aac {args}");
@@ -28,7 +28,7 @@ fn generate(node: &Node, name: &str, picture: &str, args: &str) -> PathBuf {
     path
 }
 
-fn film(node: &Node, seconds: u32) -> PathBuf {
+fn source_video(node: &Node, seconds: u32) -> PathBuf {
     generate(node, &format!("{seconds}.mp4"), "854x480:r=2", &format!("-t {seconds} {H264} -g 4"))
 }
 
@@ -83,12 +83,13 @@ fn key_times(path: &Path) -> Vec<f64> {
     packets.ok().out().lines().filter_map(|line| line.split_once(",K")?.0.parse().ok()).collect()
 }
 
-/// Requires the frame times of the source, and key pictures at most 5 s apart. Returns their times.
+/// Requires the frame times of the source, and keyframes at most 5 s apart. Returns their times.
 #[track_caller]
 fn assert_follows_source(node: &Node, id: &str, track: &str) -> Vec<f64> {
     let path = served(node, id, track);
-    let (source, made, keys) =
-        (frame_times(&served(node, id, "v0")), frame_times(&path), key_times(&path));
+    let source = frame_times(&served(node, id, "v0"));
+    let made = frame_times(&path);
+    let keys = key_times(&path);
     let is_same =
         source.len() == made.len() && source.iter().zip(&made).all(|(a, b)| (a - b).abs() < 0.002);
     assert!(is_same, "{track}: {made:?} instead of {source:?}");
@@ -162,13 +163,14 @@ fn the_ladder_has_the_times_and_keys_of_its_source_and_is_never_above_it() {
     let node = Node::start(&[]);
     let tools = node.tools();
     let wide = generate(&node, "wide.mp4", "1920x1080:r=4", &format!("-t 1 {H264}"));
-    // the frame rate varies, and two key pictures are 8 s apart
+    // the frame rate varies, and two keyframes are 8 s apart
     let args =
         format!("-t 14 {H264} -vf select='mod(n+1,7)' -vsync vfr -force_key_frames 0,2,4.4,12.4");
     let upright = generate(&node, "upright.mkv", "480x854:r=5000/1001", &args);
     let [wide, upright] =
         [wide, upright].map(|path| tools.upload(&path, &["--renditions", "auto"]).id);
     await_done(tools, 2);
+
     assert_eq!(offered(&node, &wide, "master.m3u8"), "a0 v0 1080p 720p 480p 360p");
     assert_eq!(offered(&node, &upright, "master.m3u8"), "a0 v0 480p 360p");
     for (id, track, size) in [
@@ -181,15 +183,17 @@ fn the_ladder_has_the_times_and_keys_of_its_source_and_is_never_above_it() {
         let stream = &streams(&served(&node, id, track))[0];
         assert_eq!(json!([stream["width"], stream["height"]]), json!(size));
     }
+
     assert_follows_source(&node, &wide, "360p");
-    let (keys, wanted) =
-        (assert_follows_source(&node, &upright, "360p"), key_times(&served(&node, &upright, "v0")));
+    let keys = assert_follows_source(&node, &upright, "360p");
+    let wanted = key_times(&served(&node, &upright, "v0"));
     assert!(
         wanted.len() == 4
             && wanted.iter().all(|at| keys.iter().any(|key| (key - at).abs() < 0.002)),
         "{keys:?} {wanted:?}"
     );
     let _ = assert_indexed(tools, &upright, "360p");
+
     let master = get_text(&node, &upright, "master.m3u8");
     assert_eq!(
         ["CODECS=\"avc1.", ",mp4a.40.2\""].map(|codec| master.matches(codec).count()),
@@ -214,12 +218,14 @@ fn what_browsers_cannot_play_gets_a_rendition_by_itself() {
         ("ac3.mkv", format!("-t 3 {H264} -c:a ac3 -ac 6"), "a0-aac v0"),
         ("open.mp4", format!("-t 26 {H264} -x264-params open-gop=1:keyint=22:b-adapt=0"), "a0 72p"),
     ];
+
     let ids = cases.each_ref().map(|(name, args, _)| {
         node.tools()
             .upload(&generate(&node, name, "128x72:r=10", args), &["--renditions", "none"])
             .id
     });
     await_done(node.tools(), 3);
+
     for ((name, _, tracks), id) in cases.iter().zip(&ids) {
         assert_eq!(
             ["master.m3u8", "source.m3u8"].map(|list| offered(&node, id, list)),
@@ -240,14 +246,18 @@ fn what_browsers_cannot_play_gets_a_rendition_by_itself() {
 #[test]
 fn tracks_come_and_go_while_the_video_plays() {
     let mut cluster = Cluster::start(1, &[]);
-    let (node, tools) = (cluster.node(0), cluster.tools(0));
+    let node = cluster.node(0);
+    let tools = cluster.tools(0);
     tools.configure(&[("drop.delay", "1s")]);
-    let video = Video::store(tools, &film(node, 8), &[]);
-    let (id, old_urls) = (&video.id, urls(node, &video.id, "v0"));
+    let video = Video::store(tools, &source_video(node, 8), &[]);
+
+    let id = &video.id;
+    let old_urls = urls(node, &video.id, "v0");
     let fetch = || old_urls.iter().map(|url| get(node, id, url)).collect::<Vec<_>>();
     let before = fetch();
     fs::write(tools.home().join("film.de.srt"), "1\n00:00:01,000 --> 00:00:02,000\nHallo\n")
         .expect("it is written");
+
     let change = || {
         must(tools, &format!("track add {id} 360p --wait"));
         must(tools, &format!("track add {id} film.de.srt"));
@@ -255,12 +265,14 @@ fn tracks_come_and_go_while_the_video_plays() {
         assert!(get_text(node, id, "master.m3u8").contains("LANGUAGE=\"de\""));
         assert!(get_text(node, id, &urls(node, id, "s0")[1]).contains("Hallo"));
         await_chunk_count(&cluster, &[0], data_chunks(&tools.show(id)));
+
         for refused in ["v0 --yes", "original --yes", "720p --yes", "s0"] {
             assert_ne!(vsctl(tools, &format!("track rm {id} {refused}")).code, 0, "{refused}");
         }
         must(tools, &format!("track rm {id} 360p"));
         must(tools, &format!("track rm {id} s0 --yes"));
     };
+
     thread::scope(|scope| {
         let changing = scope.spawn(change);
         while !changing.is_finished() {
@@ -268,11 +280,13 @@ fn tracks_come_and_go_while_the_video_plays() {
             assert!(fetch() == before);
         }
     });
+
     assert_eq!(offered(node, id, "master.m3u8"), "a0 v0");
     await_chunk_count(&cluster, &[0], video.chunks);
     assert_eq!(tools.show(id)["logical_bytes"], video.logical_bytes);
     assert!(fetch() == before);
     video.assert_reads(tools);
+
     // chunks that were just collected are written again
     must(tools, &format!("track add {id} 360p --wait"));
     assert_follows_source(node, id, "360p");
@@ -283,14 +297,16 @@ fn tracks_come_and_go_while_the_video_plays() {
 fn a_job_is_paused_resumed_cancelled_and_retried() {
     let gate = Gate::holding();
     let mut cluster = Cluster::start(1, &[&gate.setting()]);
-    let (node, tools) = (cluster.node(0), cluster.tools(0));
+    let node = cluster.node(0);
+    let tools = cluster.tools(0);
     tools.configure(&[("drop.delay", "1s")]);
-    let video = Video::store(tools, &film(node, 24), &["--renditions", "360p"]);
+    let video = Video::store(tools, &source_video(node, 24), &["--renditions", "360p"]);
     let job = await_job(tools, "running");
     poll_slowly("progress", || {
         jobs(tools, "encode")?[0]["bytes_done"].as_u64().filter(|done| *done > 0)
     });
     video.assert_reads(tools);
+
     for (action, state) in [("pause", "paused"), ("resume", "running"), ("cancel", "cancelled")] {
         must(tools, &format!("job {action} {job} --yes"));
         await_job(tools, state);
@@ -299,10 +315,12 @@ fn a_job_is_paused_resumed_cancelled_and_retried() {
         }
     }
     await_chunk_count(&cluster, &[0], video.chunks);
+
     gate.set("fail");
     must(tools, &format!("job retry {job}"));
     let job = await_job(tools, "failed");
     assert_eq!(offered(node, &video.id, "master.m3u8"), "a0 v0");
+
     gate.set("pass");
     must(tools, &format!("job retry {job}"));
     await_job(tools, "done");
@@ -315,7 +333,7 @@ fn another_worker_finishes_the_job_of_a_dead_one_and_its_replicas_are_handed_bac
     let gate = Gate::holding();
     let mut cluster = Cluster::start(4, &[&gate.setting()]);
     let tools = cluster.any_node();
-    let path = film(cluster.node(0), 40);
+    let path = source_video(cluster.node(0), 40);
     let id = tools.upload(&path, &["--redundancy", "replicate:3"]).id;
     tools.configure(&[("upload.lease", "4s")]);
     must(&tools, &format!("track add {id} 480p,360p"));

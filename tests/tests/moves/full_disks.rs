@@ -323,16 +323,21 @@ fn a_small_disk_gets_less_weight_by_itself() {
     let (mut cluster, tools) = disks.start(5);
     // stripes would need all five nodes, whatever their weights
     let mut library = Library::new(&disks, &tools, &[REPLICATED]);
-    let (before, mut weights) = (layout(&tools).epoch.0, Vec::new());
+    let before = layout(&tools).epoch.0;
+    let mut weights = Vec::new();
     record_weight(&cluster, small, &mut weights);
+
     for percent in 10.. {
         if disks.fill_of(small) > WARN_PERCENT {
             break;
         }
         library.fill(&cluster, percent);
     }
-    let (is_stopped, uploads) = (AtomicBool::new(false), AtomicU64::new(0));
-    let (uploader, work_dir) = (tools.other_user("uploader"), cluster.work_dir());
+
+    let is_stopped = AtomicBool::new(false);
+    let uploads = AtomicU64::new(0);
+    let uploader = tools.other_user("uploader");
+    let work_dir = cluster.work_dir();
     let uploaded = thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         let uploaded = scope.spawn(|| {
@@ -344,6 +349,7 @@ fn a_small_disk_gets_less_weight_by_itself() {
             })();
             videos
         });
+
         poll_slowly("the small disk to get less weight", || {
             record_weight(&cluster, small, &mut weights);
             assert!(!uploaded.is_finished(), "an upload failed");
@@ -354,6 +360,7 @@ fn a_small_disk_gets_less_weight_by_itself() {
         uploaded.join().expect("no upload failed")
     });
     library.videos.extend(uploaded);
+
     // chunks without space move to other nodes
     poll_slowly("the rebalance to end", || {
         record_weight(&cluster, small, &mut weights);
@@ -363,6 +370,8 @@ fn a_small_disk_gets_less_weight_by_itself() {
             && status["waiting"] == json!([]))
         .then_some(())
     });
+
+    // The weight is watched a while longer, because it must not rise again.
     let started = Instant::now();
     while started.elapsed() < WEIGHT_CHECK {
         record_weight(&cluster, small, &mut weights);
@@ -372,6 +381,7 @@ fn a_small_disk_gets_less_weight_by_itself() {
     assert!(weights.is_sorted_by(|one, next| one > next), "the weight only decreases: {weights:?}");
     let epochs = layout(&tools).epoch.0 - before;
     assert!((1..=4).contains(&epochs), "{epochs} epochs: {weights:?}");
+
     await_repair_idle(&tools);
     library.await_collected(&cluster);
     assert!(disks.fill_of(small) < FULL_PERCENT, "{} %", disks.fill_of(small));

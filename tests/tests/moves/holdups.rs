@@ -38,7 +38,8 @@ fn abandon(node: &Node, file: &[u8]) -> String {
 fn a_removal_waits_for_no_abandoned_upload_and_names_the_one_that_it_waits_for() {
     let ffmpeg = HeldFfmpeg::new();
     let cluster = Cluster::start(3, &[&ffmpeg.setting()]);
-    let (node, tools) = (cluster.node(0), cluster.tools(0));
+    let node = cluster.node(0);
+    let tools = cluster.tools(0);
     // With a stored original, a video is listed while its tracks are made.
     tools.configure(&[("upload.lease", "1s"), ("originals.derive", "off")]);
 

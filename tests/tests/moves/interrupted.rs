@@ -67,6 +67,7 @@ fn interrupt_throughout<'a>(
             eprintln!("it ended before {:?}", &faults[step..]);
             return &faults[step..];
         }
+
         eprintln!("at {at} %:");
         tools.configure(&[VERY_SLOW]);
         stored.interrupt(cluster, receiver, *target, *fault);
@@ -99,11 +100,13 @@ fn migration_progress(tools: &Tools) -> Option<u64> {
 fn assert_moves_complete(faults: &[(Target, Fault)]) {
     let (mut cluster, tools, mut stored) = prepare(5, &["replicate:3", "erasure"]);
     let added = cluster.size();
-    let (mut filling, mut draining) = (faults, faults);
+    let mut filling = faults;
+    let mut draining = faults;
     let mut id: Option<String> = None;
     for _ in 0..ROUNDS_MAX {
         let plan = id.as_deref().map_or(["--add", "default"], |id| ["--undrain", id]);
-        let (total, old_epoch) = (planned_bytes(&tools, &plan), layout(&tools).epoch.0);
+        let total = planned_bytes(&tools, &plan);
+        let old_epoch = layout(&tools).epoch.0;
         match &id {
             None => _ = cluster.add(),
             Some(id) => _ = tools.vsctl(&["node", "undrain", id]).ok(),
@@ -114,7 +117,8 @@ fn assert_moves_complete(faults: &[(Target, Fault)]) {
         assert_move_completes(&mut cluster, &stored, epoch, added);
 
         let id = id.get_or_insert_with(|| cluster.id(added, 0).expect("the node is listed"));
-        let (total, old_epoch) = (planned_bytes(&tools, &["--drain", id]), layout(&tools).epoch.0);
+        let total = planned_bytes(&tools, &["--drain", id]);
+        let old_epoch = layout(&tools).epoch.0;
         let _ = tools.vsctl(&["node", "drain", id, "--no-wait"]).ok();
         let epoch = await_layout_after(&tools, old_epoch).epoch.0;
         let leader = cluster.await_leader();
@@ -162,6 +166,7 @@ fn assert_survives(cluster: &mut Cluster, stored: &StoredVideos, receiver: usize
 fn assert_change_completes(from: Scheme, to: Scheme, mut faults: &[(Target, Fault)]) {
     let (mut cluster, tools, mut stored) = prepare(5, &[from.flag]);
     let video = stored.videos[0].clone();
+
     let change = |to: Scheme| drop(tools.vsctl(&["redundancy", "set", &video.id, to.flag]).ok());
     let await_scheme = |by: Scheme| {
         tools.configure(&[FAST]);
@@ -170,6 +175,7 @@ fn assert_change_completes(from: Scheme, to: Scheme, mut faults: &[(Target, Faul
     let progress = |tools: &Tools| {
         if video.scheme(tools) == to.shown { Some(100) } else { migration_progress(tools) }
     };
+
     for _ in 0..ROUNDS_MAX {
         tools.configure(&[SLOW]);
         change(to);
@@ -178,6 +184,7 @@ fn assert_change_completes(from: Scheme, to: Scheme, mut faults: &[(Target, Faul
         faults = interrupt_throughout(&mut cluster, &mut stored, receiver, faults, &progress);
         await_scheme(to);
         assert_survives(&mut cluster, &stored, receiver);
+
         if faults.is_empty() {
             return cluster.assert_raft_safety();
         }

@@ -43,7 +43,8 @@ fn add_equal_node(cluster: &mut Cluster, videos: &[&Video]) {
     let tools = cluster.any_node();
     await_healthy(&tools, videos);
     await_repair_idle(&tools);
-    let (before, moved_before) = (layout(&tools), moved_bytes(cluster));
+    let before = layout(&tools);
+    let moved_before = moved_bytes(cluster);
     let plan = plan_layout(&tools, &["--add", "default"]);
     let new = cluster.add();
     let after = await_layout_after(&tools, before.epoch.0);
@@ -139,6 +140,7 @@ fn change_layout_five_times(
         layouts.push(next);
         load.layout_changes.fetch_add(1, Ordering::SeqCst);
     };
+
     let _ = cluster.add();
     await_change();
     node(&["set", weighed, "--weight", "0.5"]);
@@ -149,6 +151,7 @@ fn change_layout_five_times(
     await_change();
     node(&["rm", removed, "--yes", "--no-wait"]);
     await_change();
+
     assert!(began.elapsed() < CHANGES_TIME_MAX, "five changes took {:?}", began.elapsed());
     layouts
 }
@@ -174,11 +177,13 @@ fn five_layout_changes_within_a_minute_cause_no_client_errors() {
         generate(&cluster, &tools, number, VIDEO_BYTES, &["--redundancy", scheme])
     });
     await_healthy(&tools, &videos.iter().collect::<Vec<_>>());
+
     let load = ClientLoad::new(&videos);
     let is_stopped = AtomicBool::new(false);
     let work_dir = cluster.work_dir();
     let ids: Vec<_> = [1, 2, 3, 5].map(|at| cluster.id(at, 0).expect("the node is listed")).into();
     let moved_before = moved_bytes(&cluster);
+
     let layouts = thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         let clients = load.start(scope, &tools, &work_dir, &is_stopped);
@@ -192,6 +197,7 @@ fn five_layout_changes_within_a_minute_cause_no_client_errors() {
                 && load.uploads.load(Ordering::SeqCst) >= UPLOADS_MIN)
                 .then_some(())
         });
+
         tools.configure(&[("repair.rate", "1GiB/s")]);
         await_rebalanced(&tools, layouts.last().expect("there is a layout").epoch.0);
         poll_slowly("the node to be removed", || {
@@ -200,18 +206,22 @@ fn five_layout_changes_within_a_minute_cause_no_client_errors() {
         poll_slowly("the drained node to be empty", || {
             (chunk_count(&cluster, &[2]) == 0).then_some(())
         });
+
         drop(stop);
         clients.into_iter().for_each(|client| client.join().expect("no read and no upload failed"));
         layouts
     });
-    let (reads, uploads) = (load.reads.load(Ordering::SeqCst), load.uploads.load(Ordering::SeqCst));
-    let (bytes, expected) =
-        (moved_bytes(&cluster) - moved_before, expected_bytes(&tools, &load, &layouts));
+
+    let reads = load.reads.load(Ordering::SeqCst);
+    let uploads = load.uploads.load(Ordering::SeqCst);
+    let bytes = moved_bytes(&cluster) - moved_before;
+    let expected = expected_bytes(&tools, &load, &layouts);
     eprintln!("{reads} reads, {uploads} uploads; {bytes} bytes moved, {expected} required");
     assert!(
         bytes * 100 <= expected * MOVED_PERCENT_MAX,
         "{bytes} bytes moved, {expected} required"
     );
+
     assert_eq!(cluster.state(&ids[1], 0).as_deref(), Some("draining"));
     let stored: Vec<_> = load.videos().into_iter().map(|stored| stored.video).collect();
     await_healthy(&tools, &stored.iter().collect::<Vec<_>>());

@@ -28,7 +28,8 @@ fn store(cluster: &Cluster, number: u64, scheme: &str) -> Video {
 fn change(cluster: &mut Cluster, plan: &[&str], act: impl FnOnce(&mut Cluster, &Tools)) {
     let tools = cluster.any_node();
     let planned = plan_layout(&tools, plan)["bytes"].as_u64().expect("bytes are a number");
-    let (before, moved_before) = (layout(&tools).epoch.0, moved_bytes(cluster));
+    let before = layout(&tools).epoch.0;
+    let moved_before = moved_bytes(cluster);
     act(cluster, &tools);
     await_rebalanced(&tools, before + 1);
     let bytes = moved_bytes(cluster) - moved_before;
@@ -76,8 +77,10 @@ fn a_cluster_grows_and_shrinks_while_a_video_is_downloaded() {
     let tools = cluster.any_node();
     tools.configure(&[("drop.delay", "1s"), ("repair.rate", "1GiB/s")]);
     let replicated = store(&cluster, 1, "replicate:3");
+
     let viewer = tools.other_user("viewer");
-    let (is_stopped, downloads) = (AtomicBool::new(false), AtomicU64::new(0));
+    let is_stopped = AtomicBool::new(false);
+    let downloads = AtomicU64::new(0);
     thread::scope(|scope| {
         let stop = StopOnDrop(&is_stopped);
         let threads = [scope
@@ -86,6 +89,7 @@ fn a_cluster_grows_and_shrinks_while_a_video_is_downloaded() {
             change(&mut cluster, &["--add", "default"], |cluster, _| _ = cluster.add());
             await_progress(&[&downloads], &threads);
         }
+
         let striped = store(&cluster, 2, "erasure");
         let id = |at: usize| cluster.id(at, 0).expect("the node is listed");
         let [weighed, drained, removed] = [3, 4, 5].map(id);
@@ -93,6 +97,7 @@ fn a_cluster_grows_and_shrinks_while_a_video_is_downloaded() {
         change(&mut cluster, &["--weight", &half], |_, tools| {
             let _ = tools.vsctl(&["node", "set", &weighed, "--weight", "0.5"]).ok();
         });
+
         change(&mut cluster, &["--drain", &drained], |_, tools| {
             let _ = tools.vsctl(&["node", "drain", &drained]).ok();
         });
@@ -102,6 +107,7 @@ fn a_cluster_grows_and_shrinks_while_a_video_is_downloaded() {
         });
         let refused = tools.vsctl(&["node", "drain", &removed]);
         assert_eq!(refused.code, 11, "stripes need five nodes: {refused}");
+
         change(&mut cluster, &["--undrain", &drained], |_, tools| {
             let _ = tools.vsctl(&["node", "undrain", &drained]).ok();
         });
@@ -109,12 +115,14 @@ fn a_cluster_grows_and_shrinks_while_a_video_is_downloaded() {
             let _ = tools.vsctl(&["node", "rm", &removed, "--yes"]).ok();
         });
         assert_eq!(cluster.state(&removed, 0).as_deref(), Some("out"));
+
         await_healthy(&tools, &[&replicated, &striped]);
         striped.assert_reads(&tools);
         await_progress(&[&downloads], &threads);
         drop(stop);
         threads.into_iter().for_each(|thread| thread.join().expect("every download succeeded"));
     });
+
     replicated.assert_plays(&tools, &[]);
     cluster.assert_raft_safety();
 }

@@ -29,7 +29,8 @@ const SUBTITLES: &str = "1\n00:00:00,200 --> 00:00:01,800\nBonsoir\n";
 fn assert_run(tools: &Tools, line: &str, code: i32, expected: &[(&str, &str)]) -> u64 {
     let output = vsctl(tools, &format!("backup {line} -o jsonl"));
     assert_eq!(output.code, code, "{output}");
-    let (rows, mut expected) = (output.json_lines(), expected.to_vec());
+    let rows = output.json_lines();
+    let mut expected = expected.to_vec();
     let mut told: Vec<_> =
         rows.iter().map(|row| (text(&row["video_id"]), text(&row["status"]))).collect();
     told.sort_unstable();
@@ -66,12 +67,13 @@ fn record_of(tools: &Tools, video: &Video) -> PathBuf {
     tools.home().join(format!("b/v-stack/videos/{}.json", video.id))
 }
 
-/// Uploads a film with two languages of sound and subtitles in it, and French subtitles and a
+/// Uploads a video with two languages of audio and subtitles in it, and French subtitles and a
 /// poster beside it.
 fn store_with_sidecars(node: &Node, flags: &[&str]) -> Video {
-    let (film, poster) = (node.work_dir().join("film.mkv"), node.work_dir().join("film.jpg"));
-    fs::copy(Clip::Bilingual.path(), &film).expect("the clip is copied");
-    fs::write(film.with_extension("fr.srt"), SUBTITLES).expect("the subtitles are written");
+    let subtitled = node.work_dir().join("film.mkv");
+    let poster = node.work_dir().join("film.jpg");
+    fs::copy(Clip::Bilingual.path(), &subtitled).expect("the clip is copied");
+    fs::write(subtitled.with_extension("fr.srt"), SUBTITLES).expect("the subtitles are written");
     ffmpeg(&[
         "-f",
         "lavfi",
@@ -81,20 +83,22 @@ fn store_with_sidecars(node: &Node, flags: &[&str]) -> Video {
         "1",
         poster.to_str().expect("the path is UTF-8"),
     ]);
-    let video = Video::store(node.tools(), &film, flags);
+    let video = Video::store(node.tools(), &subtitled, flags);
     let kinds = tracks(node.tools(), &video.id);
     let count = |kind: &str| kinds.iter().filter(|track| track["kind"] == kind).count();
     assert_eq!([count("audio"), count("subtitle"), count("poster")], [2, 3, 1], "{kinds:?}");
     video
 }
 
-/// The tracks of a video by name. Picture and sound are without their hashes, because they are made
+/// The tracks of a video by name. Picture and audio are without their hashes, because they are made
 /// anew.
 fn tracks(tools: &Tools, id: &str) -> Vec<Value> {
     let describe = |track: &Value| {
         let hash =
             (track["kind"] != "video" && track["kind"] != "audio").then_some(&track["sha256"]);
-        let (name, kind, language) = (&track["name"], &track["kind"], &track["language"]);
+        let name = &track["name"];
+        let kind = &track["kind"];
+        let language = &track["language"];
         json!({ "name": name, "kind": kind, "language": language, "height": track["height"], "sha256": hash })
     };
     let mut tracks: Vec<_> = tools.show(id)["tracks"]
@@ -111,7 +115,8 @@ fn tracks(tools: &Tools, id: &str) -> Vec<Value> {
 fn library(tools: &Tools) -> Vec<Value> {
     let redundancy = tools.items(&["redundancy", "ls"]);
     let describe = |video: &Value| {
-        let (id, shown) = (text(&video["id"]), tools.show(text(&video["id"])));
+        let id = text(&video["id"]);
+        let shown = tools.show(text(&video["id"]));
         let chosen = redundancy.iter().find(|row| row["id"] == id).map(|row| &row["chosen"]);
         let facts =
             ["id", "title", "status", "description", "tags", "file_name"].map(|key| &shown[key]);
@@ -134,7 +139,8 @@ fn a_new_library_gets_everything_back() {
         "--tag",
         "seen",
     ];
-    let film = store_with_sidecars(&old, &[&flags[..], &["--redundancy", "replicate:2"]].concat());
+    let subtitled =
+        store_with_sidecars(&old, &[&flags[..], &["--redundancy", "replicate:2"]].concat());
     let large = old.work_dir().join("large.mp4");
     let recipe =
         "-f lavfi -i testsrc2=s=854x480:r=2 -t 2 -c:v libx264 -preset ultrafast -pix_fmt yuv420p";
@@ -144,10 +150,10 @@ fn a_new_library_gets_everything_back() {
     must(&tools, &format!("track add {} 360p --wait", first.id));
     must(&tools, &format!("redundancy set {} erasure", twin.id));
     tools.configure(&[("trash.keep", "30d")]);
-    let all = |status| [&film, &first, &twin].map(|video| (video.id.as_str(), status));
+    let all = |status| [&subtitled, &first, &twin].map(|video| (video.id.as_str(), status));
     assert_run(&tools, "create b", 0, &all("added"));
-    let (before, setting) =
-        (library(&tools), vsctl(&tools, "settings get trash.keep -o json").ok().json());
+    let before = library(&tools);
+    let setting = vsctl(&tools, "settings get trash.keep -o json").ok().json();
     old.wipe();
     assert_run(&tools, "verify b", 0, &all("ok"));
 
@@ -162,8 +168,8 @@ fn a_new_library_gets_everything_back() {
     });
     assert_eq!(library(&tools), before);
     assert_eq!(vsctl(&tools, "settings get trash.keep -o json").ok().json(), setting);
-    [&film, &first, &twin].iter().for_each(|video| video.assert_downloads(&tools, &[]));
-    film.assert_plays(&tools, &[]);
+    [&subtitled, &first, &twin].iter().for_each(|video| video.assert_downloads(&tools, &[]));
+    subtitled.assert_plays(&tools, &[]);
 
     assert_eq!(assert_run(&tools, "restore b", 0, &all("present")), 0);
     assert_eq!(library(&tools), before);
@@ -174,15 +180,17 @@ fn a_new_library_gets_everything_back() {
 
 #[test]
 fn a_video_without_its_original_comes_back_with_all_tracks() {
-    let (old, new) = (Node::start(&[]), Node::start(&[]));
-    let (tools, film) = (old.tools(), store_with_sidecars(&old, &["--keep-original", "false"]));
-    assert_run(tools, "create b", 0, &[(&film.id, "added")]);
+    let old = Node::start(&[]);
+    let new = Node::start(&[]);
+    let tools = old.tools();
+    let subtitled = store_with_sidecars(&old, &["--keep-original", "false"]);
+    assert_run(tools, "create b", 0, &[(&subtitled.id, "added")]);
     let restored = tools.at(new.addr());
-    assert_run(&restored, "restore b", 0, &[(&film.id, "restored")]);
+    assert_run(&restored, "restore b", 0, &[(&subtitled.id, "restored")]);
     assert_eq!(library(&restored), library(tools));
     for (track, kind) in [("v0", "video"), ("a0", "audio"), ("a1", "audio")] {
-        let [before, after] =
-            [tools, &restored].map(|tools| decode(&tools.download_track(&film.id, track), 0, kind));
+        let [before, after] = [tools, &restored]
+            .map(|tools| decode(&tools.download_track(&subtitled.id, track), 0, kind));
         assert!(before.count > 0, "{track}: {before:?}");
         assert_eq!(after, before, "{track}");
     }
@@ -191,30 +199,32 @@ fn a_video_without_its_original_comes_back_with_all_tracks() {
 #[test]
 fn a_file_that_never_played_comes_back_and_one_that_did_has_to_play_again() {
     let [old, new] = [(); 2].map(|()| Node::start(&["media.ffmpeg=false"]));
-    let (tools, file) = (old.tools(), Clip::Short.path());
+    let tools = old.tools();
+    let file = Clip::Short.path();
     let id = text(&tools.try_upload(&file, &[]).json_lines()[0]["video_id"]).to_owned();
     assert_run(tools, "create b", 0, &[(&id, "added")]);
     let restored = tools.at(new.addr());
     assert_run(&restored, "restore b", 0, &[(&id, "restored")]);
     assert_eq!(restored.download(&id, &new.work_dir().join("copy.mp4")), sha256(&file));
 
-    let sound = Node::start(&[]);
-    let video = store(&sound, 1, &[]);
-    assert_run(sound.tools(), "create b", 0, &[(&video.id, "added")]);
-    let failed = vsctl(&sound.tools().at(new.addr()), "backup restore b -o jsonl");
+    let intact = Node::start(&[]);
+    let video = store(&intact, 1, &[]);
+    assert_run(intact.tools(), "create b", 0, &[(&video.id, "added")]);
+    let failed = vsctl(&intact.tools().at(new.addr()), "backup restore b -o jsonl");
     assert!(failed.code != 0 && failed.json_lines()[0]["status"] == "failed", "{failed}");
 }
 
 #[test]
 fn only_what_is_new_is_copied_and_removed_videos_stay_until_pruned() {
     let node = Node::start(&[]);
-    let (tools, kept) = (node.tools(), store(&node, 1, &[]));
+    let tools = node.tools();
+    let kept = store(&node, 1, &[]);
     assert_run(tools, "create b --dry-run", 0, &[(&kept.id, "added")]);
     assert!(!tools.home().join("b").exists());
     assert_eq!(assert_run(tools, "create b", 0, &[(&kept.id, "added")]), size(&kept.path));
 
-    let (gone, twin) =
-        (store(&node, 2, &["--title", "Gone"]), store(&node, 1, &["--on-duplicate", "new"]));
+    let gone = store(&node, 2, &["--title", "Gone"]);
+    let twin = store(&node, 1, &["--on-duplicate", "new"]);
     must(tools, &format!("rename {} Renamed", kept.id));
     let copied = assert_run(
         tools,
@@ -257,8 +267,10 @@ fn only_what_is_new_is_copied_and_removed_videos_stay_until_pruned() {
 /// As after the loss of a library, when the nightly backup runs before anybody has restored.
 #[test]
 fn another_library_and_an_unmounted_disk_are_refused() {
-    let (node, other) = (Node::start(&[]), Node::start(&[]));
-    let (tools, video) = (node.tools(), store(&node, 1, &[]));
+    let node = Node::start(&[]);
+    let other = Node::start(&[]);
+    let tools = node.tools();
+    let video = store(&node, 1, &[]);
     assert_run(tools, "create b", 0, &[(&video.id, "added")]);
     let contents = || tools.shell("find b -type f | sort | xargs sha256sum").ok().out();
     let before = contents();
@@ -289,10 +301,11 @@ fn another_library_and_an_unmounted_disk_are_refused() {
 
 #[test]
 fn damage_to_a_backup_is_found_not_restored_and_mended() {
-    let (node, new) = (Node::start(&[]), Node::start(&[]));
+    let node = Node::start(&[]);
+    let new = Node::start(&[]);
     let tools = node.tools();
     let videos = [1, 2, 3, 4].map(|number| store(&node, number, &["--title", "Evening"]));
-    let [sound, flipped, edited, lost] = &videos;
+    let [intact, flipped, edited, lost] = &videos;
     let with = |statuses: [&'static str; 4]| -> Vec<_> {
         videos.iter().map(|video| &*video.id).zip(statuses).collect()
     };
@@ -310,20 +323,21 @@ fn damage_to_a_backup_is_found_not_restored_and_mended() {
 
     let restored = tools.at(new.addr());
     assert_run(&restored, "restore b", 9, &with(["restored", "failed", "failed", "failed"]));
-    assert_eq!(vsctl(&restored, "ls -q").ok().out().trim(), sound.id);
+    assert_eq!(vsctl(&restored, "ls -q").ok().out().trim(), intact.id);
 
-    fs::remove_file(file_of(tools, sound)).expect("the file is removed");
+    fs::remove_file(file_of(tools, intact)).expect("the file is removed");
     assert_run(tools, "verify b", 8, &with(["failed"; 4]));
     let copied =
         assert_run(tools, "create b --verify", 0, &with(["updated", "updated", "added", "added"]));
-    assert_eq!(copied, size(&sound.path) + size(&flipped.path));
+    assert_eq!(copied, size(&intact.path) + size(&flipped.path));
     assert_run(tools, "verify b", 0, &with(["ok"; 4]));
 }
 
 #[test]
 fn a_killed_backup_says_what_it_lacks_and_resumes_and_so_does_a_restore() {
     let (node, proxy, tools) = Node::start_behind_proxy();
-    let (small, large) = (store(&node, 1, &[]), Video::store(&tools, &Clip::Heavy.path(), &[]));
+    let small = store(&node, 1, &[]);
+    let large = Video::store(&tools, &Clip::Heavy.path(), &[]);
     proxy.cut_after(size(&large.path) * 3 / 4);
     let first = start(tools.command("vsctl").args(["backup", "create", "b"]), None);
     wait_for("a part of the large video", || {
@@ -367,12 +381,12 @@ fn a_killed_backup_says_what_it_lacks_and_resumes_and_so_does_a_restore() {
 fn as_files_are_named_by_title_and_overwrite_nothing() {
     let node = Node::start(&[]);
     let tools = node.tools();
-    let film = store_with_sidecars(&node, &["--title", "Film"]);
+    let subtitled = store_with_sidecars(&node, &["--title", "Film"]);
     let _ = tools.shell("mkdir b && echo mine > b/Mine.mp4").ok();
-    assert_run(tools, "create b --as-files", 0, &[(&film.id, "added")]);
+    assert_run(tools, "create b --as-files", 0, &[(&subtitled.id, "added")]);
     must(tools, "backup create new --as-files");
     assert_eq!(tools.shell("stat -c %a new").ok().out(), "700\n");
-    assert_eq!(sha256(&tools.home().join("b/Film.mkv")), sha256(&film.path));
+    assert_eq!(sha256(&tools.home().join("b/Film.mkv")), sha256(&subtitled.path));
     let french = fs::read_to_string(tools.home().join("b/Film.fra.vtt"));
     assert!(french.is_ok_and(|text| text.contains("Bonsoir")), "{:?}", find(tools, "b"));
 
@@ -381,7 +395,8 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     must(tools, "track rm Film s2 --yes");
     must(tools, "track add Film new.fr.srt");
     // the successor cannot be written: the old one stays in its record, also with --prune
-    let hashes = tracks(tools, &film.id).into_iter().filter(|track| track["kind"] == "subtitle");
+    let hashes =
+        tracks(tools, &subtitled.id).into_iter().filter(|track| track["kind"] == "subtitle");
     let parts: Vec<_> = hashes
         .map(|track| format!("b/Film.fra.vtt.{}.part", &text(&track["sha256"])[..12]))
         .collect();
@@ -418,7 +433,8 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
         "USB disks ignore the case"
     );
 
-    let (namesake, hash) = (&videos[0], sha256(&videos[0].path));
+    let namesake = &videos[0];
+    let hash = sha256(&videos[0].path);
     must(tools, &format!("purge --yes {}", namesake.id));
     must(tools, "backup create b");
     assert_run(tools, &format!("restore b {}", namesake.id), 0, &[(&namesake.id, "restored")]);
@@ -433,7 +449,8 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
 #[test]
 fn a_damaged_video_is_repaired_in_place() {
     let node = Node::start(&["storage.scrub_rate=1GiB/s"]);
-    let (tools, video) = (node.tools(), store(&node, 1, &[]));
+    let tools = node.tools();
+    let video = store(&node, 1, &[]);
     assert_run(tools, "create b", 0, &[(&video.id, "added")]);
     must(tools, &format!("rename {} Later", video.id));
     for chunk in tools.items(&["chunk", "ls", &video.id]) {
@@ -462,12 +479,14 @@ fn a_damaged_video_is_repaired_in_place() {
 #[test]
 fn the_snapshot_of_a_running_node_can_be_loaded() {
     let mut node = Node::start(&[]);
-    let (tools, video) = (node.tools().clone(), store(&node, 1, &["--tag", "genre=short"]));
+    let tools = node.tools().clone();
+    let video = store(&node, 1, &["--tag", "genre=short"]);
     must(&tools, "cluster snapshot --save first");
     must(&tools, &format!("rename {} Latest", video.id));
     vsctl(&tools, "cluster snapshot --save first").fails(6, "VS-E0601");
     must(&tools, "cluster snapshot --save second");
-    let (file, before) = (tools.home().join("second"), tracks(&tools, &video.id));
+    let file = tools.home().join("second");
+    let before = tracks(&tools, &video.id);
     assert_eq!(fs::metadata(&file).expect("the file exists").permissions().mode() & 0o077, 0);
     node.kill();
 
@@ -484,8 +503,10 @@ fn the_snapshot_of_a_running_node_can_be_loaded() {
 
 #[test]
 fn a_subtitle_that_replaced_one_of_the_file_comes_back() {
-    let (node, new) = (Node::start(&[]), Node::start(&[]));
-    let (tools, video) = (node.tools(), Video::store(node.tools(), &Clip::Bilingual.path(), &[]));
+    let node = Node::start(&[]);
+    let new = Node::start(&[]);
+    let tools = node.tools();
+    let video = Video::store(node.tools(), &Clip::Bilingual.path(), &[]);
     fs::write(tools.home().join("better.srt"), SUBTITLES).expect("the subtitles are written");
     must(tools, "track rm @last s1 --yes");
     must(tools, "track add @last better.srt");
@@ -497,8 +518,8 @@ fn a_subtitle_that_replaced_one_of_the_file_comes_back() {
 
 #[test]
 fn a_backup_of_format_1_is_restored() {
-    let (node, backup) =
-        (Node::start(&[]), vs_tests::repo::root().join("tests/fixtures/backup-v1"));
+    let node = Node::start(&[]);
+    let backup = vs_tests::repo::root().join("tests/fixtures/backup-v1");
     for command in ["verify", "restore"] {
         let _ = node.tools().vsctl(&["backup".as_ref(), command.as_ref(), backup.as_os_str()]).ok();
     }

@@ -110,7 +110,8 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
 fn the_backup_of_an_operator_says_that_it_has_no_accounts_and_owners_come_back_with_them() {
     let old = Library::start(&[]);
     let folder = old.node.work_dir().join("backup");
-    let (ana, operator) = (old.add_user("ana", "uploader"), old.add_user("otto", "operator"));
+    let ana = old.add_user("ana", "uploader");
+    let operator = old.add_user("otto", "operator");
     let diary = ana.upload(&Clip::Short.path(), &["--private"]).id;
 
     backup(&operator, "create", &folder, &[]).ok().says(&["accounts and links are not saved"]);

@@ -31,9 +31,10 @@ fn series(expression: &str) -> Vec<Vec<String>> {
 
 #[test]
 fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
-    let (folder, made) =
-        (TempDir::new(), rcgen::generate_simple_self_signed(["localhost".to_owned()]));
-    let (folder, made) = (folder.expect("a folder is made"), made.expect("a certificate is made"));
+    let folder = TempDir::new();
+    let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]);
+    let folder = folder.expect("a folder is made");
+    let made = made.expect("a certificate is made");
     let settings = [("certificate", made.cert.pem()), ("key", made.signing_key.serialize_pem())]
         .map(|(name, pem)| {
             fs::write(folder.path().join(name), pem).expect("the file is written");
@@ -81,7 +82,8 @@ fn container(root: &Path, addrs: &[String], at: usize) -> Running {
 #[test]
 fn containers_form_one_cluster_and_survive_a_lost_first_volume_and_a_lost_token() {
     let folder = TempDir::with_prefix("vs-test-").expect("a folder is made");
-    let (root, addrs) = (folder.path(), [(); 3].map(|()| format!("127.0.0.1:{}", free_port())));
+    let root = folder.path();
+    let addrs = [(); 3].map(|()| format!("127.0.0.1:{}", free_port()));
     let tools = Tools::new(root, String::new());
     let succeeds = |line: &str| {
         poll_slowly(line, || Some(tools.shell(line)).filter(|output| output.code == 0))

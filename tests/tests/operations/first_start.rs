@@ -22,7 +22,8 @@ fn stopped_library() -> (Node, Video) {
 #[test]
 fn a_directory_with_chunks_cannot_be_forgotten() {
     let (mut node, video) = stopped_library();
-    let (old, new) = (node.data_dir().join("chunks"), node.work_dir().join("new disk"));
+    let old = node.data_dir().join("chunks");
+    let new = node.work_dir().join("new disk");
     fs::create_dir(&new).expect("the folder is created");
     node.add_setting(&format!("storage.dirs={}", new.display()));
     let refused = node.vsd(&["serve"]);
@@ -52,7 +53,8 @@ fn a_directory_with_chunks_cannot_be_forgotten() {
 #[test]
 fn an_unmounted_disk_is_no_new_library_and_clients_notice_one() {
     let (mut node, video) = stopped_library();
-    let (tools, addr) = (node.tools().clone(), node.addr().to_owned());
+    let tools = node.tools().clone();
+    let addr = node.addr().to_owned();
     tools
         .vsctl(&["ls"])
         .says(&[&format!("`vsd serve --data-dir {} --listen {addr}`", node.data_dir().display())]);
@@ -123,17 +125,20 @@ fn root_leaves_no_files_of_its_own_to_the_service() {
     if !nix::unistd::geteuid().is_root() {
         return eprintln!("skipped: not run as root");
     }
+
     let mut node = Node::start(&[]);
     node.wipe();
     let tools = node.tools().clone();
     node.add_setting(&format!("node.marker_dir={}/marker", tools.home().display()));
     let assert_none =
         || assert_eq!(tools.shell("find ../library marker ! -user nobody").ok().out(), "");
+
     let _ = node.vsd(&["init", "--user", "nobody"]).ok();
     assert_none();
     node.restart();
     node.stop(Signal::SIGTERM);
     assert_none();
+
     // the only voter needs no recovery, which shows once its databases are open
     for (command, code) in [
         ("snapshot save saved", 0),

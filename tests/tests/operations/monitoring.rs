@@ -94,8 +94,8 @@ impl Drop for Watched {
 /// the matching exit code.
 #[track_caller]
 fn doctor(tools: &Tools, flags: &[&str]) -> BTreeMap<String, String> {
-    let (output, mut checks) =
-        (tools.vsctl(&[&["doctor", "-o", "jsonl"], flags].concat()), BTreeMap::new());
+    let output = tools.vsctl(&[&["doctor", "-o", "jsonl"], flags].concat());
+    let mut checks = BTreeMap::new();
     let rows = output.json_lines();
     assert_eq!(
         output.code,
@@ -160,8 +160,8 @@ fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
         &format!("storage.dirs={},{}", first.display(), second.display()),
     ]);
     let tools = node.tools().clone();
-    let (fixable, others) =
-        (["repair", "secret-files"], ["ffmpeg", "ffmpeg-codecs", "storage-dirs"]);
+    let fixable = ["repair", "secret-files"];
+    let others = ["ffmpeg", "ffmpeg-codecs", "storage-dirs"];
     let checks = doctor(&tools, &[]);
     assert!(checks.len() >= 25, "{checks:?}");
     assert_checks(
@@ -216,7 +216,8 @@ fn health_and_metrics_tell_of_paused_repair_dead_nodes_and_a_lost_quorum() {
     await_repair_idle(cluster.tools(0));
     // a follower must know what only the leader does
     let leader = cluster.await_leader();
-    let (asked, dead) = ((leader + 1) % 3, (leader + 2) % 3);
+    let asked = (leader + 1) % 3;
+    let dead = (leader + 2) % 3;
     let tools = cluster.tools(asked).clone();
     await_problems(cluster.node(asked), &[]);
     await_metric(cluster.node(asked), "vsd_cluster_nodes{state=\"up\"}", |nodes| nodes == 3.0);
@@ -272,8 +273,10 @@ fn logs_and_events_are_followed_across_a_restart() {
             tools.home().join(what),
         )
     };
-    let (mut logs, mut events) = (follow("logs"), follow("events"));
-    let (is_ready, video_is_ready) = (r#""message":"ready""#, r#""kind":"video_ready""#);
+    let mut logs = follow("logs");
+    let mut events = follow("events");
+    let is_ready = r#""message":"ready""#;
+    let video_is_ready = r#""kind":"video_ready""#;
     store(&node, 1, "Before");
     logs.await_text(is_ready, 1);
     events.await_text(video_is_ready, 1);
@@ -384,7 +387,7 @@ fn only_a_removed_node_can_be_hidden() {
 fn healthcheck_fails_while_the_node_is_frozen_or_dead() {
     let mut node = Node::start(&[]);
     node.vsd(&["healthcheck"]).ok().says(&["ready"]);
-    // a container must not be restarted for what a restart does not mend
+    // a container must not be restarted for what a restart does not fix
     must(node.tools(), "repair pause");
     let _ = node.vsd(&["healthcheck"]).ok();
     node.signal(Signal::SIGSTOP);

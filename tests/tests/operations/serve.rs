@@ -31,7 +31,8 @@ fn a_data_directory_in_use_is_refused_with_its_process() {
     );
     node.assert_alive();
     let dir = tempfile::tempdir().expect("a temporary folder is created");
-    let (data, listen) = (dir.path().join("new"), node.addr().to_owned());
+    let data = dir.path().join("new");
+    let listen = node.addr().to_owned();
     let output =
         run(vsd_command(&["serve", "--bootstrap", "--listen", &listen, "--data-dir"]).arg(&data));
     output.fails(6, "VS-E0601");
@@ -127,6 +128,7 @@ fn a_stopped_node_keeps_everything() {
     let mut node = Node::start(&[]);
     let file = Clip::Standard.path();
     let video = node.tools().upload(&file, &["--title", "Kept"]);
+
     for signal in [Signal::SIGTERM, Signal::SIGINT] {
         assert_eq!(node.stop(signal), 128 + signal as i32, "{signal}");
         assert!(http::get(node.addr(), "/livez").is_none(), "the port is closed");
@@ -134,6 +136,7 @@ fn a_stopped_node_keeps_everything() {
         assert_eq!(node.tools().show("Kept")["id"], video.id.as_str());
     }
     assert_eq!(node.tools().download(&video.id, &node.work_dir().join("copy.mp4")), sha256(&file));
+
     // also during an upload, which continues by itself after the restart
     let heavy = Clip::Heavy.path();
     let mut command = node.tools().command("vsctl");
@@ -153,6 +156,7 @@ fn a_stopped_node_keeps_everything() {
 fn vsd_dev_removes_its_data_unless_it_was_there_before() {
     let dir = tempfile::tempdir().expect("a temporary folder is created");
     let library = dir.path().join("library");
+
     let run_dev = |flags: &[&str], signal: Signal| {
         let node = Node::start(&[]);
         let port = node.addr().rsplit_once(':').expect("the address has a port").1.to_owned();
@@ -163,6 +167,7 @@ fn vsd_dev_removes_its_data_unless_it_was_there_before() {
         wait_for("the node to be ready", || {
             http::get(&addr, "/readyz").filter(|answer| answer.status == 200)
         });
+
         let id = i32::try_from(dev.pid()).expect("a process id fits");
         nix::sys::signal::kill(nix::unistd::Pid::from_raw(id), signal)
             .expect("the process gets the signal");
@@ -172,6 +177,7 @@ fn vsd_dev_removes_its_data_unless_it_was_there_before() {
         assert!(output.out().is_empty() || output.out() == format!("ready {addr}\n"), "{output}");
         assert!(http::get(&addr, "/livez").is_none(), "the node ends with it");
     };
+
     run_dev(&[], Signal::SIGINT);
     assert!(!library.join("n1").exists(), "it is removed");
     run_dev(&["--keep"], Signal::SIGTERM);
@@ -280,10 +286,12 @@ async fn health_and_reflection_are_served() {
         ServerReflectionRequest, server_reflection_client::ServerReflectionClient,
         server_reflection_request::MessageRequest, server_reflection_response::MessageResponse,
     };
+
     let node = Node::start(&[]);
     let endpoint = tonic::transport::Endpoint::from_shared(format!("http://{}", node.addr()))
         .expect("the address is valid");
     let channel = endpoint.connect().await.expect("the node accepts connections");
+
     for service in ["", "vs.v1.Meta", "vs.v1.Upload", "vs.v1.Admin", "vs.v1.Cluster"] {
         let request = HealthCheckRequest { service: service.to_owned() };
         let answer = HealthClient::new(channel.clone()).check(request).await;
@@ -293,6 +301,7 @@ async fn health_and_reflection_are_served() {
             "{service}"
         );
     }
+
     let list = MessageRequest::ListServices(String::new());
     let ask = ServerReflectionRequest { host: String::new(), message_request: Some(list) };
     let stream =
@@ -305,6 +314,7 @@ async fn health_and_reflection_are_served() {
         .expect("there is a message")
         .message_response;
     let Some(MessageResponse::ListServicesResponse(list)) = answer else { panic!("{answer:?}") };
+
     let names: Vec<_> = list.service.into_iter().map(|service| service.name).collect();
     for service in
         ["vs.v1.Meta", "vs.v1.Upload", "vs.v1.Admin", "vs.v1.Cluster", "grpc.health.v1.Health"]
@@ -316,6 +326,7 @@ async fn health_and_reflection_are_served() {
 #[test]
 fn invalid_bytes_on_the_port_do_no_harm() {
     use std::io::{Read, Write};
+
     let mut node = Node::start(&[]);
     let inputs: &[&[u8]] = &[
         b"\0\0\0\0\0\0\0\0",
@@ -324,6 +335,7 @@ fn invalid_bytes_on_the_port_do_no_harm() {
         b"PUT /chunk/1/aa HTTP/1.1\r\nhost: x\r\ncontent-length: 99999999999999999999\r\n\r\n",
         b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03",
     ];
+
     for bytes in inputs {
         let mut stream =
             std::net::TcpStream::connect(node.addr()).expect("the node accepts connections");
@@ -331,6 +343,8 @@ fn invalid_bytes_on_the_port_do_no_harm() {
         stream.shutdown(std::net::Shutdown::Write).expect("the connection is half closed");
         let _ = stream.read_to_end(&mut Vec::new());
     }
+
+    // Idle connections must not block an upload.
     let open: Vec<_> = (0..50)
         .map(|_| std::net::TcpStream::connect(node.addr()).expect("the node accepts connections"))
         .collect();

@@ -40,7 +40,8 @@ fn a_folder_plays_in_the_order_of_its_episodes_and_a_list_skips_what_is_missing(
 #[test]
 fn one_killed_and_one_frozen_node_of_five_cost_no_stall() {
     let mut cluster = Cluster::start_with(5, &[], |_, node| node.set_timing(Timing::Standard));
-    let (tools, dir) = (cluster.any_node(), cluster.work_dir());
+    let tools = cluster.any_node();
+    let dir = cluster.work_dir();
     let videos = [(1, "replicate:3"), (2, "erasure")].map(|(number, scheme)| {
         Video::store(
             &tools,
@@ -49,6 +50,7 @@ fn one_killed_and_one_frozen_node_of_five_cost_no_stall() {
         )
     });
     await_healthy(&tools, &videos.each_ref());
+
     let leader = cluster.await_leader();
     let status = |video: &Video| {
         serde_json::from_str::<Value>(
@@ -68,12 +70,14 @@ fn one_killed_and_one_frozen_node_of_five_cost_no_stall() {
             .iter()
             .try_for_each(|video| (status(video)?["buffer_ms"].as_u64()? > 25_000).then_some(()))
     });
+
     let frozen = cluster.others(leader)[0];
     cluster.kill(leader);
     cluster.freeze(frozen);
     let fetched = videos
         .each_ref()
         .map(|video| wait_for("a status", || status(video)?["bytes_fetched"].as_u64()));
+
     for ((video, player), before) in videos.iter().zip(players).zip(fetched) {
         let _ = player.wait().ok();
         video.assert_played(&video.path.with_extension("report"));

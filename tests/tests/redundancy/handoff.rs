@@ -206,6 +206,7 @@ fn another_node_holds_replicas_for_a_full_one() {
     let disk = home.path().join("disk");
     fs::create_dir(&disk).expect("the folder is created");
     let Some(mount) = Mount::new(&disk, &DISK_BYTES.to_string()) else { return };
+
     let full = 1;
     let prepare = |at: usize, node: &mut Node| {
         if at == full {
@@ -213,6 +214,7 @@ fn another_node_holds_replicas_for_a_full_one() {
         }
     };
     let mut cluster = Cluster::start_with(5, &[], prepare);
+
     let free_bytes = || {
         let mut command = program::bare("df");
         let output =
@@ -224,23 +226,29 @@ fn another_node_holds_replicas_for_a_full_one() {
             .and_then(|line| line.trim().parse::<u64>().ok())
             .expect("it is a number")
     };
+
+    // A file that does not belong to the node fills its disk.
     let mut other_file = fs::File::create(disk.join("foreign")).expect("the file is created");
     let block = vec![1; 1 << 20];
     while free_bytes() > LEFT_BYTES {
         other_file.write_all(&block).expect("the file is written");
     }
     drop(other_file);
+
     let from = cluster.others(full)[0];
     let tools = cluster.tools(from).clone();
     let video = store(&tools, &cluster, 1, "replicate:3");
     assert!(video.redundancy(&tools, "stand_ins") > 0, "{:?}", tools.show(&video.id));
     assert_eq!((video.redundancy(&tools, "owed"), chunk_count(&cluster, &[full])), (0, 0));
+
     cluster.kill(full);
     video.assert_reads(&tools);
     cluster.restart(full);
+
     fs::remove_file(disk.join("foreign")).expect("the file is removed");
     await_healthy(&tools, &[&video]);
     assert!(chunk_count(&cluster, &[full]) > 0, "it has space again");
+
     cluster.assert_raft_safety();
     drop(cluster);
     drop(mount);

@@ -89,6 +89,7 @@ fn damaged_chunks_are_found_counted_and_repaired() {
     let mut cluster = Cluster::start(5, &["storage.scrub_rate=1GiB/s"]);
     let videos = store_videos(&cluster);
     await_healthy(&cluster.any_node(), &videos.iter().collect::<Vec<_>>());
+
     let damaged_nodes = [1, 3];
     let chunks = damaged_nodes.map(|at| list_chunks(cluster.node(at)));
     for (at, chunks) in damaged_nodes.iter().zip(&chunks) {
@@ -101,6 +102,7 @@ fn damaged_chunks_are_found_counted_and_repaired() {
     }
     cluster.any_node().await_available();
     assert_reads(&cluster, &videos);
+
     for (at, chunks) in damaged_nodes.iter().zip(&chunks) {
         let node = cluster.node(*at);
         // the damage may be found and repaired by then
@@ -112,6 +114,7 @@ fn damaged_chunks_are_found_counted_and_repaired() {
             let none = damaged["items"].as_array().is_some_and(Vec::is_empty);
             (none && metrics["vsd_damaged_chunks"] == 0.0).then_some(())
         });
+
         let metrics = node.metrics();
         let found = metrics["vsd_scrub_damaged_total"] + metrics["vsd_corrupt_reads_total"];
         assert!(
@@ -122,6 +125,7 @@ fn damaged_chunks_are_found_counted_and_repaired() {
         let _ = node.tools().vsctl(&["chunk", "verify", "--all"]).ok();
         assert_eq!(list_chunks(node).len(), chunks.len());
     }
+
     await_healthy(&cluster.any_node(), &videos.iter().collect::<Vec<_>>());
     assert_reads(&cluster, &videos);
     cluster.assert_raft_safety();
@@ -138,6 +142,7 @@ fn the_chunks_of_a_lost_directory_are_repaired_into_another_one() {
             node.add_setting(&format!("storage.dirs={},{}", dirs[0].display(), dirs[1].display()));
         }
     });
+
     let tools = cluster.any_node();
     let video = Video::store(
         &tools,
@@ -152,6 +157,7 @@ fn the_chunks_of_a_lost_directory_are_repaired_into_another_one() {
         of_dirs.len() == 2 && of_dirs.iter().all(|(_, chunks)| **chunks > 0.0),
         "both directories are used: {of_dirs:?}"
     );
+
     assert_eq!(cluster.terminate(two_dirs), 128 + Signal::SIGTERM as i32);
     fs::remove_dir_all(&dirs[1])
         .and_then(|()| fs::create_dir(&dirs[1]))
@@ -159,6 +165,8 @@ fn the_chunks_of_a_lost_directory_are_repaired_into_another_one() {
     cluster.restart(two_dirs);
     await_healthy(&tools, &[&video]);
     await_chunk_count(&cluster, &[0, 1, 2], video.chunks);
+
+    // The repaired node alone must be able to serve the video.
     cluster.kill_all(&cluster.others(two_dirs));
     video.assert_downloads(cluster.tools(two_dirs), &["--stale"]);
 }

@@ -154,6 +154,7 @@ fn a_repair_continues_when_its_leaders_are_killed() {
         cluster.restart(leader);
         videos.iter().for_each(|video| video.assert_downloads(&tools, &[]));
     }
+
     // the next leader knows that repair is paused
     let control = |what: &str| drop(tools.vsctl(&["repair", what]).ok());
     control("pause");
@@ -163,6 +164,7 @@ fn a_repair_continues_when_its_leaders_are_killed() {
     poll_slowly("the next leader to report that repair is paused", || {
         (repair_status(&tools)?["state"] == "paused").then_some(())
     });
+
     tools.configure(&[FAST]);
     let done = repair_status(&tools).map(|status| status["bytes_done"].clone());
     videos.iter().for_each(|video| video.assert_downloads(&tools, &[]));
@@ -171,6 +173,7 @@ fn a_repair_continues_when_its_leaders_are_killed() {
         done,
         "a paused repair makes no progress"
     );
+
     control("resume");
     assert_repaired(&mut cluster, &videos, dead);
 }

@@ -122,7 +122,9 @@ fn a_video_changes_its_scheme_while_it_is_downloaded() {
     let tools = cluster.any_node();
     tools.configure(&[("drop.delay", "1s")]);
     let video = store(&cluster, 1, &["--redundancy", "replicate:3"]);
-    let (is_stopped, downloads) = (AtomicBool::new(false), AtomicU64::new(0));
+
+    let is_stopped = AtomicBool::new(false);
+    let downloads = AtomicU64::new(0);
     let viewer = tools.other_user("viewer");
     let redundancy = |args: &[&str]| drop(tools.vsctl(&[&["redundancy"], args].concat()).ok());
     thread::scope(|scope| {
@@ -134,17 +136,21 @@ fn a_video_changes_its_scheme_while_it_is_downloaded() {
             await_only_scheme(&cluster, &video, scheme);
             await_progress(&[&downloads], &threads);
         };
+
         redundancy(&["set", &video.id, "erasure"]);
         await_change(ERASURE);
         redundancy(&["set", &video.id, "replicate:3"]);
         await_change(REPLICATED);
+
         // the policy decides, and the video is old enough
         tools.configure(&[("policy.min_age", "0s")]);
         redundancy(&["clear", &video.id]);
         await_change(ERASURE);
+
         drop(stop);
         threads.into_iter().for_each(|thread| thread.join().expect("every download succeeded"));
     });
+
     video.assert_plays(&tools, &[]);
     cluster.assert_raft_safety();
 }

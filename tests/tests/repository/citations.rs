@@ -75,6 +75,7 @@ fn below(folder: &str, file: &str) -> String {
 fn what_comments_cite_exists() {
     let pages = pages();
     let promises = repo::text(PROMISES).expect("the guide has its promises");
+
     let mut missing = BTreeSet::new();
     for name in repo::files()
         .iter()
@@ -97,6 +98,7 @@ fn what_comments_cite_exists() {
                     missing.insert(format!("{name}: {word} is not in {PROMISES}"));
                 }
             }
+
             if comment.contains(concat!("DESIGN", " §")) || comment.contains(concat!("CLI", " §"))
             {
                 missing.insert(format!(
@@ -106,6 +108,7 @@ fn what_comments_cite_exists() {
             }
         }
     }
+
     assert!(missing.is_empty(), "{missing:#?}");
 }
 
@@ -129,6 +132,7 @@ fn files_named_in_the_guide_exist() {
         "completions/",
         ".dev/",
     ];
+
     let mut missing = BTreeSet::new();
     for name in pages().keys() {
         let text = repo::text(name).expect("pages are text");
@@ -146,6 +150,7 @@ fn files_named_in_the_guide_exist() {
             }
         }
     }
+
     assert!(missing.is_empty(), "{missing:#?}");
 }
 

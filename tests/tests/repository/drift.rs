@@ -58,7 +58,9 @@ fn config_page() -> String {
          daemon\n.SH DESCRIPTION\n",
         release = docs_release()
     );
-    let (mut remarks, mut section) = (Vec::new(), String::new());
+
+    let mut remarks = Vec::new();
+    let mut section = String::new();
     for line in sample.lines() {
         if let Some(remark) = line.strip_prefix('#') {
             remarks.push(remark.trim());
@@ -66,7 +68,8 @@ fn config_page() -> String {
             name.clone_into(&mut section);
             page.push_str(&format!(".SH \"[{name}]\"\n"));
         } else if let Some((key, default)) = line.split_once('=') {
-            let (key, default) = (key.trim(), default.trim());
+            let key = key.trim();
+            let default = default.trim();
             let variable = format!("VSD_{section}_{key}").to_uppercase();
             page.push_str(&format!(".TP\n.B {}\n", roff(key)));
             page.push_str(&remarks.iter().map(|remark| roff(remark) + "\n").collect::<String>());
@@ -82,6 +85,7 @@ fn config_page() -> String {
             remarks.clear();
         }
     }
+
     page + ".SH SEE ALSO\n.BR vsd (1)\n"
 }
 

@@ -212,6 +212,7 @@ fn used(own: &Module, text: &str, modules: &BTreeSet<Module>) -> BTreeSet<Module
         text.lines().map(|line| line.split("//").next().unwrap_or_default()).collect();
     let code = code.join("\n");
     let words = words(&code);
+
     let mut paths = Vec::new();
     let mut at = 0;
     while at < words.len() {
@@ -233,6 +234,7 @@ fn used(own: &Module, text: &str, modules: &BTreeSet<Module>) -> BTreeSet<Module
         }
         at += 1;
     }
+
     // Rust puts an exported macro at the root of its crate, whichever file defines it
     paths
         .retain(|path| !matches!(path[..], ["crate", name] if code.contains(&format!("{name}!("))));
@@ -290,6 +292,7 @@ fn tree<'a>(
         }
         at += 1;
     }
+
     paths.push(path);
     at
 }
@@ -321,6 +324,7 @@ fn words(code: &str) -> Vec<&str> {
 fn imports_run_one_way() {
     let mut found = Vec::new();
     let folders = LAYERS.iter().copied().chain(FLAT.iter().map(|folder| (*folder, &[][..])));
+
     for (folder, layers) in folders {
         let imports = Imports::of(folder);
         found.extend(
@@ -341,6 +345,7 @@ fn imports_run_one_way() {
             );
         }
     }
+
     assert!(
         found.is_empty(),
         "{} imports, see man/guide/architecture.md#imports: {found:#?}",

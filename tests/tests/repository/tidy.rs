@@ -157,11 +157,13 @@ fn worldly_uses(code: &str) -> Vec<String> {
         .map(|line| line.split("//").next().unwrap_or_default())
         .collect::<Vec<_>>()
         .join("\n");
+
     let mut found: Vec<_> = CLOCKS
         .iter()
         .filter(|clock| code.contains(**clock))
         .map(|clock| (*clock).to_owned())
         .collect();
+
     for (at, _) in code.match_indices("std::") {
         let rest = &code[at + "std::".len()..];
         let word = |text: &str| {
@@ -185,7 +187,9 @@ fn worldly_uses(code: &str) -> Vec<String> {
 
 /// The first words of the items of a brace group, up to its closing brace.
 fn first_level(group: &str) -> Vec<String> {
-    let (mut depth, mut item, mut items) = (0, String::new(), Vec::new());
+    let mut depth = 0;
+    let mut item = String::new();
+    let mut items = Vec::new();
     for c in group.chars() {
         match c {
             '{' => depth += 1,

@@ -158,6 +158,7 @@ fn try_rpc(library: &Library, rpc: &str, token: Option<&str>) -> Verdict {
 /// The ids in the path name nothing, so nothing is changed.
 fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
     let Some((method, path)) = route.split_once(' ') else { return try_rpc(library, route, token) };
+
     let fill = |part: &str| match part {
         "{asset}" => "900000".to_owned(),
         "{hash}" => sha256_of(b""),
@@ -167,6 +168,7 @@ fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
     let path = path.split('/').map(fill).collect::<Vec<_>>().join("/");
     // the events have no end
     let method = if path == "/events" { "HEAD" } else { method };
+
     let form = if route == "POST /login" {
         format!("name=viewer&password={PASSWORD}")
     } else {
@@ -174,6 +176,7 @@ fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
     };
     let bearer = token.map(|token| format!("Bearer {token}"));
     let headers = Vec::from_iter(bearer.as_deref().map(|bearer| ("authorization", bearer)));
+
     let answer = library.ask(method, &path, &headers, &form);
     match answer.status {
         401 => Verdict::NeedsLogin,
@@ -210,8 +213,9 @@ fn every_route_is_in_the_table_and_serves_only_the_roles_that_it_names() {
         "admin" => Some(token_of(library.admin())),
         _ => Some(token_of(&library.add_user(name, name))),
     });
-    let (mut unused, mut wrong) =
-        (ROUTES.iter().flat_map(|(_, lines)| *lines).collect::<BTreeSet<_>>(), Vec::new());
+
+    let mut unused = ROUTES.iter().flat_map(|(_, lines)| *lines).collect::<BTreeSet<_>>();
+    let mut wrong = Vec::new();
     let mut served = Vec::new();
     for (route, need) in all_routes() {
         let is_internal = NOT_FOR_CLIENTS.iter().any(|service| route.starts_with(service));
@@ -223,6 +227,7 @@ fn every_route_is_in_the_table_and_serves_only_the_roles_that_it_names() {
         unused.remove(&line_of(&route).map_or("", |(line, _)| line));
         let lowest =
             CALLERS.iter().position(|name| Some(*name) == need.as_deref().and_then(lowest_caller));
+
         for (rank, (name, token)) in CALLERS.iter().zip(&tokens).enumerate() {
             let expected = match token {
                 _ if lowest.is_some_and(|lowest| rank >= lowest) => Verdict::Served,
@@ -238,6 +243,7 @@ fn every_route_is_in_the_table_and_serves_only_the_roles_that_it_names() {
             served.extend((verdict == Verdict::Served).then(|| (*name, route.clone())));
         }
     }
+
     assert!(wrong.is_empty(), "{wrong:#?}");
     assert!(unused.is_empty(), "lines of the table for no route: {unused:?}");
     assert_promises(&served);
@@ -248,6 +254,7 @@ fn assert_promises(served: &[(&str, String)]) {
     let of = |caller| {
         served.iter().filter(move |(name, _)| *name == caller).map(|(_, route)| route.as_str())
     };
+
     let probes = ["GET /ping", "GET /livez", "GET /readyz", "/grpc.health.v1.Health/Check"];
     let login = [
         "GET /login",
@@ -257,12 +264,14 @@ fn assert_promises(served: &[(&str, String)]) {
         "/vs.v1.Access/Login",
     ];
     assert_eq!(of("nobody").collect::<BTreeSet<_>>(), probes.into_iter().chain(login).collect());
+
     let changes = of("viewer")
         .filter(|route| !["/", "GET ", "HEAD "].iter().any(|start| route.starts_with(start)));
     assert_eq!(
         changes.collect::<BTreeSet<_>>(),
         ["POST /login", "POST /logout", "POST /videos/{id}/views"].into()
     );
+
     for (route, lowest) in [
         ("/vs.v1.Meta/ListVideos", Some("viewer")),
         ("GET /videos/{id}/stream", Some("viewer")),
@@ -288,7 +297,8 @@ fn assert_promises(served: &[(&str, String)]) {
 #[test]
 fn a_token_opens_neither_plain_connections_nor_the_calls_between_nodes() {
     let library = Library::start(&[]);
-    let (addr, token) = (library.node.addr(), token_of(library.admin()));
+    let addr = library.node.addr();
+    let token = token_of(library.admin());
     let bearer = format!("Bearer {token}");
     let plain =
         |path, header| http::ask(addr, "GET", path, &[header], b"").expect("the node answers");
@@ -403,14 +413,14 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
 
 #[test]
 fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
-    let (library, other) = (Library::start(&[]), Library::start(&[]));
-    let (admin, program) = (library.admin(), library.admin().other_user("program"));
+    let library = Library::start(&[]);
+    let other = Library::start(&[]);
+    let admin = library.admin();
+    let program = library.admin().other_user("program");
     let create = |flags: &[&str]| Issued::by(admin, &[&["token", "create"], flags].concat());
-    let (reader, scraper, brief) = (
-        create(&["--scope", "read"]),
-        create(&["--scope", "metrics"]),
-        create(&["--expires", "1s"]),
-    );
+    let reader = create(&["--scope", "read"]);
+    let scraper = create(&["--scope", "metrics"]);
+    let brief = create(&["--expires", "1s"]);
     let statuses = |token: &Issued| {
         ["/videos", "/metrics"].map(|path| library.ask_with(&token.secret, "GET", path).status)
     };
@@ -436,7 +446,8 @@ fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
     wait_for("the token to expire", || (statuses(&brief) == [401; 2]).then_some(()));
     let wrong =
         Token { secret: Secret([7; 32]), ..reader.secret.parse().expect("it is a token") }.reveal();
-    let (stranger, foreign) = (admin.other_user("stranger"), token_of(other.admin()));
+    let stranger = admin.other_user("stranger");
+    let foreign = token_of(other.admin());
     for (token, why, way_out) in [
         (&*wrong, "is not known", "vsctl login"),
         (&brief.secret, "has expired", "vsctl login"),
@@ -462,7 +473,8 @@ fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
 #[test]
 fn a_new_password_and_a_log_out_end_sessions() {
     let library = Library::start(&[]);
-    let (laptop, phone) = (library.add_user("eva", "viewer"), library.admin().other_user("phone"));
+    let laptop = library.add_user("eva", "viewer");
+    let phone = library.admin().other_user("phone");
     let unasked = typing(&phone, &["login", "--user", "eva", "--password-stdin"], PASSWORD);
     unasked.fails(12, "VS-E1201").says(&["trust the authority"]);
     let [unknown, mistyped] =
@@ -501,8 +513,9 @@ fn a_link_gives_one_video_until_it_ends() {
         Video::store(&ana, &numbered(Clip::Short, number, &library.node.work_dir()), &[])
     });
     let share = |flags: &[&str]| Issued::by(&ana, &[&["share", &shared.id], flags].concat());
-    let (link, with_file, brief) =
-        (share(&[]), share(&["--download"]), share(&["--expires", "1s"]));
+    let link = share(&[]);
+    let with_file = share(&["--download"]);
+    let brief = share(&["--expires", "1s"]);
     let get = |link: &Issued, file: &str| {
         http::get(&web, &format!("{}{file}", link.path())).expect("the node answers")
     };
@@ -582,7 +595,8 @@ fn a_browser_logs_in_and_out_and_other_sites_cannot_use_its_session() {
         "gateway.cors_origins=https://friend.example",
     ]);
     let token = token_of(&library.add_user("eva", "viewer"));
-    let (page, form) = (("accept", "text/html"), format!("name=eva&password={PASSWORD}"));
+    let page = ("accept", "text/html");
+    let form = format!("name=eva&password={PASSWORD}");
     assert_eq!(
         library.ask("GET", "/?q=a", &[page], "").header("location"),
         Some("/login?next=%2F%3Fq%3Da")
@@ -770,7 +784,8 @@ fn requests_bandwidth_and_uploads_are_limited_for_each_token_and_address() {
 #[test]
 fn a_quota_counts_the_trash_until_it_is_purged() {
     let library = Library::start(&[]);
-    let (admin, ana) = (library.admin(), library.add_user("ana", "uploader"));
+    let admin = library.admin();
+    let ana = library.add_user("ana", "uploader");
     let [first, second] =
         [1, 2].map(|number| numbered(Clip::Short, number, &library.node.work_dir()));
     let bytes = fs::metadata(&first).expect("the file exists").len();
@@ -782,9 +797,11 @@ fn a_quota_counts_the_trash_until_it_is_purged() {
             .expect("it is listed")["used_bytes"]
             .clone()
     };
+
     let _ = admin.vsctl(&["user", "set", "ana", "--quota", &format!("{}B", bytes * 3 / 2)]).ok();
     let id = ana.upload(&first, &[]).id;
     assert_eq!(used(), bytes);
+
     let _ = ana.vsctl(&["rm", &id]).ok();
     ana.try_upload(&second, &[]).fails(11, "VS-E1101").says(&["quota", "vsctl user set"]);
     let of_unknown_size = fs::read(&second).expect("the file is readable");
@@ -793,6 +810,7 @@ fn a_quota_counts_the_trash_until_it_is_purged() {
         &of_unknown_size,
     );
     piped.fails(11, "VS-E1101").says(&["quota"]);
+
     let _ = ana.vsctl(&["purge", &id, "--yes"]).ok();
     wait_for("the quota to be free", || (used() == 0).then_some(()));
     let _ = ana.upload(&second, &[]);
@@ -810,7 +828,8 @@ fn await_entry(admin: &Tools, values: &[(&str, &str)]) -> Value {
 #[test]
 fn the_audit_log_has_changes_and_refusals_for_as_long_as_it_is_set() {
     let mut library = Library::start(&[]);
-    let (admin, ana) = (library.admin().clone(), library.add_user("ana", "uploader"));
+    let admin = library.admin().clone();
+    let ana = library.add_user("ana", "uploader");
     let id = ana.upload(&Clip::Short.path(), &[]).id;
     let _ = ana.vsctl(&["rename", &id, "Holiday"]).ok();
     assert_eq!(library.ask_with(&token_of(&ana), "DELETE", &format!("/videos/{id}")).status, 200);
@@ -837,8 +856,8 @@ fn the_audit_log_has_changes_and_refusals_for_as_long_as_it_is_set() {
             ("subject", "ana, uploader, password"),
         ],
     );
-    let (entries, session) =
-        (admin.items(&["audit", "ls", "--user", "ana"]), ana.items(&["token", "ls"]).remove(0));
+    let entries = admin.items(&["audit", "ls", "--user", "ana"]);
+    let session = ana.items(&["token", "ls"]).remove(0);
     let actions: Vec<_> = entries.iter().rev().map(|entry| &entry["action"]).collect();
     assert_eq!(
         actions,
@@ -873,6 +892,7 @@ fn a_library_without_accounts_does_not_answer_through_a_proxy() {
     let get = |node: &Node, path, header| {
         http::ask(node.addr(), "GET", path, &[header], b"").expect("the node answers")
     };
+
     let traces = [
         ("x-forwarded-for", "192.0.2.1"),
         ("forwarded", "for=192.0.2.1"),
@@ -887,8 +907,10 @@ fn a_library_without_accounts_does_not_answer_through_a_proxy() {
         }
         assert_eq!(get(&node, "/readyz", trace).status, 200);
     }
+
     assert_eq!(get(&node, "/videos", ("host", "localhost:7400")).status, 200);
     node.tools().vsctl(&["token", "create"]).fails(6, "VS-E0601").says(&["vsctl cluster secure"]);
+
     node.kill();
     node.add_setting("node.insecure=true");
     node.restart();
@@ -930,9 +952,10 @@ fn no_secret_is_in_a_log_an_error_an_event_or_the_process_list() {
         ["log.level=trace", "log.format=text"].into_iter().for_each(|key| node.add_setting(key))
     });
     secure(&cluster);
-    let (admin, eva) = (cluster.tools(0).clone(), cluster.tools(0).other_user("eva"));
-    let (join, api) =
-        (Issued::by(&admin, &["node", "token"]), Issued::by(&admin, &["token", "create"]));
+    let admin = cluster.tools(0).clone();
+    let eva = cluster.tools(0).other_user("eva");
+    let join = Issued::by(&admin, &["node", "token"]);
+    let api = Issued::by(&admin, &["token", "create"]);
     let token_file = format!("node.token_file={}", join.save(&admin));
     cluster.add_with(|_, node| {
         ["log.level=trace", "log.format=text", &token_file]
@@ -954,7 +977,8 @@ fn no_secret_is_in_a_log_an_error_an_event_or_the_process_list() {
         http::ask(tunnel.addr(), method, path, &[header], form.as_bytes()).expect("an answer")
     };
     let session = ask("POST", "/login", FORM, &format!("name=eva&password={PASSWORD}"));
-    let (cookie, bearer) = (("cookie", cookie_of(&session)), format!("Bearer {}", api.secret));
+    let cookie = ("cookie", cookie_of(&session));
+    let bearer = format!("Bearer {}", api.secret);
     let answers = [
         ask("POST", "/login", FORM, "name=eva&password=mistyped-password"),
         ask("GET", "/", cookie, ""),

@@ -35,7 +35,7 @@ fn new_key(file: &Path) -> String {
     format!("storage.key_file={}", file.display())
 }
 
-/// Pieces from all over the picture and sound of a video, and its subtitle, as patterns for `grep`.
+/// Pieces from all over the picture and audio of a video, and its subtitle, as patterns for `grep`.
 struct Samples(PathBuf);
 
 impl Samples {
@@ -186,9 +186,11 @@ fn a_wrong_or_missing_key_is_refused_and_destroys_nothing() {
     let session = kill_during_upload(&mut node, &unfinished, 64 << 10);
     let tools = node.tools().clone();
     let contents = || tools.shell("cd ../library && sha256sum chunks/*.vsb spool/*").ok().out();
-    let (before, right) = (contents(), fs::read_to_string(&key).expect("the key is readable"));
+    let before = contents();
+    let right = fs::read_to_string(&key).expect("the key is readable");
     let id = right.split_whitespace().last().expect("the key has an id");
-    let (wrong, cut) = (folder.path().join("wrong"), folder.path().join("cut"));
+    let wrong = folder.path().join("wrong");
+    let cut = folder.path().join("cut");
     new_key(&wrong);
     fs::write(&cut, &right[..63]).expect("the file is written");
 
@@ -231,7 +233,8 @@ fn a_systemd_credential_encrypts_all_but_the_plain_directories() {
             node.run_by(&["env", &credentials]);
         },
     );
-    let (node, mut videos) = (cluster.node(0), Vec::new());
+    let node = cluster.node(0);
+    let mut videos = Vec::new();
     wait_for("a good share of chunks in each directory", || {
         let file = numbered(Clip::Standard, videos.len() as u64, &node.work_dir());
         videos.push(Video::store(node.tools(), &file, &[]));
@@ -261,7 +264,8 @@ fn a_systemd_credential_encrypts_all_but_the_plain_directories() {
 fn a_plain_library_is_encrypted_and_then_its_key_is_replaced() {
     let mut node = Node::start(&[]);
     let video = Video::store(node.tools(), &numbered(Clip::Standard, 1, &node.work_dir()), &[]);
-    let (samples, key) = (Samples::of(&video.path), node.work_dir().join("key"));
+    let samples = Samples::of(&video.path);
+    let key = node.work_dir().join("key");
     assert_eq!(check(&node)["detail"], "off");
     let second = numbered(Clip::Standard, 2, &node.work_dir());
     let session = kill_during_upload(&mut node, &second, 64 << 10);
@@ -311,7 +315,8 @@ fn damage_is_found_by_fsck_and_scrub_and_repaired_from_nodes_with_other_keys() {
     let mut cluster = Cluster::start_with(3, &["storage.scrub_rate=1GiB/s"], |_, node| {
         node.add_setting(&new_key(&node.work_dir().join("key")));
     });
-    let (tools, key) = (cluster.tools(2).clone(), cluster.node(2).work_dir().join("key"));
+    let tools = cluster.tools(2).clone();
+    let key = cluster.node(2).work_dir().join("key");
     let video = Video::store(&tools, &numbered(Clip::Standard, 1, &cluster.work_dir()), &[]);
     await_healthy(&tools, &[&video]);
     let chunks = list_chunks(cluster.node(2));

@@ -93,7 +93,8 @@ fn a_first_start_on_a_network_is_encrypted_and_tells_how_to_log_in() {
             .mode();
         assert_eq!(mode & 0o777, 0o600, "{secret}");
     }
-    let (log, token) = (node.log(), text(&node.data_dir().join("admin.token")));
+    let log = node.log();
+    let token = text(&node.data_dir().join("admin.token"));
     assert!(!log.contains(token.trim()), "{log}");
     let line =
         log.lines().find_map(|line| line.split_once("log in with: ")).expect("the log tells how").1;
@@ -166,14 +167,16 @@ fn join(cluster: &mut Cluster, token: &Issued) -> usize {
 #[test]
 fn a_node_joins_only_with_a_valid_join_token_of_that_cluster() {
     let mut cluster = Cluster::start(1, &[]);
-    let (admin, addr, other) =
-        (cluster.tools(0).clone(), cluster.node(0).addr().to_owned(), Library::start(&[]));
+    let admin = cluster.tools(0).clone();
+    let addr = cluster.node(0).addr().to_owned();
+    let other = Library::start(&[]);
     let foreign = Issued::by(other.admin(), &["node", "token"]).secret;
     try_join(&addr, Some(&foreign)).fails(4, "VS-E0403").says(&["does not speak TLS"]);
     secure(&cluster);
     let create = |flags: &[&str]| Issued::by(&admin, &[&["node", "token"], flags].concat());
-    let (brief, once, reusable) =
-        (create(&["--ttl", "1s"]), create(&[]), create(&["--reusable", "--ttl", "never"]));
+    let brief = create(&["--ttl", "1s"]);
+    let once = create(&[]);
+    let reusable = create(&["--reusable", "--ttl", "never"]);
     for token in [&once, &reusable, &reusable] {
         let at = join(&mut cluster, token);
         assert_requires_tls(cluster.node(at).addr());
@@ -230,7 +233,8 @@ fn call_as(node: &Node, addr: &str) -> Output {
 fn only_the_certificate_of_a_member_counts_and_a_removed_node_needs_a_new_token() {
     let mut cluster = Cluster::start(1, &[]);
     secure(&cluster);
-    let (admin, addr) = (cluster.tools(0).clone(), cluster.node(0).addr().to_owned());
+    let admin = cluster.tools(0).clone();
+    let addr = cluster.node(0).addr().to_owned();
     let at = join(&mut cluster, &Issued::by(&admin, &["node", "token"]));
     let _ = call_as(cluster.node(at), &addr).ok();
     let _ = admin.vsctl(&["node", "rm", "n2", "--yes"]).ok();
@@ -238,7 +242,8 @@ fn only_the_certificate_of_a_member_counts_and_a_removed_node_needs_a_new_token(
     cluster.kill(at);
 
     // a certificate for n1 that this cluster's authority did not sign
-    let (other, file) = (Library::start(&[]), cluster.node(0).data_dir().join("tls.toml"));
+    let other = Library::start(&[]);
+    let file = cluster.node(0).data_dir().join("tls.toml");
     let mut forged: toml_edit::DocumentMut = text(&file).parse().expect("it is TOML");
     forged["authority"]["key"] =
         toml_edit::value(rcgen::KeyPair::generate().expect("a key is made").serialize_pem());
@@ -264,11 +269,14 @@ fn only_the_certificate_of_a_member_counts_and_a_removed_node_needs_a_new_token(
 #[test]
 fn a_running_cluster_moves_to_tls_under_load_and_then_survives_its_leader() {
     let mut cluster = Cluster::start(3, &[]);
-    let (admin, work_dir) = (cluster.any_node(), cluster.work_dir());
-    let (reader, writer) = (admin.other_user("reader"), admin.other_user("writer"));
+    let admin = cluster.any_node();
+    let work_dir = cluster.work_dir();
+    let reader = admin.other_user("reader");
+    let writer = admin.other_user("writer");
     let video = Video::store(&admin, &numbered(Clip::Tiny, 0, &work_dir), &[]);
-    let (is_stopped, reads, writes) =
-        (AtomicBool::new(false), AtomicU64::new(0), AtomicU64::new(0));
+    let is_stopped = AtomicBool::new(false);
+    let reads = AtomicU64::new(0);
+    let writes = AtomicU64::new(0);
     let mut ids = vec![video.id.clone()];
     thread::scope(|scope| {
         let _stop = StopOnDrop(&is_stopped);
@@ -318,7 +326,8 @@ fn a_running_cluster_moves_to_tls_under_load_and_then_survives_its_leader() {
 
 /// Unpacks what a build without TLS stored, and returns what it must show.
 fn unpack(build: &str, name: &str) -> (TempDir, Value) {
-    let (fixture, stored) = (repo::root().join("tests/fixtures").join(build), folder());
+    let fixture = repo::root().join("tests/fixtures").join(build);
+    let stored = folder();
     let archive = fixture.join(name).with_extension("tar.gz");
     let _ =
         program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path()))
@@ -360,14 +369,17 @@ fn a_cluster_of_an_earlier_release_moves_to_tls_and_starts_again() {
         .iter()
         .map(stored_node)
         .collect();
+
     let tools = nodes[0].tools().clone();
     let start = |nodes: &mut [Node]| {
         nodes.iter_mut().for_each(Node::launch);
         nodes.iter_mut().for_each(Node::await_ready);
         tools.await_available();
     };
+
     start(&mut nodes);
     let _ = tools.vsctl(&["cluster", "secure", "--yes"]).ok();
+
     nodes.iter_mut().for_each(Node::kill);
     start(&mut nodes);
     nodes.iter().for_each(|node| assert_requires_tls(node.addr()));
@@ -396,8 +408,10 @@ fn a_node_of_an_earlier_release_is_opened_to_a_network_and_keeps_its_way_back() 
 fn whoever_has_the_data_directory_gets_back_in_and_clients_accept_a_new_authority_only_on_purpose()
 {
     let mut library = Library::start(&[]);
-    let (admin, rescuer) = (library.admin().clone(), library.admin().other_user("rescuer"));
-    let (eva, id) = (library.add_user("eva", "viewer"), admin.upload(&Clip::Short.path(), &[]).id);
+    let admin = library.admin().clone();
+    let rescuer = library.admin().other_user("rescuer");
+    let eva = library.add_user("eva", "viewer");
+    let id = admin.upload(&Clip::Short.path(), &[]).id;
     let lost = admin
         .items(&["token", "ls"])
         .into_iter()
@@ -448,8 +462,8 @@ fn one_node_of_a_cluster_with_tls_recovers_with_its_accounts_and_another_comes_b
     assert_requires_tls(cluster.node(2).addr());
     video.assert_reads(&admin);
 
-    let (survivor, token) =
-        (cluster.advertised_addr(2).to_owned(), Issued::by(&admin, &["node", "token"]));
+    let survivor = cluster.advertised_addr(2).to_owned();
+    let token = Issued::by(&admin, &["node", "token"]);
     cluster.node_mut(1).set_first_start(FirstStart::Join(survivor));
     cluster.node_mut(1).add_setting(&format!("node.token_file={}", token.save(&admin)));
     cluster.restart(1);

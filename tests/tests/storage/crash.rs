@@ -62,8 +62,8 @@ fn interrupted_sessions_are_listed_resumed_by_another_user_and_cancelled() {
         proxy.await_calls_sent(sent + (2 << 20));
         run.kill();
     };
-    let (one, other) =
-        (numbered(Clip::Heavy, 1, &node.work_dir()), numbered(Clip::Heavy, 2, &node.work_dir()));
+    let one = numbered(Clip::Heavy, 1, &node.work_dir());
+    let other = numbered(Clip::Heavy, 2, &node.work_dir());
     interrupt_upload(&one);
     interrupt_upload(&other);
     let sessions = tools.sessions(&[]);

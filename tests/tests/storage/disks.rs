@@ -131,11 +131,13 @@ fn a_read_only_directory_is_still_served() {
     let Some(_other) = Mount::new(&a, "256m") else { return };
     let Some(mount) = Mount::new(&b, "256m") else { return };
     let mut node = Node::start(&[&setting]);
+
     let mut stored = 0;
     while node.metrics()["vsd_dir_chunks{dir=\"2\"}"] < 3.0 {
         assert_eq!(put(&node, stored).status, 201, "chunk {stored}");
         stored += 1;
     }
+
     node.stop(Signal::SIGTERM);
     mount.remount("ro");
     node.restart();
@@ -143,11 +145,13 @@ fn a_read_only_directory_is_still_served() {
     for number in stored..stored + CHUNKS {
         assert_eq!(put(&node, number).status, 201, "chunk {number}");
     }
+
     let ready = http::get(node.addr(), "/readyz").expect("the node answers");
     let text = String::from_utf8(ready.body).expect("it is text");
     assert!(ready.status == 200 && text.contains("read-only"), "{text}");
     assert!(notes(&node).contains("read-only"), "{}", notes(&node));
     assert_eq!(node.metrics()["vsd_dir_writable{dir=\"2\"}"], 0.0);
+
     node.stop(Signal::SIGTERM);
     mount.remount("rw");
     node.restart();

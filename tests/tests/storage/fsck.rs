@@ -100,7 +100,8 @@ fn a_stopped_node_is_clean_and_checking_changes_nothing() {
         report["clean"] == true && report["findings"].as_array().is_some_and(Vec::is_empty),
         "{deep}"
     );
-    let (dir, metadata) = (&report["dirs"][0], &report["metadata"]);
+    let dir = &report["dirs"][0];
+    let metadata = &report["metadata"];
     assert_eq!(dir["chunks"], metadata["chunks_named"], "{deep}");
     assert!(dir["sealed"] == 1 && metadata["records"].as_u64() > Some(0), "{deep}");
     let listed = records(&node, 1);
@@ -130,10 +131,8 @@ fn a_stopped_node_is_clean_and_checking_changes_nothing() {
 fn a_damaged_payload_is_found_by_a_deep_check_and_reported_with_its_video() {
     let (node, video) = stopped();
     let bad = records(&node, 1)[2].clone();
-    let (hash, offset) = (
-        bad["hash"].as_str().expect("the hash is text"),
-        bad["offset"].as_u64().expect("the offset is a number"),
-    );
+    let hash = bad["hash"].as_str().expect("the hash is text");
+    let offset = bad["offset"].as_u64().expect("the offset is a number");
     flip_bit_at(&superblock(&node, 1), offset + RECORD_HEADER + 1000);
     let _ = fsck(&node, &[]).ok();
 

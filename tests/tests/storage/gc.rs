@@ -37,9 +37,11 @@ fn await_gc_passes(cluster: &Cluster) {
 #[test]
 fn the_space_of_a_purged_video_is_reclaimed_on_every_node() {
     let (mut cluster, tools) = cluster();
-    let (purged, kept) = (store(&cluster, 1), store(&cluster, 2));
+    let purged = store(&cluster, 1);
+    let kept = store(&cluster, 2);
     await_healthy(&tools, &[&purged, &kept]);
     await_chunk_count(&cluster, &NODES, purged.chunks + kept.chunks);
+
     let used = || NODES.map(|at| sum_metric(&cluster, &[at], "vsd_chunk_bytes"));
     let before = used();
     purge(&tools, &purged);
@@ -52,11 +54,13 @@ fn the_space_of_a_purged_video_is_reclaimed_on_every_node() {
                 .then_some(())
         });
     }
+
     poll_slowly("the nodes to report it", || {
         let listed = cluster.list_nodes(0)?;
         listed.iter().all(|node| node["chunks"] == kept.chunks).then_some(())
     });
     kept.assert_reads(&tools);
+
     purge(&tools, &kept);
     await_chunk_count(&cluster, &NODES, 0);
     cluster.assert_raft_safety();

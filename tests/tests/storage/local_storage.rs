@@ -18,7 +18,8 @@ fn store(node: &Node, number: u64) -> Video {
 #[test]
 fn chunk_files_that_are_removed_under_a_running_node_are_written_again_or_reported() {
     let mut node = Node::start(&[]);
-    let (tools, video) = (node.tools().clone(), store(&node, 1));
+    let tools = node.tools().clone();
+    let video = store(&node, 1);
     let _ = tools.shell("mkdir moved && mv ../library/chunks/*.vsb moved").ok();
     poll_slowly("the rescue", || {
         tools.vsctl(&["status"]).out().find("the chunks were written again")
@@ -43,7 +44,8 @@ fn chunk_files_that_are_removed_under_a_running_node_are_written_again_or_report
 #[test]
 fn a_damaged_state_is_rebuilt_from_snapshot_and_log() {
     let mut node = Node::start(&["metadata.snapshot_entries=100"]);
-    let (tools, video) = (node.tools().clone(), store(&node, 1));
+    let tools = node.tools().clone();
+    let video = store(&node, 1);
     let damages = [
         "rm -r ../state",
         // a hole in the write-ahead log, as a power cut leaves it
@@ -144,20 +146,24 @@ fn fill_and_compact(
             == 201
     };
     let kept: Vec<_> = (0..count).take_while(put).step_by(4).collect();
+
     let used = || {
         let _ = program::run(program::bare("sync").arg("-f").arg(mount.path())).ok();
         mount.space().0
     };
     let before = used();
+
     node.tools().configure(&[("drop.delay", "1s")]);
     poll_slowly("the deletes", || {
         (node.metrics()["vsd_chunks"] == kept.len() as f64).then_some(())
     });
+
     let _ = node.tools().vsctl(&["compact", "start"]).ok();
     let has_ended = |dir: &serde_json::Value| dir["state"] == "idle";
     poll_slowly("compaction", || {
         node.tools().items(&["compact", "status"]).pop().filter(has_ended)
     });
+
     kept.into_iter().for_each(|number| {
         assert!(http::get(node.addr(), &path(number)).is_some_and(|got| got.body == bytes(number)))
     });

@@ -49,10 +49,8 @@ fn a_scrub_finds_a_flipped_bit_and_a_new_put_repairs_the_chunk() {
     assert!(scrubbed.out().contains("all intact"), "{scrubbed}");
 
     let chunk = &of_video[1];
-    let (hash, asset) = (
-        chunk["hash"].as_str().expect("the hash is text"),
-        chunk["asset"].as_u64().expect("the asset is a number"),
-    );
+    let hash = chunk["hash"].as_str().expect("the hash is text");
+    let asset = chunk["asset"].as_u64().expect("the asset is a number");
     let shown = tools.vsctl(&["chunk", "show", &hash[..8], "-o", "json"]).ok().json();
     assert_eq!((shown["hash"].as_str(), &shown["offset"]), (Some(hash), &chunk["offset"]));
     let path = format!("/chunk/{asset}/{hash}");
@@ -107,9 +105,11 @@ fn a_scrub_finds_a_flipped_bit_and_a_new_put_repairs_the_chunk() {
 fn chunk_lists_have_pages_and_unknown_names_are_errors() {
     let node = Node::start(&[]);
     let video = node.tools().upload(&Clip::Standard.path(), &[]);
+
     for list in [&["chunk", "ls"][..], &["chunk", "ls", &video.id]] {
         let all = items(&node, &[list, &["--limit", "10000"]].concat());
-        let (mut paged, mut token) = (Vec::new(), None::<String>);
+        let mut paged = Vec::new();
+        let mut token = None::<String>;
         loop {
             let mut args = [list, &["--limit", "2", "-o", "json"]].concat();
             args.extend(token.iter().flat_map(|token| ["--page-token", token.as_str()]));
@@ -122,9 +122,11 @@ fn chunk_lists_have_pages_and_unknown_names_are_errors() {
         }
         assert_eq!(paged, all, "{list:?}");
     }
+
     let asset = items(&node, &["chunk", "ls"])[0]["asset"].to_string();
     assert!(items(&node, &["chunk", "ls", "--asset", "4711"]).is_empty());
     assert!(!items(&node, &["chunk", "ls", "--asset", &asset, "--node", "n1"]).is_empty());
+
     let tools = node.tools();
     tools.vsctl(&["chunk", "ls", "--node", "n7"]).fails(5, "VS-E0501");
     tools.vsctl(&["chunk", "ls", "--page-token", "x"]).fails(2, "VS-E0201");
@@ -132,6 +134,7 @@ fn chunk_lists_have_pages_and_unknown_names_are_errors() {
     tools.vsctl(&["chunk", "show", "xyz"]).fails(2, "VS-E0201");
     tools.vsctl(&["chunk", "verify", "000000000000"]).fails(5, "VS-E0501");
     tools.vsctl(&["chunk", "verify"]).fails(2, "VS-E0201");
+
     assert_eq!(
         tools.vsctl(&["chunk", "verify", &video.id[..8]]).code,
         0,
@@ -179,7 +182,8 @@ fn a_scrub_is_started_paused_resumed_and_stopped() {
     assert!(vsctl(&node, "pause").contains("vsctl scrub resume"));
     waiting.wait().fails(6, "VS-E0601");
     assert_eq!(scrub(&node)["state"], "paused");
-    let (done, began) = (scrub(&node)["done_chunks"].as_u64(), scrub(&node)["began_at"].clone());
+    let done = scrub(&node)["done_chunks"].as_u64();
+    let began = scrub(&node)["began_at"].clone();
     let _ = node.stop(Signal::SIGTERM);
     node.restart();
     let status = scrub(&node);
