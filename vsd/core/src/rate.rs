@@ -182,7 +182,8 @@ mod tests {
             rate in 1_000u64..10_000_000,
             pieces in prop::collection::vec(1u64..2_000_000, 1..60),
         ) {
-            let (mut pace, began) = (TokenBucket::new(rate, 0), Duration::from_secs(5));
+            let mut pace = TokenBucket::new(rate, 0);
+            let began = Duration::from_secs(5);
             let mut now = began;
             for bytes in &pieces {
                 pace.consume(now, *bytes);

@@ -91,7 +91,8 @@ mod tests {
 
     #[test]
     fn a_flood_of_refusals_is_counted_whole_in_few_entries() {
-        let (mut queue, mut written) = (RefusalQueue::default(), Vec::new());
+        let mut queue = RefusalQueue::default();
+        let mut written = Vec::new();
         for second in 0..7_200 {
             for nth in (0..10).filter(|_| second < 3_600) {
                 let facts = AuditFacts { from: format!("{second}.{nth}"), ..Default::default() };

@@ -148,8 +148,10 @@ mod tests {
             const LOOK_MS: u64 = 500;
             let mut now_ms = 1_000_000;
             let mut health = FailureDetector::new(&Timing::STANDARD, now_ms);
-            let (mut listening_ms, mut silent_ms) = (0, 0);
+            let mut listening_ms = 0;
+            let mut silent_ms = 0;
             let mut before = NodeState::Up;
+
             for act in acts {
                 if let Act::Freeze { ms } = act {
                     now_ms += ms;
@@ -159,6 +161,7 @@ mod tests {
                     (listening_ms, silent_ms, before) = (0, 0, NodeState::Up);
                     continue;
                 }
+
                 let Act::Run { looks, hears } = act else { continue };
                 for _ in 0..looks {
                     now_ms += LOOK_MS;
@@ -169,8 +172,10 @@ mod tests {
                         silent_ms = 0;
                         prop_assert_eq!(health.since_heartbeat_ms(NODE, now_ms + 7), Some(7));
                     }
+
                     prop_assert!(!health.check_stall(now_ms));
                     prop_assert_eq!(health.has_heard_from(NODE), silent_ms < listening_ms);
+
                     let state = health.liveness(NODE, now_ms);
                     let judged = match silent_ms {
                         _ if listening_ms < 10_000 => NodeState::Up,
@@ -181,6 +186,7 @@ mod tests {
                     prop_assert_eq!(state, judged);
                     let down_ms = if judged == NodeState::Down { silent_ms } else { 0 };
                     prop_assert_eq!(health.down_ms(NODE, now_ms), down_ms);
+
                     let skipped = before == NodeState::Up && state == NodeState::Down && listening_ms > 10_000;
                     prop_assert!(!skipped, "it was suspect first");
                     before = state;

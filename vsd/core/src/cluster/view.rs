@@ -192,6 +192,7 @@ mod tests {
             ClusterNode { disk_available_bytes: Some(0), ..node(10, "up", 670) },
         ];
         let cluster = ClusterView { nodes, ..ClusterView::default() };
+
         let expected = [
             NodeState::Up,
             NodeState::Full,

@@ -348,10 +348,12 @@ mod tests {
             self.now += Duration::from_millis(ms);
             self.scrub.tick(self.now);
             self.unchecked_ms.iter_mut().for_each(|since| *since += ms);
+
             if self.scrub.due_in_ms(self.cost) == Some(0) {
                 self.scrub.begin(0);
                 self.passes += 1;
             }
+
             self.unspent += self.scrub.bytes_per_s(self.cost).saturating_mul(ms) / 1000;
             while self.scrub.state() == RunState::Running {
                 let next = self
@@ -405,18 +407,22 @@ mod tests {
         ) {
             let interval_ms = 14 * DAY_MS;
             let mut sim = ScrubSimulation::new(config(interval_ms, 1 << 20), 1 << 38);
-            let (mut up_ms, mut away_ms) = (0, 0);
+            let mut up_ms = 0;
+            let mut away_ms = 0;
+
             for (hours, away) in &lives {
                 for _ in 0..*hours {
                     sim.run(3_600_000);
                     up_ms += 3_600_000;
                 }
+
                 let position = sim.scrub.position();
                 sim.restart(*away);
                 prop_assert_eq!(sim.scrub.position(), position);
                 away_ms += (*away).min(interval_ms);
             }
             prop_assert!(sim.passes <= 1 + (up_ms + away_ms) / interval_ms);
+
             // and a clock that was far in the future does not prevent passes either
             let before = sim.passes;
             for _ in 0..15 * 24 {
@@ -441,6 +447,7 @@ mod tests {
         let mut scrub =
             ScrubScheduler::new(config(14 * DAY_MS, 1_000), ScrubCheckpoint::default(), 0);
         assert_eq!((scrub.state(), scrub.due_in_ms(0)), (RunState::Idle, Some(0)));
+
         assert!(
             scrub.apply(MaintenanceAction::Start, 5) && !scrub.apply(MaintenanceAction::Start, 6)
         );
@@ -448,11 +455,14 @@ mod tests {
         assert!(
             scrub.apply(MaintenanceAction::Pause, 7) && !scrub.apply(MaintenanceAction::Pause, 8)
         );
+
+        // The pause and the position survive a restart.
         let mut scrub = ScrubScheduler::new(scrub.config, scrub.checkpoint.clone(), u64::MAX);
         assert_eq!(
             (scrub.state(), scrub.due_in_ms(0), scrub.position()),
             (RunState::Paused, None, Some(key(0)))
         );
+
         assert!(
             scrub.apply(MaintenanceAction::Resume, 9) && !scrub.apply(MaintenanceAction::Resume, 9)
         );
@@ -460,6 +470,7 @@ mod tests {
             scrub.pass().map(|pass| (pass.chunks, pass.bytes, pass.damaged)),
             Some((1, 7, 1))
         );
+
         assert!(
             scrub.apply(MaintenanceAction::Stop, 10) && !scrub.apply(MaintenanceAction::Stop, 11)
         );
@@ -467,6 +478,7 @@ mod tests {
             (scrub.state(), scrub.last().map(|last| last.is_complete)),
             (RunState::Stopped, Some(false))
         );
+
         assert!(scrub.apply(MaintenanceAction::Start, 12));
         scrub.complete_pass(13);
         let last = scrub.last().expect("a pass has ended");

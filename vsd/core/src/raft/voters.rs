@@ -212,6 +212,7 @@ mod tests {
         let now = voters(members);
         assert!(running(members, &now) > now.len() / 2, "the change can be agreed on");
         assert!(running(members, next) > next.len() / 2, "the next one can be agreed on too");
+
         let find =
             |node: &NodeId| members.iter().find(|member| member.node == *node).expect("a member");
         let come: Vec<_> = next.difference(&now).map(find).collect();
@@ -221,10 +222,12 @@ mod tests {
             && member.is_up
             && member.is_learner
             && member.is_caught_up));
+
         let removed = now.iter().map(find).any(|member| !member.is_eligible);
         if VOTER_COUNTS.contains(&now.len()) && !removed {
             assert!(next.len() > now.len(), "no voter is dropped for being down: {members:?}");
         }
+
         if next.len() > now.len() && !VOTER_COUNTS.contains(&next.len()) {
             let lost = |member: &ClusterMember| !member.is_up && member.down_ms > GRACE_MS;
             assert!(
@@ -246,14 +249,17 @@ mod tests {
                 .iter()
                 .all(|member| member.is_eligible || !member.is_learner || member.is_voter)
         );
+
         if running(members, &now) <= now.len() / 2 {
             return;
         }
+
         let ready = members.iter().filter(|member| member.is_ready()).count();
         let kept = members.iter().filter(|member| member.is_voter && member.is_eligible).count();
         if kept == 0 && ready == 0 {
             return;
         }
+
         if members.iter().any(ClusterMember::is_removed) {
             // it votes until enough others run: there would be no quorum without it
             let running = members
@@ -264,6 +270,7 @@ mod tests {
             assert!(ready == 0 && running <= fewer / 2, "a removed node votes: {members:?}");
             return;
         }
+
         assert!(VOTER_COUNTS.contains(&now.len()), "{now:?}");
         assert!(now.len() == 5 || now.len() + 1 >= kept + ready, "more could vote");
         assert!(
@@ -303,6 +310,7 @@ mod tests {
             is_caught_up: true,
         };
         let mut members: Vec<_> = (1..=3).map(new).collect();
+
         let run = |members: &mut Vec<ClusterMember>| {
             let mut changes = vec![];
             while let Some(change) = next_membership_change(members, GRACE_MS) {
@@ -314,13 +322,18 @@ mod tests {
         let set =
             |ids: &[u64]| MembershipChange::SetVoters(ids.iter().copied().map(NodeId).collect());
         let learn = |id| MembershipChange::AddLearner(NodeId(id));
+
         assert_eq!(run(&mut members), [learn(2), learn(3), set(&[1, 2, 3])]);
+
         (members[1].is_up, members[1].down_ms) = (false, GRACE_MS + 1);
         assert_eq!(run(&mut members), [], "no node could replace it");
+
         members.push(new(4));
         assert_eq!(run(&mut members), [learn(4), set(&[1, 2, 3, 4]), set(&[1, 3, 4])]);
+
         members[1].is_up = true;
         assert_eq!(run(&mut members), [learn(2)], "it is one too many now");
+
         members[3].is_eligible = false;
         assert_eq!(run(&mut members), [set(&[1, 2, 3, 4]), set(&[1, 2, 3])]);
     }

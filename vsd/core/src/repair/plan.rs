@@ -308,12 +308,14 @@ mod tests {
         let chosen = |scheme| target_layout(scheme, &layouts, up).map(|layout| layout.epoch);
         assert_eq!(chosen(Scheme::Erasure { data: 3, parity: 2 }), Some(Epoch(2)));
         assert_eq!(chosen(Scheme::Replicate(3)), Some(Epoch(3)));
+
         // removed by an operator: there will be no more nodes
         let gone = |node| if node == NodeId(5) { NodeState::Out } else { NodeState::Up };
         assert_eq!(
             target_layout(Scheme::Erasure { data: 3, parity: 2 }, &layouts, gone).map(|l| l.epoch),
             Some(Epoch(3))
         );
+
         let few = [layout(1, &[1, 2, 3]), layout(2, &[1, 2])];
         let gone = |node| if node == NodeId(3) { NodeState::Out } else { NodeState::Up };
         assert_eq!(
@@ -331,7 +333,8 @@ mod tests {
     fn shrinking_placement_verifies_every_remaining_replica() {
         let group = ChunkGroup::replicated(ChunkRef { hash: Hash::of(b"a"), bytes: 1 }, 3);
         let to_verify = |since: &[u64], target: &[u64]| {
-            let (since, target) = (layout(1, since), layout(2, target));
+            let since = layout(1, since);
+            let target = layout(2, target);
             let placement = GroupPlacement {
                 group: &group,
                 placed_layout: &since,
@@ -345,6 +348,7 @@ mod tests {
                 .map(|(node, _)| node.0)
                 .collect::<BTreeSet<_>>()
         };
+
         assert_eq!(
             to_verify(&[1, 2, 3], &[1, 2, 4]),
             [4].into(),
@@ -367,7 +371,9 @@ mod tests {
             let layouts = [layout_with(1, ids, DesiredState::In), layout_with(2, ids, desired)];
             target_layout(scheme, &layouts, up).map(|layout| layout.epoch)
         };
-        let (old, new) = (Some(Epoch(1)), Some(Epoch(2)));
+
+        let old = Some(Epoch(1));
+        let new = Some(Epoch(2));
         for (scheme, nodes) in
             [(Scheme::ERASURE_CODED, 6), (Scheme::REPLICATED, 4), (Scheme::Replicate(2), 3)]
         {
@@ -386,10 +392,9 @@ mod tests {
             );
             assert_eq!(placed(scheme, &ids[1..], DesiredState::Out), new, "its operator named it");
         }
-        let (since, target) = (
-            layout_with(1, &[1, 2, 3, 4, 5, 6], DesiredState::In),
-            layout_with(2, &[1, 2, 3, 4, 5, 6], DesiredState::Draining),
-        );
+
+        let since = layout_with(1, &[1, 2, 3, 4, 5, 6], DesiredState::In);
+        let target = layout_with(2, &[1, 2, 3, 4, 5, 6], DesiredState::Draining);
         let groups =
             (0..200).map(|stripe| ChunkGroup { key: Hash::of(&[stripe]), ..self::stripe() });
         for group in groups {
@@ -409,6 +414,7 @@ mod tests {
                     ReplicaState::Missing
                 }
             };
+
             let plan = placement.plan_repair(up, held);
             assert_eq!((plan.health, plan.waiting_for.len()), (GroupHealth::Healthy, 0));
             assert!(plan.writes.iter().all(|(node, _)| *node != NodeId(1)));
@@ -420,8 +426,10 @@ mod tests {
     #[test]
     fn unplaceable_group_survives_until_its_last_copy() {
         let group = ChunkGroup::replicated(stripe().members[0], 3);
-        let (first, newest) = (layout(1, &[1, 2, 3]), layout(2, &[4, 5]));
+        let first = layout(1, &[1, 2, 3]);
+        let newest = layout(2, &[4, 5]);
         let mut holders: BTreeSet<_> = [1, 2, 3].into();
+
         for dead in 1..=3 {
             let state_of =
                 |node: NodeId| if node.0 <= dead { NodeState::Down } else { NodeState::Up };
@@ -438,6 +446,7 @@ mod tests {
                 fallback_layout: Some(&newest),
                 misplaced: &[],
             };
+
             let plan = placement.plan_repair(state_of, held);
             assert!(
                 plan.health != GroupHealth::Missing && !plan.waiting_for.is_empty(),
@@ -445,6 +454,7 @@ mod tests {
             );
             holders.extend(plan.writes.iter().map(|(node, _)| node.0));
         }
+
         let placement = GroupPlacement {
             group: &group,
             placed_layout: &first,
@@ -461,6 +471,7 @@ mod tests {
             "a copy where nobody would look"
         );
         assert_eq!(placement.recoverability_from(&[NodeId(4)], held), Recoverability::Lost);
+
         let busy = |node: NodeId, chunk: &ChunkHash| {
             if node == NodeId(5) { ReplicaState::Unknown } else { held(node, chunk) }
         };
@@ -488,7 +499,8 @@ mod tests {
                 1 => stripe(),
                 _ => ChunkGroup::stripe(AssetId(1), "v0", 0, vec![stripe().members[0]; 3], 1),
             };
-            let (since, target) = (layout(1, &[1, 2, 3, 4, 5]), layout(2, &[6, 1, 3, 4, 7]));
+            let since = layout(1, &[1, 2, 3, 4, 5]);
+            let target = layout(2, &[6, 1, 3, 4, 7]);
             let chunk = |member: usize| group.members[member % group.members.len()].hash;
             let has: BTreeSet<_> = held.iter().map(|(node, member)| (NodeId(*node), chunk(*member))).collect();
             let misplaced: Vec<_> = handoff_at.into_iter().map(|(place, handoff)| {

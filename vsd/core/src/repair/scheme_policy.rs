@@ -212,7 +212,8 @@ mod tests {
 
     #[test]
     fn temperature_follows_age_and_views_with_hysteresis() {
-        let (hot, cold) = (Scheme::REPLICATED, Scheme::ERASURE_CODED);
+        let hot = Scheme::REPLICATED;
+        let cold = Scheme::ERASURE_CODED;
         for (scheme, views, now, desired) in [
             (hot, 0, YOUNG, hot),
             (cold, 0, YOUNG, hot),
@@ -285,7 +286,8 @@ mod tests {
             table::uploads::OnDuplicate,
         };
         let mut context = TestMeta::new();
-        let (first, other) = (context.upload(1, 1), context.upload(2, 2));
+        let first = context.upload(1, 1);
+        let other = context.upload(2, 2);
         let second = context.open(UploadBegin { on_duplicate: OnDuplicate::New, ..begin(3) });
         context.store_original(3, second, vs_core::id::Ballot(1), 1);
         let counts = |n: u64| [(video_id(1), n), (video_id(3), 2), (video_id(9), 5)].into();

@@ -526,7 +526,8 @@ mod tests {
 
     #[test]
     fn tasks_are_ordered_by_repair_asset_and_target_fullness() {
-        let (moves, drain) = (TaskKind::Move, TaskKind::Drain(NodeId(5)));
+        let moves = TaskKind::Move;
+        let drain = TaskKind::Drain(NodeId(5));
         let failed_task = task(9, TaskKind::Repair, 0, 0);
         let mut survey =
             Survey { recently_failed: [failed_task.key()].into(), ..Survey::default() };

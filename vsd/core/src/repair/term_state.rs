@@ -459,7 +459,8 @@ mod tests {
             .iter()
             .map(|(work, chunks)| (*work, Amount { chunks: *chunks, bytes: *chunks }))
             .collect();
-        let (mut term, mut survey) = (TermState::new(&context), Survey::default());
+        let mut term = TermState::new(&context);
+        let mut survey = Survey::default();
         survey.remaining = left;
         term.begin_pass(jobs.collect(), &context, &survey);
         term
@@ -474,7 +475,8 @@ mod tests {
             );
             [TaskKind::Repair, DRAIN, DRAINED, TaskKind::Move].map(|work| term.is_allowed(work))
         };
-        let (runs, paused) = (JobState::Running, JobState::Paused);
+        let runs = JobState::Running;
+        let paused = JobState::Paused;
         assert_eq!(may(&[(JobKind::Drain, runs)]), [true; 4]);
         assert_eq!(
             may(&[(JobKind::Drain, runs), (JobKind::Move, paused)]),

@@ -155,16 +155,16 @@ mod pick_tests {
     #[test]
     fn chunks_spread_by_capacity_and_a_new_directory_takes_only_its_share() {
         let healthy = |dir, capacity| candidate(dir, WritePreference::Healthy, capacity);
-        let (two, three) = (
-            [healthy(1, 100), healthy(2, 300)],
-            [healthy(1, 100), healthy(2, 300), healthy(7, 400)],
-        );
+        let two = [healthy(1, 100), healthy(2, 300)];
+        let three = [healthy(1, 100), healthy(2, 300), healthy(7, 400)];
         let first =
             |candidates: &[DirCandidate], nth| candidates[rank_dirs(&key(nth), candidates)[0]].dir;
         let chunks = 4_000;
-        let (mut counts, mut moved) = ([0_u32; 8], 0);
+        let mut counts = [0_u32; 8];
+        let mut moved = 0;
         for nth in 0..chunks {
-            let (before, after) = (first(&two, nth), first(&three, nth));
+            let before = first(&two, nth);
+            let after = first(&three, nth);
             counts[usize::try_from(before.0).expect("small")] += 1;
             assert!(
                 after == before || after == DirId(7),
@@ -204,7 +204,8 @@ mod verified_tests {
             };
             copies.into_iter().fold(ReplicaState::default(), merged)
         };
-        let (busy, broken) = (24, 5);
+        let busy = 24;
+        let broken = 5;
         assert_eq!(merged(vec![]), ReplicaState::Missing);
         assert_eq!(
             merged(vec![(corrupt(), false), (io(busy), false), (Ok(7), false)]),

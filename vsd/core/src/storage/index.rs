@@ -256,6 +256,7 @@ mod tests {
         ) {
             let mut index = Index::new(vec![]);
             let mut model = BTreeMap::new();
+
             for (sequence, (name, delete, seal)) in changes.into_iter().enumerate() {
                 let sequence = sequence as u64;
                 let payload_bytes = if delete { 0 } else { 10 };
@@ -269,12 +270,15 @@ mod tests {
                     index.seal(runs);
                 }
             }
+
             prop_assert_eq!(index.chunks(), model.len() as u64);
             prop_assert_eq!(index.payload_bytes(), model.len() as u64 * 10);
             for name in 0..40 {
                 prop_assert_eq!(index.get(&key(name)).map(|e| e.sequence), model.get(&key(name)).copied());
             }
-            let (mut listed, half) = (vec![], 0..=u64::MAX / 2);
+
+            let mut listed = vec![];
+            let half = 0..=u64::MAX / 2;
             loop {
                 let page = index.list(&half, listed.last().copied(), 3);
                 if page.is_empty() { break }

@@ -309,9 +309,11 @@ fn forge(number: u32, records: &[(ChunkKey, u64, Option<&[u8]>)]) -> Vec<u8> {
 
 #[test]
 fn tombstone_hides_only_older_records() {
-    let (deleted, again) = (put(1), put(2));
+    let deleted = put(1);
+    let again = put(2);
     let disk = SimDisk::new();
     let payload = |put: &Put| put.chunk.bytes().clone();
+
     let later = [
         (deleted.key(), 12, None),
         (again.key(), 13, None),
@@ -326,6 +328,7 @@ fn tombstone_hides_only_older_records() {
     earlier[12_288..20_480].fill(0);
     disk.insert_file(&file_name(1), &forge(1, &later));
     disk.insert_file(&file_name(2), &earlier);
+
     for _ in 0..2 {
         let (engine, recovery) = open(&disk);
         assert!(!holds(&engine, 1) && holds(&engine, 2) && holds(&engine, 3));
@@ -423,8 +426,8 @@ fn an_encrypted_payload_is_refused_when_it_is_changed_together_with_its_crcs() {
     let mut engine = open_with(&disk, keys(&[1])).expect("opens");
     write(&mut engine, &[put(1), put(2)]);
     engine.close();
-    let (mut file, salt) =
-        (disk.files()[&file_name(1)].clone(), EngineConfig::new(DIR, [5; 32]).salt(1));
+    let mut file = disk.files()[&file_name(1)].clone();
+    let salt = EngineConfig::new(DIR, [5; 32]).salt(1);
     let (header, payload) = file[record(0)..].split_first_chunk_mut().expect("a record");
     payload[5] ^= 1;
     let known = RecordHeader::decode(header, salt, RECORDS_START).expect("valid");
@@ -508,21 +511,27 @@ fn read_racing_a_compaction_follows_the_move() {
     let mut compaction = Compaction::plan(&engine.reader(), 50, &BTreeSet::new())
         .expect("a plan")
         .expect("there is garbage");
+
     let mut moves = Vec::new();
     while moves.is_empty() {
         moves = compaction.next(&engine.reader(), 1 << 20).moves;
     }
     let key = moves[0].key();
     let name = *kept.iter().find(|&&name| put(name).key() == key).expect("a chunk that was kept");
-    let (reader, before) = (engine.reader(), engine.reader().locate(&key));
+    let reader = engine.reader();
+    let before = engine.reader().locate(&key);
+
+    // The read stalls at the old location while the chunk moves.
     disk.stall(DiskCall::Read);
     let reading = thread::spawn(move || reader.get(&key));
     disk.wait_for_stalled();
+
     assert!(
         engine.write_batch(&moves).iter().all(|moved| matches!(moved, Ok(WriteOutcome::Moved)))
     );
     assert!(engine.retire(&compaction).is_ok());
     assert_ne!(engine.reader().locate(&key), before);
+
     disk.resume_calls();
     assert_eq!(reading.join().expect("no panic").expect("served"), put(name).chunk.bytes());
 }
@@ -591,20 +600,24 @@ fn compaction_survives_a_crash_at_every_disk_call() {
             compact(&mut engine);
             let mut killed = false;
             disk.with_faults(|faults| killed = faults.killed_after == Some(0));
+
             drop(engine);
             disk.clear_faults();
             if power_cut {
                 disk.power_cycle(&mut SimRng::new(calls as u64));
             }
+
             let mut engine = open_small(&disk);
             compact(&mut engine);
             engine.close();
+
             let engine = open_small(&disk);
             assert!(
                 (0..16).all(|name| holds(&engine, name) == kept.contains(&name)),
                 "killed after {calls} calls"
             );
             assert!(disk.used_bytes() < 200 << 10, "{} bytes stay", disk.used_bytes());
+
             if !killed {
                 break;
             }
@@ -656,11 +669,13 @@ fn a_full_disk_can_be_emptied() {
 fn read_only_file_system_is_served_and_writable_again_later() {
     let disk = stored(&[1, 2]);
     let (mut engine, _) = open(&disk);
+
     disk.set_read_only(true);
     assert!(matches!(
         write(&mut engine, &[put(3)])[..],
         [Err(WriteError::ReadOnly(ReadOnlyReason::ReadOnlyFilesystem))]
     ));
+
     disk.set_read_only(false);
     assert!(
         matches!(
@@ -671,6 +686,7 @@ fn read_only_file_system_is_served_and_writable_again_later() {
     );
     assert!(holds(&engine, 1));
     drop(engine);
+
     disk.set_read_only(true);
     let (mut engine, _) = open(&disk);
     assert!(holds(&engine, 1) && holds(&engine, 2));
@@ -679,6 +695,7 @@ fn read_only_file_system_is_served_and_writable_again_later() {
         [Err(WriteError::ReadOnly(ReadOnlyReason::ReadOnlyFilesystem))]
     ));
     drop(engine);
+
     disk.set_read_only(false);
     let (mut engine, _) = open(&disk);
     assert!(matches!(write(&mut engine, &[put(3)])[..], [Ok(WriteOutcome::Created)]));
@@ -704,7 +721,8 @@ fn unreadable_range_costs_only_its_chunks() {
 fn read_errors_mark_a_copy_damaged_unless_transient() {
     let disk = stored(&[1]);
     let (mut engine, _) = open(&disk);
-    let (short_of, broken) = ([4, 12, 23, 24, 110], [5, 6, 19, 74, 116, 117, 121]);
+    let short_of = [4, 12, 23, 24, 110];
+    let broken = [5, 6, 19, 74, 116, 117, 121];
     for errno in short_of.into_iter().chain(broken) {
         disk.with_faults(|faults| faults.read_errno = Some(errno));
         assert!(matches!(engine.reader().get(&put(1).key()), Err(ChunkReadError::Io(_))));
@@ -728,8 +746,9 @@ fn reads_of_a_damaged_replica_do_not_deadlock_with_the_writer() {
     let disk = stored(&[1]);
     let reader = open(&disk).0.reader();
     disk.flip_bit(&file_name(1), record(0) + 5_000, 0);
-    let (writer, key, (report, reported)) =
-        (Arc::downgrade(&reader.0), put(1).key(), mpsc::channel());
+    let writer = Arc::downgrade(&reader.0);
+    let key = put(1).key();
+    let (report, reported) = mpsc::channel();
     thread::spawn(move || {
         while let Some(shared) = writer.upgrade() {
             drop(shared.state_mut());

@@ -85,7 +85,9 @@ fn video(name: &str) -> Track {
 }
 
 fn stream(track: Track, fragments: &[Fragment], aligned: &[Piece]) -> Stream {
-    let (mut boundaries, mut offset, mut time_us) = (Vec::new(), 0, 0);
+    let mut boundaries = Vec::new();
+    let mut offset = 0;
+    let mut time_us = 0;
     for &(us, bytes, start) in fragments {
         boundaries.push(Boundary { offset, time_us, start });
         (offset, time_us) = (offset + bytes, time_us + us);
@@ -159,9 +161,9 @@ proptest! {
     }
 
     #[test]
-    fn playlists_have_the_measured_peak_and_one_target_duration(picture in fragments(), sound in fragments()) {
-        let sound = stream(Track::new("a0", TrackKind::Audio, "opus"), &sound, &[]);
-        let all = presentation(vec![stream(video("v0"), &picture, &[]), sound]);
+    fn playlists_have_the_measured_peak_and_one_target_duration(picture in fragments(), audio in fragments()) {
+        let audio = stream(Track::new("a0", TrackKind::Audio, "opus"), &audio, &[]);
+        let all = presentation(vec![stream(video("v0"), &picture, &[]), audio]);
         let target_s = number_after(&hls::media_playlist(&all, None), "TARGETDURATION:");
         for stream in all.streams.iter().map(Some).chain([None]) {
             let text = hls::media_playlist(&all, stream);
@@ -209,6 +211,7 @@ proptest! {
         let moof = |time: u64| {
             mp4_box(b"moof", &[&mp4_box(b"traf", &[&mp4_box(b"tfdt", &[&[1, 0, 0, 0], &time.to_be_bytes()])])])
         };
+
         // frames that look like boxes must stay as they are
         let track = |added: i64| -> Vec<u8> {
             let fragment = |&(time, frames): &(u64, usize)| {
@@ -216,12 +219,15 @@ proptest! {
             };
             fragments.iter().flat_map(fragment).collect()
         };
+
         let stored = init(delay_ms, skipped);
         let (mut retimer, patched) = Retimer::new(&stored);
         let edts = [b"moov", b"trak", b"edts"].into_iter().try_fold(&patched[..], find).expect("kept");
         assert_eq!((patched.len(), find(edts, b"elst").and_then(|elst| u32_at(elst, 4))), (stored.len(), Some(1)));
         assert_eq!(boxes(edts).map(|(_, body)| body.len() + 8).sum::<usize>(), edts.len());
-        let (mut rest, mut served) = (Bytes::from(track(0)), Vec::new());
+
+        let mut rest = Bytes::from(track(0));
+        let mut served = Vec::new();
         for &bytes in slices.iter().cycle().take(rest.len()) {
             served.extend(retimer.push(rest.split_to(bytes.min(rest.len()))));
         }

@@ -106,12 +106,14 @@ impl SimDisk {
             state = self.wait(state);
             state.waiting -= 1;
         }
+
         state.calls += 1;
         match &mut state.faults.killed_after {
             Some(0) => return Err(io::Error::other("killed")),
             Some(more) => *more -= 1,
             None => {}
         }
+
         let changes = matches!(
             call,
             DiskCall::Create
@@ -210,9 +212,11 @@ impl SimDisk {
             .filter(|name| !state.names.contains_key(*name))
             .cloned()
             .collect();
+
         let mut survives = rng.survival();
         state.inodes.values_mut().for_each(|inode| inode.reboot(&mut survives));
         state.reboot_names(&mut survives);
+
         if state.used_bytes() > state.total_bytes {
             // others have overwritten the freed blocks, so the removal is durable
             state.durable_names.retain(|name, _| !removed.contains(name));
@@ -220,6 +224,7 @@ impl SimDisk {
                 blocks.into_iter().for_each(|block| state.inode(number).free(block));
             }
         }
+
         let SimDiskState { inodes, names, durable_names, dirty_names, faults, .. } = &mut *state;
         names.clone_from(durable_names);
         let named: BTreeSet<u64> = names.values().copied().collect();
@@ -362,7 +367,8 @@ impl Disk for SimDisk {
 
     fn write_at(&self, file: &u64, parts: &[&[u8]], offset: u64) -> io::Result<()> {
         let mut state = self.call(DiskCall::Write)?;
-        let (mut bytes, offset) = (parts.concat(), at(offset));
+        let mut bytes = parts.concat();
+        let offset = at(offset);
         state.inode(*file).assert_no_overwrite(offset, &bytes);
         let torn = state.torn(bytes.len());
         bytes.truncate(torn.unwrap_or(bytes.len()));
@@ -383,7 +389,8 @@ impl Disk for SimDisk {
         let mut state = self.call(DiskCall::Punch)?;
         let failed = fault_fires(&mut state.faults.punch_fails_after);
         let inode = state.inode(*file);
-        let (start, end) = (at(offset), at(offset + bytes));
+        let start = at(offset);
+        let end = at(offset + bytes);
         if failed {
             inode.failed_punches.push(start..end);
             return Err(injected());

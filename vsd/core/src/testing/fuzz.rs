@@ -92,18 +92,18 @@ impl Decoder {
     /// Corrects every checksum that can be found.
     pub fn fix_checksums(self, bytes: &mut [u8]) {
         match self {
-            Self::FileHeader => mend_file_header(bytes),
+            Self::FileHeader => fix_file_header(bytes),
             Self::Record => {
                 if let Some((salt, offset, rest)) = place_of(bytes) {
-                    mend_last(rest, salt, offset);
+                    fix_last(rest, salt, offset);
                 }
             }
             Self::Footer => {
                 if let Some((salt, file_bytes, rest)) = place_of(bytes) {
-                    mend_footer(rest, salt, file_bytes);
+                    fix_footer(rest, salt, file_bytes);
                 }
             }
-            Self::Superblock => mend_superblock(bytes),
+            Self::Superblock => fix_superblock(bytes),
         }
     }
 
@@ -175,7 +175,7 @@ fn written(number: u32, seal: bool) -> Vec<u8> {
     if number > 1 {
         disk.insert_file(&file_name(number - 1), &written(number - 1, true));
     }
-    let (mut engine, _) = Engine::open(disk.clone(), config()).expect("a sound disk");
+    let (mut engine, _) = Engine::open(disk.clone(), config()).expect("an intact disk");
     let puts: Vec<WriteOp> =
         chunks(number).into_iter().map(|(asset, bytes)| put(asset, bytes).into()).collect();
     let gone = puts[1].key();
@@ -205,20 +205,20 @@ fn place_of(bytes: &mut [u8]) -> Option<(Salt, u64, &mut [u8])> {
 }
 
 /// Writes the checksum of the salt, the position and all bytes before it to the last four bytes.
-fn mend_last(bytes: &mut [u8], salt: Salt, position: u64) {
+fn fix_last(bytes: &mut [u8], salt: Salt, position: u64) {
     if let Some((content, crc)) = bytes.split_last_chunk_mut() {
         *crc = salt.crc(position, content).to_le_bytes();
     }
 }
 
-fn mend_file_header(bytes: &mut [u8]) {
+fn fix_file_header(bytes: &mut [u8]) {
     if let Some((content, crc)) = bytes.split_last_chunk_mut() {
         *crc = crc32c::crc32c(content).to_le_bytes();
     }
 }
 
 /// `bytes` are the end of a file with this length.
-fn mend_footer(bytes: &mut [u8], salt: Salt, file_bytes: u64) {
+fn fix_footer(bytes: &mut [u8], salt: Salt, file_bytes: u64) {
     let start = file_bytes.wrapping_sub(bytes.len() as u64);
     let Some(at) = bytes.len().checked_sub(TRAILER_BYTES) else { return };
     let (before, trailer) = bytes.split_at_mut(at);
@@ -231,13 +231,13 @@ fn mend_footer(bytes: &mut [u8], salt: Salt, file_bytes: u64) {
     if let Some(listed) = listed {
         trailer[24..28].copy_from_slice(&crc32c::crc32c(listed).to_le_bytes());
     }
-    mend_last(trailer, salt, file_bytes.wrapping_sub(TRAILER_BYTES as u64));
+    fix_last(trailer, salt, file_bytes.wrapping_sub(TRAILER_BYTES as u64));
 }
 
-fn mend_superblock(bytes: &mut [u8]) {
+fn fix_superblock(bytes: &mut [u8]) {
     let copies = RECORDS_START.min(bytes.len() as u64);
     let (headers, _) = bytes.split_at_mut(usize::try_from(copies).expect("8192"));
-    headers.chunks_exact_mut(FILE_HEADER_BYTES).for_each(mend_file_header);
+    headers.chunks_exact_mut(FILE_HEADER_BYTES).for_each(fix_file_header);
     let Some(salt) = bytes.get(24..40).and_then(|salt| salt.first_chunk()).copied().map(Salt)
     else {
         return;
@@ -247,13 +247,13 @@ fn mend_superblock(bytes: &mut [u8]) {
         if let Some(header) =
             block.first_chunk_mut::<RECORD_HEADER_BYTES>().filter(|h| h.starts_with(b"VSRC"))
         {
-            mend_last(header, salt, offset);
+            fix_last(header, salt, offset);
         }
         offset += BLOCK_BYTES;
     }
     let file_bytes = bytes.len() as u64;
     if bytes.len().checked_sub(TRAILER_BYTES).is_some_and(|at| bytes[at..].starts_with(b"VSFT")) {
-        mend_footer(bytes, salt, file_bytes);
+        fix_footer(bytes, salt, file_bytes);
     }
 }
 
@@ -265,7 +265,7 @@ fn accepts_file_header(bytes: &[u8]) -> bool {
             canonical[HEADER_RESERVED.start + header.key.map_or(0, |key| key.0.len())
                 ..HEADER_RESERVED.end]
                 .fill(0);
-            mend_file_header(&mut canonical);
+            fix_file_header(&mut canonical);
             assert!(header.encode()[..] == canonical, "encoded otherwise: {header:?}");
             true
         }
@@ -285,7 +285,7 @@ fn accepts_record(bytes: &[u8]) -> bool {
     assert!(record_bytes(decoded.payload_bytes).is_multiple_of(BLOCK_BYTES));
     assert_eq!(decoded.kind == StoredKind::Tombstone, decoded.payload_bytes == 0);
     RECORD_RESERVED.into_iter().for_each(|range| header[range].fill(0));
-    mend_last(header, salt, offset);
+    fix_last(header, salt, offset);
     assert!(decoded.encode(salt, offset) == *header, "encoded otherwise: {decoded:?}");
     true
 }
@@ -299,21 +299,25 @@ fn accepts_footer(bytes: &[u8]) -> bool {
     if trailer.records_end + footer.len() as u64 != file_bytes {
         return false;
     }
+
     let listed = trailer.entries as usize * ENTRY_BYTES;
     let Some(mut entries) = decode_entries(&footer[..listed], &trailer) else { return false };
     let inside =
         |entry: &FooterEntry| entry.offset >= RECORDS_START && entry.end() <= trailer.records_end;
     assert!(entries.iter().all(inside));
+
     let damage = RecoveredDamage {
         quarantined_bytes: trailer.quarantined_bytes,
         durable_to: trailer.durable_to,
     };
     let again = encode_footer(&mut entries, trailer.records_end, damage, salt);
+
+    // Decoding ignores reserved bytes and padding, so they are cleared for the comparison.
     footer[..listed].chunks_exact_mut(ENTRY_BYTES).for_each(|entry| entry[ENTRY_RESERVED].fill(0));
     let end = footer.len() - TRAILER_BYTES;
     footer[listed..end].fill(0);
     footer[end..][TRAILER_RESERVED].fill(0);
-    mend_footer(footer, salt, file_bytes);
+    fix_footer(footer, salt, file_bytes);
     assert!(again == *footer, "encoded otherwise: {entries:?}");
     true
 }
@@ -342,6 +346,7 @@ fn survives_open(bytes: &[u8]) -> bool {
     let disk = SimDisk::new();
     disk.insert_file(&file_name(NUMBER), bytes);
     disk.insert_file(&file_name(NEIGHBOUR), &written(NEIGHBOUR, true));
+
     let (mut engine, recovery) = match Engine::open(disk.clone(), config()) {
         Ok(opened) => opened,
         Err(OpenError::Newer { .. } | OpenError::OtherDirectory { .. } | OpenError::Key { .. }) => {
@@ -349,6 +354,7 @@ fn survives_open(bytes: &[u8]) -> bool {
         }
         Err(error) => panic!("{error}"),
     };
+
     for (nth, (asset, bytes)) in chunks(NEIGHBOUR).into_iter().enumerate() {
         let key = put(asset, bytes.clone()).key();
         let got = engine.reader().get(&key).ok();
@@ -358,16 +364,19 @@ fn survives_open(bytes: &[u8]) -> bool {
             recovery.findings
         );
     }
+
     let fresh = put(1 << 40, Bytes::from_static(b"stored later"));
     let answers = engine.write_batch(&[fresh.clone().into()]);
     assert!(matches!(answers[..], [Ok(WriteOutcome::Created)]), "{answers:?}");
     let before = served(&engine.reader());
     assert!(before.contains_key(&fresh.key()));
     engine.close();
+
     let (again, second) = Engine::open(disk.clone(), config()).expect("it opened before");
     assert!(served(&again.reader()) == before, "another start: {:?}", second.findings);
     let is_fresh = |finding: &&RecoveryFinding| !recovery.findings.contains(finding);
     assert_eq!(second.findings.iter().find(is_fresh), None);
+
     // everything was durable, so a power cut changes nothing either
     drop(again);
     disk.power_cycle(&mut SimRng::new(1));

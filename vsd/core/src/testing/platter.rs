@@ -168,6 +168,7 @@ impl SimDiskState {
         let mut free_blocks = self.free_bytes() / BLOCK_BYTES as u64;
         let Faults { enospc_after, enospc_for_good_after, .. } = &mut self.faults;
         let inode = self.inodes.get_mut(&file).expect("files are not kept open over a power cut");
+
         let end = offset + bytes;
         let mut taken = offset;
         for block in blocks_of(offset, end) {
@@ -180,6 +181,7 @@ impl SimDiskState {
                     *left -= fits;
                 }
                 *enospc_after = enospc_after.filter(|_| allowed >= piece).map(|left| left - fits);
+
                 if fits > 0 {
                     inode.blocks.insert(block);
                     free_blocks -= 1;

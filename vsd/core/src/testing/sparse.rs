@@ -41,6 +41,7 @@ pub fn superblock(
         RECORDS_START + chunks * record + footer_bytes(listed) <= config.superblock_bytes_max
     };
     let chunks = (1..=most).rev().find(room).expect("a chunk fits");
+
     let entry = |nth: u64| FooterEntry {
         key: ChunkKey { hash: Hash::of(&(first + nth).to_le_bytes()), asset: AssetId(1) },
         sequence: u64::from(number) << 32 | nth,
@@ -48,6 +49,7 @@ pub fn superblock(
         payload_bytes: chunk_bytes,
         kind: StoredKind::Chunk,
     };
+
     let salt = config.salt(number);
     let footer_offset = RECORDS_START + chunks * record;
     let footer = encode_footer(

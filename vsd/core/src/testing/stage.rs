@@ -100,18 +100,23 @@ impl TestCluster {
     /// Adds a video with two tracks of one chunk each, stored on every node of the layout.
     pub(crate) fn add_video(&self, n: u8) -> AssetId {
         let mut inner = self.inner();
-        let (asset, ballot) = (inner.meta.open(begin(n)), Ballot(1));
+        let asset = inner.meta.open(begin(n));
+        let ballot = Ballot(1);
         let nodes =
             inner.meta.view().current_layout().expect("readable").expect("bootstrapped").nodes;
         let nodes: BTreeSet<_> = nodes.iter().map(|node| node.id).collect();
+
         let mut part = |name, byte: u8| {
             let hash = Hash::of(&[byte]);
             inner.held.insert(hash, (Bytes::from(vec![byte]), nodes.clone()));
             part_of(name, 0, vec![ChunkRef { hash, bytes: 1 }])
         };
-        let (original, video) = (part(ORIGINAL_TRACK, n), part("v0", 100 + n));
+        let original = part(ORIGINAL_TRACK, n);
+        let video = part("v0", 100 + n);
+
         let track = Box::new(track_of(ORIGINAL_TRACK, ballot, std::slice::from_ref(&original), n));
-        let (upload, source) = (upload_id(n), SourceInfo::default());
+        let upload = upload_id(n);
+        let source = SourceInfo::default();
         for command in [
             Command::UploadReceived { upload, ballot, sha256: Hash::of(&[n]), bytes: 1 },
             put(asset, ballot, &original),
@@ -169,7 +174,8 @@ impl TestCluster {
         let until = self.inner().now + Duration::from_secs(secs);
         self.inner().until = until;
         self.inner().proposed.clear();
-        let (mut pool, repairer) = (LocalPool::new(), Arc::new(Repairer::new(self.clone())));
+        let mut pool = LocalPool::new();
+        let repairer = Arc::new(Repairer::new(self.clone()));
         let working = async move { work(repairer).await };
         pool.spawner().spawn_local(working).expect("the pool is there");
         pool.run_until_stalled();

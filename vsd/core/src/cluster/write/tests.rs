@@ -71,7 +71,8 @@ impl WriteSimulation {
     fn new(group: ChunkGroup, nodes: Vec<Node>, desired_states: &[DesiredState]) -> Self {
         let layout = layout(desired_states);
         let write = GroupWrite::new(group, &layout, &layout);
-        let (open, held) = (BTreeMap::new(), BTreeMap::new());
+        let open = BTreeMap::new();
+        let held = BTreeMap::new();
         Self {
             layout,
             nodes,
@@ -91,7 +92,8 @@ impl WriteSimulation {
     /// Runs until the write ends.
     fn run(&mut self) -> Result<WriteStep, TestCaseError> {
         for _ in 0..1000 {
-            let (nodes, now) = (&self.nodes, self.now);
+            let nodes = &self.nodes;
+            let now = self.now;
             let state = |id: NodeId| nodes[usize::try_from(id.0).expect("small") - 1].state(now);
             let WriteStep::Wait { puts, until } = self.write.next(now, state) else {
                 return Ok(self.write.next(now, state));
@@ -127,6 +129,7 @@ impl WriteSimulation {
                 (NodeState::Up, Some(DesiredState::In))
             );
         }
+
         prop_assert!(
             !self.open.contains_key(&put.node),
             "another member may still be written there"
@@ -168,7 +171,9 @@ impl WriteSimulation {
     fn check_stored(&self, misplaced: &[MisplacedReplica]) -> Result<(), TestCaseError> {
         let group = self.write.group();
         let locations = self.layout.nodes_for(&group.key, group.width);
-        let (mut holders, mut is_missing) = (Vec::new(), false);
+        let mut holders = Vec::new();
+        let mut is_missing = false;
+
         for (at, place) in locations.iter().enumerate() {
             let member = group.member_at(at);
             let entries: Vec<_> =
@@ -178,6 +183,7 @@ impl WriteSimulation {
                 usize::from(!self.holds(*place, member)),
                 "exactly what the place lacks"
             );
+
             let holder = entries.first().map_or(Some(*place), |entry| entry.handoff);
             prop_assert!(entries.iter().all(|entry| entry.chunk == group.members[member].hash));
             prop_assert!(holder.is_none_or(|holder| self.holds(holder, member)));
@@ -189,10 +195,13 @@ impl WriteSimulation {
             );
             holders.extend(holder);
         }
+
         prop_assert!(misplaced.iter().all(|entry| locations.contains(&entry.location)));
         let distinct: BTreeSet<_> = holders.iter().collect();
         prop_assert_eq!(distinct.len(), holders.len(), "two members on one node");
         prop_assert!(holders.len() >= group.write_quorum(self.layout.width()));
+
+        // A member may stay missing only if time ran out or no other node could take it.
         let waited = self.now - self.stored.expect("it is stored");
         prop_assert!(waited <= STRAGGLER_MAX);
         for node in self.others().filter(|_| is_missing && waited < STRAGGLER_MAX) {
@@ -331,19 +340,25 @@ fn late_answer_replaces_the_handoff() {
     let layout = layout(&[DesiredState::In; 7]);
     let mut write = GroupWrite::new(stripe(3), &layout, &layout);
     let at = Duration::from_millis;
+
     let WriteStep::Wait { puts, .. } = write.next(at(0), up) else { panic!("nothing is sent") };
     assert_eq!(puts.len(), 5);
     for node in 1..=3 {
         write.on_answer(NodeId(node), PutOutcome::Durable, at(10));
     }
+
+    // A full node gets a handoff at once.
     write.on_answer(NodeId(4), PutOutcome::Full, at(20));
     let WriteStep::Wait { puts, .. } = write.next(at(20), up) else { panic!("no handoff") };
     let [MemberPut { node: handoff, member: 3 }] = puts[..] else { panic!("{puts:?}") };
     write.on_answer(handoff, PutOutcome::Durable, at(30));
+
+    // A silent node gets one after a delay.
     let WriteStep::Wait { puts, until } = write.next(at(30), up) else { panic!("not waiting") };
     assert_eq!((puts.len(), until), (0, at(30) + HANDOFF_DELAY));
     let WriteStep::Wait { puts, .. } = write.next(until, up) else { panic!("no handoff") };
     assert_eq!((puts.len(), puts[0].member), (1, 4));
+
     write.on_answer(NodeId(5), PutOutcome::Durable, until);
     let misplaced = vec![MisplacedReplica {
         chunk: chunk(3).hash,
@@ -358,6 +373,7 @@ fn quorum_error_lists_nodes_without_a_replica() {
     let layout = layout(&[DesiredState::In; 4]);
     let mut write = GroupWrite::new(ChunkGroup::replicated(chunk(0), 3), &layout, &layout);
     let state = |node| if node == NodeId(4) { NodeState::Down } else { NodeState::Up };
+
     write.next(Duration::ZERO, state);
     write.on_answer(NodeId(2), PutOutcome::Durable, Duration::ZERO);
     write.on_answer(
@@ -365,10 +381,12 @@ fn quorum_error_lists_nodes_without_a_replica() {
         PutOutcome::Failed("n1.lan:7400: connection refused".to_owned()),
         Duration::ZERO,
     );
+
     let WriteStep::Wait { until, .. } = write.next(Duration::ZERO, state) else {
         panic!("n3 may answer")
     };
     let WriteStep::Failed(error) = write.next(until, state) else { panic!("not failed") };
+
     let failure = Failure::from(error.clone());
     assert_eq!(
         (failure.code, failure.what.as_str()),
@@ -378,6 +396,7 @@ fn quorum_error_lists_nodes_without_a_replica() {
         failure.why,
         ["n1: n1.lan:7400: connection refused", "n3: no answer within 30 s", "n4: down"]
     );
+
     let full = QuorumError {
         missing: vec![(NodeId(1), MissingReason::Full), (NodeId(3), MissingReason::Full)],
         ..error
@@ -393,6 +412,7 @@ fn nodes_of_a_newer_layout_can_be_handoffs() {
         let nodes = all.nodes.into_iter().filter(|node| ids.contains(&node.id.0)).collect();
         placement::compute_layout(Epoch(1), None, nodes)
     };
+
     let mut write = GroupWrite::new(
         ChunkGroup::replicated(chunk(0), 3),
         &nodes(&[1, 2, 3]),
@@ -400,6 +420,7 @@ fn nodes_of_a_newer_layout_can_be_handoffs() {
     );
     let state =
         |node: NodeId| if [2, 3].contains(&node.0) { NodeState::Down } else { NodeState::Up };
+
     let mut asked = Vec::new();
     loop {
         match write.next(Duration::ZERO, state) {
@@ -420,6 +441,7 @@ fn nodes_of_a_newer_layout_can_be_handoffs() {
             WriteStep::Failed(error) => panic!("{error:?}"),
         }
     }
+
     asked.sort_unstable();
     assert_eq!(asked, [1, 4, 5].map(NodeId));
 }

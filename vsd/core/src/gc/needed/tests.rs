@@ -82,10 +82,12 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
     }
     let (before, after) = history.layouts.split_at(history.layouts_before);
     before.iter().for_each(|nodes| set_layout(sim, nodes));
+
     let redundancy = if history.coded { Redundancy::Erasure } else { Redundancy::Replicate(3) };
     let id = sim.open(UploadBegin { redundancy, ..begin(1) });
     let asset = sim.asset(id);
     let layout = sim.view().layout(asset.placement_epoch).expect("readable").expect("kept");
+
     let mut stripes = 0;
     let mut parts = Vec::new();
     for (no, contents) in (0..).zip(&history.parts) {
@@ -95,13 +97,17 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
         stripes += part.parity.len() as u64;
         parts.push(if history.handoffs { with_handoffs(part, &asset, &layout) } else { part });
     }
+
     let track = track_of(ORIGINAL_TRACK, Ballot(1), &parts, 1);
-    let (upload, ballot, sha256) = (upload_id(1), Ballot(1), content_hash(1));
+    let upload = upload_id(1);
+    let ballot = Ballot(1);
+    let sha256 = content_hash(1);
     sim.run(Command::UploadReceived { upload, ballot, sha256, bytes: track.bytes });
     for part in &parts {
         let answer = sim.run(put(id, ballot, part));
         assert!(matches!(answer, Response::Part { .. }), "{answer:?}");
     }
+
     let source = SourceInfo::default();
     let stored = Command::OriginalStored {
         upload,
@@ -111,13 +117,17 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
         sidecars: Vec::new(),
     };
     assert!(matches!(sim.run(stored), Response::Listed { .. }));
+
     let failure = Some("no tracks".to_owned());
     sim.run(Command::Commit { upload, ballot, tracks: vec![], source: Some(source), failure });
+
+    // The rest of the history happens after the upload.
     after.iter().for_each(|nodes| set_layout(sim, nodes));
     let epoch = |sim: &TestMeta, back: usize| {
         let current = sim.view().current_epoch().expect("readable").expect("bootstrapped");
         Epoch(current.0.saturating_sub(back as u64))
     };
+
     if let Some(back) = history.placed {
         let epoch = epoch(sim, back);
         sim.run(Command::AssetPlaced {
@@ -127,6 +137,7 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
             term: LeaderTerm::new(0, NodeId(0)),
         });
     }
+
     if let Some(back) = history.recoded {
         let scheme = if history.coded { Scheme::Replicate(2) } else { Scheme::ERASURE_CODED };
         let epoch = epoch(sim, back);
@@ -140,12 +151,14 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
             for part in parts {
                 sim.run(Command::PartPut { asset: id, version, ballot, part: part.encode().0 });
             }
+
             let keeper = NodeRetention::new(sim.view(), NodeId(1)).expect("readable");
             assert_eq!(
                 keeper.needed_chunks(id),
                 Ok(NeededChunks::All),
                 "nothing goes while it is written"
             );
+
             let commit = Command::VersionCommit {
                 asset: id,
                 version,
@@ -155,6 +168,7 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
             assert_eq!(sim.run(commit), Response::Done);
         }
     }
+
     id
 }
 
@@ -164,11 +178,13 @@ fn is_wanted(view: View<'_>, asset: &AssetRecord, node: NodeId, chunk: &ChunkHas
     let layouts = (asset.placement_epoch.0..=current.0)
         .map(|epoch| view.layout(Epoch(epoch)).expect("readable").expect("kept"));
     let layouts: Vec<_> = layouts.collect();
+
     let mut needed = view
         .misplaced_replicas(asset.id, None, 1_000)
         .expect("readable")
         .iter()
         .any(|row| row.chunk == *chunk && row.handoff == Some(node));
+
     for part in view.parts_of(asset) {
         let part = part.expect("a live asset has its parts");
         let data: Vec<_> = part
@@ -200,6 +216,7 @@ fn is_wanted(view: View<'_>, asset: &AssetRecord, node: NodeId, chunk: &ChunkHas
             };
         }
     }
+
     needed
 }
 
@@ -217,7 +234,8 @@ proptest! {
     fn needed_chunks_match_the_reference_rule(history in history()) {
         let mut sim = TestMeta::new();
         let id = live(&mut sim, &history);
-        let (view, asset) = (sim.view(), sim.asset(id));
+        let view = sim.view();
+        let asset = sim.asset(id);
         let chunks = all_chunks(view, &asset);
         for node in (1..=NODES).map(NodeId) {
             let named = chunks.iter().copied().filter(|chunk| is_wanted(view, &asset, node, chunk)).collect();

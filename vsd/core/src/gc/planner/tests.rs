@@ -73,7 +73,8 @@ enum Op {
 }
 
 fn op() -> impl Strategy<Value = Op> {
-    let (nth, behind) = (0..KEYS, 0..3_usize);
+    let nth = 0..KEYS;
+    let behind = 0..3_usize;
     prop_oneof![
         3 => (0..ASSETS, any::<u8>(), any::<u8>()).prop_map(|(asset, kind, bits)| Op::Change { asset, kind, bits }),
         4 => (nth.clone(), behind.clone()).prop_map(|(nth, behind)| Op::Send { nth, behind }),
@@ -157,7 +158,8 @@ impl GcSimulation {
                 self.queue.push_back(Queued::Put { key, index });
             }
             Op::Check { nth, behind } => {
-                let (key, index) = (key(nth), self.behind(behind));
+                let key = key(nth);
+                let index = self.behind(behind);
                 self.guard.record_sender_index(key.asset, index);
                 self.checks.push((key, index, self.guard.in_flight(key.asset)));
             }
@@ -173,6 +175,8 @@ impl GcSimulation {
             }
             Op::Arrive { .. } => {}
         }
+
+        // A check is answered once the deletes that it waited for have finished.
         let (ended, waiting) = std::mem::take(&mut self.checks)
             .into_iter()
             .partition(|(_, _, on)| self.guard.have_finished(on));
@@ -194,6 +198,7 @@ impl GcSimulation {
             self.guard.end_deletes(batch);
             return;
         }
+
         match self.queue.pop_front() {
             Some(Queued::Put { key, index }) => {
                 self.stored.insert(key);
@@ -210,6 +215,7 @@ impl GcSimulation {
                     .filter(|(_, holds)| *holds)
                     .map(|(key, _)| key)
                     .collect();
+
                 for key in &keys {
                     let relied = self
                         .acknowledged
@@ -232,6 +238,7 @@ impl GcSimulation {
         {
             return;
         }
+
         if let Some(query_index) = self.query_index.take() {
             let read = self.behind(behind).max(query_index);
             let state = self.log[usize::try_from(read).expect("small")].clone();
@@ -239,6 +246,7 @@ impl GcSimulation {
             let answer = |asset| Ok::<_, ()>(state[&asset].clone());
             return self.gc.apply_needed_chunks(index, answer, self.now).expect("answered");
         }
+
         match self.gc.next_step(self.now, DELAY) {
             GcStep::Wait(_) => self.keep(),
             GcStep::List { after } => {
@@ -299,7 +307,8 @@ proptest! {
 
 #[test]
 fn idle_delay_after_a_stalled_pass_is_bounded() {
-    let (mut gc, began) = (GcPlanner::new(Duration::ZERO), IDLE_DELAY_MIN);
+    let mut gc = GcPlanner::new(Duration::ZERO);
+    let began = IDLE_DELAY_MIN;
     assert_eq!(gc.next_step(began, DELAY), GcStep::List { after: None });
     gc.add_listed(&[key(0)], began);
     let woke = began + Duration::from_secs(100 * 3_600);
@@ -310,7 +319,9 @@ fn idle_delay_after_a_stalled_pass_is_bounded() {
 #[test]
 fn chunks_of_unallocated_assets_are_kept_for_a_day() {
     let mut gc = GcPlanner::new(Duration::ZERO);
-    let (mut now, mut tracked) = (Duration::ZERO, BTreeSet::new());
+    let mut now = Duration::ZERO;
+    let mut tracked = BTreeSet::new();
+
     let deleted_at = loop {
         match gc.next_step(now, DELAY) {
             GcStep::Wait(wait) => {
@@ -332,6 +343,7 @@ fn chunks_of_unallocated_assets_are_kept_for_a_day() {
             }
         }
     };
+
     let first_seen = IDLE_DELAY_MIN;
     assert!(
         (UNALLOCATED_GRACE + DELAY..UNALLOCATED_GRACE + 2 * DELAY)
@@ -341,7 +353,8 @@ fn chunks_of_unallocated_assets_are_kept_for_a_day() {
 
 #[test]
 fn pass_without_metadata_deletes_nothing_and_restarts() {
-    let (mut gc, start) = (GcPlanner::new(Duration::ZERO), IDLE_DELAY_MIN);
+    let mut gc = GcPlanner::new(Duration::ZERO);
+    let start = IDLE_DELAY_MIN;
     assert_eq!(gc.next_step(start, DELAY), GcStep::List { after: None });
     gc.add_listed(&[key(0)], start);
     gc.apply_needed_chunks(1, |_| Ok::<_, ()>(NeededChunks::Nothing), start).expect("answered");
@@ -361,8 +374,11 @@ fn large_stores_are_scanned_in_slices_and_deleted_in_batches() {
         .map(|nth| ChunkKey { hash: Hash::of(&nth.to_be_bytes()), asset: AssetId(nth as u64 % 7) })
         .collect();
     all.sort_unstable();
+
     let mut gc = GcPlanner::new(Duration::ZERO);
-    let (mut now, mut deleted, mut index) = (Duration::ZERO, BTreeSet::new(), 0);
+    let mut now = Duration::ZERO;
+    let mut deleted = BTreeSet::new();
+    let mut index = 0;
     loop {
         match gc.next_step(now, DELAY) {
             GcStep::Wait(_) if !deleted.is_empty() && gc.is_idle() => break,
@@ -389,6 +405,7 @@ fn large_stores_are_scanned_in_slices_and_deleted_in_batches() {
             }
         }
     }
+
     let expected: BTreeSet<_> = all.into_iter().filter(|key| key.asset != AssetId(6)).collect();
     assert_eq!(deleted, expected);
 }

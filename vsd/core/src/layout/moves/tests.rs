@@ -80,7 +80,8 @@ proptest! {
         for (groups, n) in assets.iter().flat_map(|groups| (0..12).map(move |n| (groups, n))) {
             let chunk = chunk(n);
             for node in (1..=6).map(NodeId) {
-                let (before, after) = (holds(&old, groups, node, chunk.hash), holds(&new, groups, node, chunk.hash));
+                let before = holds(&old, groups, node, chunk.hash);
+                let after = holds(&new, groups, node, chunk.hash);
                 if before != after {
                     let of_node: &mut NodeTransfer = expected.nodes.entry(node).or_default();
                     let amount = if after { &mut of_node.incoming } else { &mut of_node.outgoing };
@@ -111,6 +112,7 @@ fn space_check_and_its_message() {
         }
     };
     let outlook = |used, incoming, outgoing| reported(used, None, incoming, outgoing);
+
     for (used, incoming, outgoing, room) in [
         (90, 5, 0, SpaceCheck::Fits),
         (90, 6, 0, SpaceCheck::TooFull),
@@ -125,6 +127,8 @@ fn space_check_and_its_message() {
             "{used} + {incoming} - {outgoing}"
         );
     }
+
+    // These nodes report how much space they have left.
     for (used, left, incoming, outgoing, room) in [
         (85, 5, 5, 0, SpaceCheck::Fits),
         (85, 5, 6, 0, SpaceCheck::TooFull),
@@ -140,6 +144,7 @@ fn space_check_and_its_message() {
             "{used} and at most {left} more + {incoming} - {outgoing}"
         );
     }
+
     let says = |used, incoming, outgoing| outlook(used, incoming, outgoing).to_string();
     assert_eq!(says(90, 6, 0), "n3 would be 96 % full: 96.0 GiB of 100.0 GiB (limit 95 %)");
     assert_eq!(
@@ -150,6 +155,7 @@ fn space_check_and_its_message() {
         says(90, 6, 1),
         "n3 has room for 6.0 GiB only after the 1.0 GiB that move away are deleted"
     );
+
     assert_eq!(NodeForecast { usage: None, ..outlook(0, 1, 0) }.check_space(), SpaceCheck::Unknown);
     let shift = LayoutDiff { nodes: [(NodeId(3), outlook(0, 1, 0).shift)].into() };
     assert_eq!(
@@ -171,12 +177,14 @@ fn minimal_move_is_proportional_to_changed_nodes() {
             .collect();
         let mut shift = LayoutDiff::default();
         shift.add(&old, &new, &groups);
+
         let ideal = minimal_moved_bytes(4_000 * 3 * 10, before, after);
         let moved = shift.total().bytes;
         assert!(
             moved * 100 <= ideal * 115 && moved * 100 >= ideal * 85,
             "{before} -> {after}: {moved} of {ideal}"
         );
+
         let changed = shift.nodes[&NodeId(before.max(after))];
         let share = if after > before { changed.incoming } else { changed.outgoing }.bytes;
         assert!(
@@ -184,6 +192,7 @@ fn minimal_move_is_proportional_to_changed_nodes() {
             "{before} -> {after}: {share} of {ideal}"
         );
     }
+
     assert_eq!(
         [
             minimal_moved_bytes(100, 3, 4),

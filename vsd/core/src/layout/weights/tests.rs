@@ -129,7 +129,8 @@ fn epochs(
     totals: &[u64],
     widths: &BTreeMap<usize, u64>,
 ) -> Vec<Vec<u32>> {
-    let (mut now, mut weights) = (now.to_vec(), Vec::new());
+    let mut now = now.to_vec();
+    let mut weights = Vec::new();
     loop {
         let usage = filled(&now, totals, widths);
         let next = weights_by_fullness(
@@ -170,7 +171,8 @@ fn weights_stay_when_every_node_holds_everything() {
 
 #[test]
 fn mixed_schemes_lower_and_restore_a_full_node() {
-    let (five, totals) = (equal(5), [100, 150, 150, 150, 150].map(|total| total * GIB));
+    let five = equal(5);
+    let totals = [100, 150, 150, 150, 150].map(|total| total * GIB);
     let library =
         |copies: u64, stripes: u64| BTreeMap::from([(3, copies * GIB), (5, stripes * GIB)]);
     let first = |first| [vec![node(1, first)], equal(5)[1..].to_vec()].concat();
@@ -355,7 +357,8 @@ proptest! {
             let nodes = now.iter().filter(|node| accepts_chunks(node)).count();
             if kept.keys().all(|width| *width == 1 || *width >= nodes) {
                 let everywhere = widths.range(nodes..).map(|(width, bytes)| (*width, *bytes)).collect();
-                let (usage, least) = (filled(&now, &totals, &widths), filled(&now, &totals, &everywhere));
+                let usage = filled(&now, &totals, &widths);
+                let least = filled(&now, &totals, &everywhere);
                 let limit = FULL_PPM.max(percent * 10_000 + MARGIN_PPM);
 
                 // The limit supposes that every disk can be filled. One whose operator gave it a

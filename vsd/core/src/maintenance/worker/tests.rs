@@ -48,6 +48,7 @@ impl TestDirectory {
             ..EngineConfig::new(DirId(1), [1; 32])
         };
         let (mut engine, _) = Engine::open(SimDisk::new(), config).expect("opens");
+
         let chunk = |nth: usize| {
             let bytes: Bytes =
                 nth.to_le_bytes().iter().copied().cycle().take(CHUNK_BYTES).collect();
@@ -60,6 +61,7 @@ impl TestDirectory {
         for ops in [puts.into_iter().map(WriteOp::from).collect(), deletes] {
             assert!(engine.write_batch(&ops).iter().all(Result::is_ok));
         }
+
         let config = MaintenanceConfig {
             scrub: ScrubConfig { interval_ms: 14 * 86_400_000, bytes_per_s: 1 << 30 },
             compact: CompactionConfig { garbage_percent: 25 },
@@ -69,6 +71,7 @@ impl TestDirectory {
         };
         let mut state = MaintenanceState::restore(config, None, Vec::new(), 0);
         state.apply_compaction_action(MaintenanceAction::Start, None, Duration::ZERO, 0);
+
         Self {
             reader: engine.reader(),
             engine: Mutex::new(engine),

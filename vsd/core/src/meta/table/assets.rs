@@ -396,6 +396,7 @@ mod tests {
             sources: Vec::new(),
             details: TrackDetails::new(text, None, [TrackFlag::Forced].into()),
         };
+
         AssetRecord {
             has_automatic_job: true,
             id: AssetId(id),
@@ -443,7 +444,8 @@ mod tests {
     proptest! {
         #[test]
         fn assets_round_trip(a: (u64, String, u64, Vec<u8>), b: (u64, String, u64, Vec<u8>)) {
-            let (a, b) = (asset(a.0, &a.1, a.2, a.3), asset(b.0, &b.1, b.2, b.3));
+            let a = asset(a.0, &a.1, a.2, a.3);
+            let b = asset(b.0, &b.1, b.2, b.3);
             round_trip::<Assets>((a.id, a), (b.id, b));
         }
 

@@ -260,6 +260,7 @@ mod tests {
             ],
             description: what,
         };
+
         (JobId(id), record)
     }
 

@@ -439,7 +439,8 @@ mod tests {
 
     #[test]
     fn rejections_round_trip() {
-        let (node, epoch) = (NodeId(2), Epoch(u64::MAX));
+        let node = NodeId(2);
+        let epoch = Epoch(u64::MAX);
         for reason in [
             Reason::NotBootstrapped,
             Reason::OldTerm {
@@ -460,6 +461,7 @@ mod tests {
             let response = Response::Rejected(reason.into());
             assert_eq!(decode(&encode(&response)), Ok(response));
         }
+
         for &code in ErrorCode::ALL {
             let response =
                 Response::UploadFailed(Rejection::new(code, Reason::Text("no".to_owned())));

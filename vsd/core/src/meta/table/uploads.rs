@@ -191,6 +191,7 @@ mod tests {
             UploadPhase::Ended(end),
             UploadPhase::Ended(UploadEnd::Duplicate { restored: true }),
         ];
+
         UploadRecord {
             tus_metadata: text.to_owned(),
             access: Default::default(),
@@ -220,7 +221,8 @@ mod tests {
     proptest! {
         #[test]
         fn uploads_round_trip(a: ([u8; 16], String, u64), b: ([u8; 16], String, u64)) {
-            let (a, b) = (upload(a.0, &a.1, a.2), upload(b.0, &b.1, b.2));
+            let a = upload(a.0, &a.1, a.2);
+            let b = upload(b.0, &b.1, b.2);
             round_trip::<Uploads>((a.id, a), (b.id, b));
         }
     }

@@ -282,7 +282,8 @@ mod tests {
     proptest! {
         #[test]
         fn videos_round_trip(a: ([u8; 16], u64, String, Option<u64>), b: ([u8; 16], u64, String, Option<u64>)) {
-            let (a, b) = (video(a.0, a.1, a.2, a.3), video(b.0, b.1, b.2, b.3));
+            let a = video(a.0, a.1, a.2, a.3);
+            let b = video(b.0, b.1, b.2, b.3);
             round_trip::<Videos>((a.id, a.clone()), (b.id, b.clone()));
             round_trip::<ByTitle>(((name_hash(&a.title), a.id), ()), ((name_hash(&b.title), b.id), ()));
             round_trip::<ByAsset>(((a.asset, a.id), ()), ((b.asset, b.id), ()));

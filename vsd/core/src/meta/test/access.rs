@@ -89,6 +89,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         },
         AccessCommand::AccountRemove { account: account(2) },
     ]);
+
     let others = [
         Command::Upgrade { version: 8 },
         Command::UploadBegin(Box::new(begin_as(2, 1))),
@@ -96,6 +97,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         Command::BackupDone,
         Command::SettingSet { name: SettingName::AuditKeep, value: 1_000 },
     ];
+
     let commands = others
         .into_iter()
         .chain(access.map(Command::from))
@@ -151,6 +153,7 @@ fn an_admin_stays_and_ended_tokens_do_not_come_back() {
     for command in [demote, AccessCommand::AccountRemove { account: account(1) }] {
         assert_eq!(code(&meta.run(command.into())), Some(ErrorCode::Conflict));
     }
+
     let tokens = [
         token(2, Grant::Session),
         token(3, Grant::Session),
@@ -165,12 +168,14 @@ fn an_admin_stays_and_ended_tokens_do_not_come_back() {
     for command in tokens.clone().into_iter().chain([set]).chain(tokens) {
         meta.run(command.into());
     }
+
     let revoked = |meta: &TestMeta| {
         [2, 3, 4].map(|n| {
             meta.view().token(Hash([n; 32])).expect("readable").expect("known").revoked_ms.is_some()
         })
     };
     assert_eq!(revoked(&meta), [true, false, false]);
+
     meta.run(AccessCommand::AccountRemove { account: account(2) }.into());
     assert_eq!(revoked(&meta), [true; 3]);
 }

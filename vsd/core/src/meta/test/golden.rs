@@ -26,7 +26,9 @@ use crate::meta::{table::parts::Parts, table_def::TableDef};
 
 /// One entry of every kind of command, in the order of the golden file.
 fn entries() -> Vec<CommandEntry> {
-    let (upload, ballot, video) = (upload_id(1), Ballot(1), video_id(1));
+    let upload = upload_id(1);
+    let ballot = Ballot(1);
+    let video = video_id(1);
     let Command::Bootstrap { node: spec, dirs, .. } = bootstrap() else { unreachable!() };
     let source = SourceInfo {
         container: "mov".to_owned(),
@@ -40,6 +42,7 @@ fn entries() -> Vec<CommandEntry> {
     };
     let client = ClientId(Uuid::from_u128(9));
     let title = || Some("Bunny".to_owned());
+
     let commands = vec![
         bootstrap(),
         Command::NodeUpdate { node: NodeId(1), spec, dirs },
@@ -93,6 +96,7 @@ fn entries() -> Vec<CommandEntry> {
         Command::Housekeep { limit: 100 },
         Command::ClientClose { client },
     ];
+
     let sent_in_session = |seq: u64| (seq == 3).then_some((client, 1));
     (1..)
         .zip(commands)
@@ -138,13 +142,16 @@ fn cluster_entries() -> Vec<CommandEntry> {
 
 /// Entries of the commands for repair, schemes and jobs.
 fn repair_entries() -> Vec<CommandEntry> {
-    let (asset, version, epoch, term) =
-        (AssetId(1), Version(2), Epoch(3), LeaderTerm::new(4, NodeId(0)));
+    let asset = AssetId(1);
+    let version = Version(2);
+    let epoch = Epoch(3);
+    let term = LeaderTerm::new(4, NodeId(0));
     let coded_part = coded(
         part_of("v0", 0, vec![ChunkRef { hash: content_hash(1), bytes: 10 }]),
         Scheme::ERASURE_CODED,
         7,
     );
+
     let job = JobRecord {
         id: JobId(9),
         began_ms: 1,
@@ -164,6 +171,7 @@ fn repair_entries() -> Vec<CommandEntry> {
     };
     let paused = JobRecord { kind: JobKind::Move, state: JobState::Paused, ..running.clone() };
     let done = JobRecord { state: JobState::Done, ..job.clone() };
+
     let mut commands = vec![
         Command::AssetPlaced { asset, version, epoch, term },
         Command::AssetDamaged { asset, version, damaged: true, term },
@@ -182,6 +190,7 @@ fn repair_entries() -> Vec<CommandEntry> {
         Command::JobControl { job: JobId(9), action: JobAction::Resume },
     ];
     commands.extend([job, running, paused, done].map(|job| Command::JobPut { job, term }));
+
     let names = [
         SettingName::RepairRate,
         SettingName::RepairConcurrency,
@@ -191,12 +200,14 @@ fn repair_entries() -> Vec<CommandEntry> {
         SettingName::DropDelay,
     ];
     commands.extend(names.map(|name| Command::SettingSet { name, value: name.default_value() }));
+
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
 /// Entries of the commands for the desired state of nodes, jobs and moves.
 fn node_goal_entries() -> Vec<CommandEntry> {
-    let (node, job) = (NodeId(2), JobId(9));
+    let node = NodeId(2);
+    let job = JobId(9);
     let open = JobRecord {
         id: job,
         node: Some(node),
@@ -207,6 +218,7 @@ fn node_goal_entries() -> Vec<CommandEntry> {
     };
     let ended =
         JobRecord { ended_ms: Some(3), ..JobRecord::new(JobKind::Remove, JobState::Cancelled, "") };
+
     let mut commands = vec![
         Command::NodeRemove { node, layout: None, lost: true, job: Some(job) },
         Command::MovesStop { epoch: Epoch(4) },
@@ -221,6 +233,7 @@ fn node_goal_entries() -> Vec<CommandEntry> {
     commands.extend(
         [open, ended].map(|job| Command::JobPut { job, term: LeaderTerm::new(5, NodeId(0)) }),
     );
+
     commands.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 
@@ -235,8 +248,9 @@ fn rejoin_entries() -> Vec<CommandEntry> {
 
 /// What command version 5 added.
 fn media_entries() -> Vec<CommandEntry> {
-    let (upload, ballot, source) =
-        (upload_id(1), Ballot(1), SourceInfo { missing_us: Some(9), ..SourceInfo::default() });
+    let upload = upload_id(1);
+    let ballot = Ballot(1);
+    let source = SourceInfo { missing_us: Some(9), ..SourceInfo::default() };
     let sidecars = vec![Track::new("poster", TrackKind::Poster, "png")];
     let commands = [
         Command::Upgrade { version: 5 },
@@ -258,7 +272,9 @@ fn media_entries() -> Vec<CommandEntry> {
 
 /// What command version 7 added.
 fn track_entries() -> Vec<CommandEntry> {
-    let (asset, version, node) = (AssetId(1), Version(2), NodeId(3));
+    let asset = AssetId(1);
+    let version = Version(2);
+    let node = NodeId(3);
     let commands = [
         Command::Upgrade { version: 7 },
         Command::EncodeRequest {
@@ -309,10 +325,8 @@ fn commands_of_all_releases_still_decode() {
     );
 
     assert_eq!(unframed(include_bytes!("../golden/commands-v7.bin")), media_entries());
-    let (version_6, command) = (
-        include_bytes!("../golden/commands-v8.bin"),
-        Command::Batch { entries: media_entries()[1..].into() },
-    );
+    let version_6 = include_bytes!("../golden/commands-v8.bin");
+    let command = Command::Batch { entries: media_entries()[1..].into() };
     let batch = CommandEntry { wall_ms: 1, client: None, command };
     assert!(version_6.ends_with(&codec::encode(&batch)), "it is what this build writes");
     assert_eq!(unframed(version_6), [batch]);
@@ -450,7 +464,9 @@ fn no_sentence_is_stored_that_no_command_has() {
             .chain(job_actions)
             .chain([lost]);
 
-    let (mut meta, mut known, mut rejections) = (TestMeta::new(), BTreeSet::new(), 0);
+    let mut meta = TestMeta::new();
+    let mut known = BTreeSet::new();
+    let mut rejections = 0;
     known.extend(decode_texts(&codec::encode(&bootstrap())));
     meta.run(Command::ClientOpen { client });
     for (seq, command) in (1..).zip(commands) {

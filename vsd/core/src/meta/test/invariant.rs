@@ -29,6 +29,7 @@ pub(crate) fn all<F: TableDef>(tables: &MemKvStore) -> Vec<(F::Id, F::Value)> {
 pub(crate) fn check(tables: &MemKvStore) {
     let assets: BTreeMap<_, _> = all::<Assets>(tables).into_iter().collect();
     let videos = all::<Videos>(tables);
+
     every_record_and_part_can_be_read(tables);
     a_listed_video_shows_a_live_asset(&assets, &videos);
     a_live_asset_is_shown_and_has_every_part(tables, &assets, &videos);
@@ -41,6 +42,7 @@ pub(crate) fn check(tables: &MemKvStore) {
     leftovers_have_a_cleanup(tables, &assets);
     jobs_of_nodes_follow_their_desired_state(tables);
     an_encode_job_runs_exactly_while_it_has_a_lease(tables, &assets);
+
     assert_eq!(
         counters::peek_next(tables, Counter::OpenClients),
         Ok(all::<Clients>(tables).iter().filter(|(_, session)| !session.is_closed()).count()
@@ -86,6 +88,7 @@ fn a_live_asset_is_shown_and_has_every_part(
             "{} is live without a video",
             asset.id
         );
+
         for track in &asset.tracks {
             for (no, named) in (0..).zip(&track.parts) {
                 let part =
@@ -148,6 +151,7 @@ fn every_epoch_that_an_asset_needs_is_kept(
     let placed = assets.values().filter(|asset| asset.state != AssetState::Dead);
     let used: BTreeSet<_> = placed.flat_map(epochs_of).collect();
     let oldest = used.first().copied().unwrap_or(current);
+
     let mut expected = oldest;
     for (&epoch, layout) in layouts.range(oldest..) {
         let begins_incarnation =
@@ -155,6 +159,7 @@ fn every_epoch_that_an_asset_needs_is_kept(
         assert!(epoch == expected || begins_incarnation, "{expected} is needed and was removed");
         expected = epoch.next();
         assert_eq!((layout.epoch, layout.check(), layout.slots().len()), (epoch, Ok(()), SLOTS));
+
         for node in layout.nodes.iter().filter(|_| used.contains(&epoch)) {
             let record = &nodes[&node.id];
             let is_removed = record.removed && !record.lost;
@@ -165,6 +170,7 @@ fn every_epoch_that_an_asset_needs_is_kept(
             );
         }
     }
+
     assert_eq!(expected, current.next(), "the current layout is stored");
 }
 
@@ -176,7 +182,8 @@ pub(crate) fn jobs_of_nodes_follow_their_desired_state(tables: &MemKvStore) {
                 jobs.iter().filter(move |(_, job)| (job.kind, job.node) == (kind, Some(id)));
             of_kind.map(|(_, job)| job).filter(|job| !job.state.is_over()).collect::<Vec<_>>()
         };
-        let (drains, removals) = (open(JobKind::Drain), open(JobKind::Remove));
+        let drains = open(JobKind::Drain);
+        let removals = open(JobKind::Remove);
         assert!(drains.len() <= 1 && removals.len() <= 1, "{id} has a job twice");
         assert!(
             drains.is_empty() || (!node.removed && node.desired_state != DesiredState::In),
@@ -206,6 +213,7 @@ fn an_encode_job_runs_exactly_while_it_has_a_lease(
         );
         leases.extend(lease.job.map(|job| (job, (Some(asset.id), Some(lease.node)))));
     }
+
     for (id, job) in all::<Jobs>(tables)
         .iter()
         .filter(|(_, job)| job.kind.is_for_workers() && !job.state.is_over())

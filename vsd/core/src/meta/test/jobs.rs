@@ -23,6 +23,7 @@ fn now(id: u64, state: JobState) -> Response {
 fn only_operators_pause_jobs_and_a_job_ends_once() {
     let mut meta = TestMeta::new();
     assert_eq!(put(&mut meta, job(0, JobState::Running)), now(1, JobState::Running));
+
     assert_eq!(control(&mut meta, 1, JobAction::Pause), now(1, JobState::Paused));
     assert_eq!(
         put(&mut meta, job(1, JobState::Running)),
@@ -35,19 +36,24 @@ fn only_operators_pause_jobs_and_a_job_ends_once() {
         record.began_ms > 0 && record.began_ms < record.updated_ms,
         "set when the commands are applied"
     );
+
     assert_eq!(control(&mut meta, 1, JobAction::Resume), now(1, JobState::Running));
     assert_eq!(
         put(&mut meta, job(1, JobState::Paused)),
         now(1, JobState::Running),
         "only operators pause jobs"
     );
+
     assert_eq!(put(&mut meta, job(1, JobState::Done)), now(1, JobState::Done));
     assert_eq!(put(&mut meta, job(1, JobState::Done)), now(1, JobState::Done), "a retry");
     assert!(meta.view().job(JobId(1)).expect("readable").expect("known").ended_ms.is_some());
+
+    // A job that has ended cannot be changed.
     for state in [JobState::Running, JobState::Failed] {
         assert_eq!(code(&put(&mut meta, job(1, state))), Some(ErrorCode::Conflict));
     }
     assert_eq!(code(&control(&mut meta, 1, JobAction::Pause)), Some(ErrorCode::Conflict));
+
     assert_eq!(code(&control(&mut meta, 2, JobAction::Pause)), Some(ErrorCode::NotFound));
     assert_eq!(code(&put(&mut meta, job(2, JobState::Running))), Some(ErrorCode::NotFound));
     let long = JobRecord { description: "x".repeat(501), ..job(0, JobState::Running) };
@@ -80,7 +86,9 @@ fn commands_of_a_replaced_leader_are_fenced() {
     let epoch = Epoch(3);
     meta.run(Command::Tick { term: LeaderTerm::new(7, NodeId(2)), elapsed_ms: 1 });
     let before = meta.tables.clone();
-    let (version, next) = (Version(1), Version(2));
+
+    let version = Version(1);
+    let next = Version(2);
     let commands = |term| {
         let term = LeaderTerm::new(7, NodeId(term));
         [
@@ -92,10 +100,12 @@ fn commands_of_a_replaced_leader_are_fenced() {
             Command::VersionAbort { asset, version: next, term },
         ]
     };
+
     for command in commands(1).into_iter().chain(commands(3)) {
         assert_eq!(code(&meta.run(command.clone())), Some(ErrorCode::Fenced), "{command:?}");
     }
     assert_eq!(meta.tables, before);
+
     for command in commands(2) {
         assert_ne!(code(&meta.run(command.clone())), Some(ErrorCode::Fenced), "{command:?}");
     }

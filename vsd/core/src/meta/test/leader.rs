@@ -66,7 +66,8 @@ pub(crate) enum LeaderAct {
 }
 
 pub(crate) fn leader_act() -> impl Strategy<Value = LeaderAct> {
-    let (nth, id) = (|| 0usize..4, || 0u64..5);
+    let nth = || 0usize..4;
+    let id = || 0u64..5;
     let late = || prop_oneof![9 => Just(0u64), 1 => Just(1)];
     let back = || prop_oneof![4 => Just(0u64), 2 => Just(1), 1 => Just(2)];
     let scheme = prop_oneof![2 => Just(Scheme::ERASURE_CODED), 1 => Just(Scheme::Replicate(3)), 1 => Just(Scheme::Replicate(1))];
@@ -80,6 +81,7 @@ pub(crate) fn leader_act() -> impl Strategy<Value = LeaderAct> {
     let state = prop::sample::select(states.to_vec());
     let kinds = [JobKind::Repair, JobKind::Move, JobKind::Migrate, JobKind::Drain];
     let actions = [JobAction::Pause, JobAction::Resume, JobAction::Cancel, JobAction::Retry];
+
     prop_oneof![
         3 => (nth(), back(), late()).prop_map(|(nth, back, late)| LeaderAct::Placed { nth, back, late }),
         1 => (nth(), any::<bool>()).prop_map(|(nth, damaged)| LeaderAct::Damaged { nth, damaged }),
@@ -108,6 +110,7 @@ pub(crate) fn commands(view: View<'_>, act: &LeaderAct) -> Vec<Command> {
     let epoch = |back: u64| Epoch(current.0.saturating_sub(back));
     let finished = |nth| pick(&known, nth, AssetRecord::is_finished);
     let pending = |nth| pick(&known, nth, |asset| asset.pending.is_some());
+
     let one = match *act {
         LeaderAct::Placed { nth, back, late } => finished(nth).map(|asset| Command::AssetPlaced {
             asset: asset.id,
@@ -200,7 +203,9 @@ fn rewrite(view: View<'_>, asset: &AssetRecord, forged: bool, term: LeaderTerm) 
             track.parts = track_of(&track.name, asset.ballot, &of_track, 0).parts;
         }
     }
-    let (asset, version, ballot) = (asset.id, pending.version, asset.ballot);
+    let version = pending.version;
+    let ballot = asset.ballot;
+    let asset = asset.id;
     let put = |part: &Part| Command::PartPut { asset, version, ballot, part: part.encode().0 };
     let commit = Command::VersionCommit { asset, version, tracks, term };
     parts.iter().map(put).chain([commit]).collect()
@@ -247,6 +252,8 @@ impl PlaybackFingerprint {
                 was.version <= is.version,
                 "{id} went back to an older version after {command:?}"
             );
+
+            // Only adding or removing a track may change what plays.
             let mut expected = was.plays.clone();
             match (command, expected.as_mut().filter(|_| was.version < is.version)) {
                 (Command::TrackCommit { asset, track, .. }, Some(plays)) if asset == id => {

@@ -255,11 +255,13 @@ pub(crate) fn track_of(name: &str, ballot: Ballot, parts: &[Part], content: u8) 
     let count = |items: usize| u32::try_from(items).expect("small");
     let named = |part: &Part| {
         let (bytes, hash) = part.encode();
-        let (bytes, segments) = (count(bytes.len()), count(part.segments.len()));
+        let bytes = count(bytes.len());
+        let segments = count(part.segments.len());
         PartRef { hash, bytes, first_segment: part.first_segment, segments }
     };
     let segments = || parts.iter().flat_map(|part| &part.segments);
     let parity = parts.iter().flat_map(|part| &part.parity).flat_map(|stripe| &stripe.chunks);
+
     Track {
         name: name.to_owned(),
         kind: if name == ORIGINAL_TRACK { TrackKind::Original } else { TrackKind::Video },
@@ -380,6 +382,7 @@ pub(crate) fn rewritten(
         let stripes = of_track.map(|other| other.parity.len() as u64).sum();
         parts.push(coded(part, scheme, stripes));
     }
+
     let track = |old: &Track| {
         let of_track: Vec<_> =
             parts.iter().filter(|part| part.track == old.name).cloned().collect();

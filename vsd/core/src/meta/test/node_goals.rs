@@ -60,11 +60,13 @@ impl NodeJobSnapshot {
                 "job {id} had ended before {command:?}"
             );
         }
+
         for (id, node) in &after.nodes {
             let Some(before) = self.nodes.get(id) else { continue };
             if node.removed && !before.removed {
                 self.assert_removable(before, node, command);
             }
+
             let accepts_chunks = |node: &NodeRecord| {
                 node.desired_state == DesiredState::In && node.has_role(Role::Storage)
             };
@@ -74,6 +76,7 @@ impl NodeJobSnapshot {
                     "no node accepts chunks after {command:?}"
                 );
             }
+
             let stays = |node: &NodeRecord| {
                 node.desired_state != DesiredState::Out && node.has_role(Role::Metadata)
             };
@@ -84,6 +87,7 @@ impl NodeJobSnapshot {
                 );
             }
         }
+
         for (id, job) in after
             .jobs
             .iter()
@@ -96,11 +100,13 @@ impl NodeJobSnapshot {
                 );
             }
         }
+
         if let Command::JobControl { job, action: JobAction::Cancel } = command
             && let Some(job) = self.jobs.get(job).filter(|job| !job.state.is_over())
         {
             self.assert_cancelled(job, after);
         }
+
         if let Command::MovesStop { .. } | Command::MovesStart | Command::JobControl { .. } =
             command
         {
@@ -217,17 +223,20 @@ fn run_node_jobs(meta: &mut TestMeta) -> Vec<NodeJobStep> {
 fn node_is_drained_then_removed() {
     let mut meta = TestMeta::of(4);
     let asset = meta.upload(1, 1);
+
     assert_eq!(set_state(&mut meta, TWO, DesiredState::Out), now(2, JobState::Waiting));
     assert_eq!((job(&meta, 1).kind, job(&meta, 1).state), (JobKind::Drain, JobState::Running));
     assert_eq!((job(&meta, 2).node, job(&meta, 2).depends_on), (Some(TWO), Some(JobId(1))));
     assert_eq!(set_state(&mut meta, TWO, DesiredState::Out), now(2, JobState::Waiting), "a repeat");
     assert_eq!(run_node_jobs(&mut meta), [], "it holds chunks");
+
     let remove = |job| Command::NodeRemove { node: TWO, layout: None, lost: false, job };
     assert_eq!(
         code(&meta.run(remove(Some(JobId(2))))),
         Some(ErrorCode::Conflict),
         "it is not running"
     );
+
     let ended =
         |id, state| JobRecord { id: JobId(id), ..JobRecord::new(JobKind::Drain, state, "n2") };
     for (id, state) in
@@ -236,6 +245,7 @@ fn node_is_drained_then_removed() {
         let put = Command::JobPut { job: ended(id, state), term: LeaderTerm::new(0, NodeId(0)) };
         assert!(code(&meta.run(put)).is_some(), "{id} {state:?} is not for the leader to decide");
     }
+
     let epoch = set_desired_layout(&mut meta);
     assert_eq!(run_node_jobs(&mut meta), [], "the asset is placed by the epoch before");
     let placed = Command::AssetPlaced {
@@ -245,15 +255,19 @@ fn node_is_drained_then_removed() {
         term: LeaderTerm::new(0, NodeId(0)),
     };
     assert_eq!(meta.run(placed), Response::Done);
+
+    // An open upload delays the removal, but not the drain.
     let upload = meta.open(UploadBegin { node: TWO, ..begin(2) });
     assert_eq!(run_node_jobs(&mut meta), [NodeJobStep::End(JobId(1))]);
     assert_eq!(run_node_jobs(&mut meta), [NodeJobStep::Begin(JobId(2))]);
     assert_eq!(run_node_jobs(&mut meta), [], "{upload} is received by this node");
+
     meta.run(Command::UploadAbort { upload: upload_id(2) });
     assert_eq!(run_node_jobs(&mut meta), [NodeJobStep::Remove { node: TWO, job: JobId(2) }]);
     assert_eq!(run_node_jobs(&mut meta), []);
     let removed = record(&meta, TWO);
     assert_eq!((removed.removed, removed.lost, job(&meta, 2).state), (true, false, JobState::Done));
+
     assert_eq!(
         code(&control(&mut meta, 2, JobAction::Cancel)),
         Some(ErrorCode::Conflict),
@@ -295,6 +309,7 @@ fn last_metadata_node_cannot_be_removed() {
     let storage = NodeSpec { roles: [Role::Storage].into(), ..spec() };
     meta.run(Command::NodeUpdate { node: TWO, spec: storage.clone(), dirs: vec![] });
     assert_eq!(set_state(&mut meta, NodeId(3), DesiredState::Out), now(2, JobState::Waiting));
+
     let refused = |meta: &mut TestMeta| {
         let Response::Rejected(rejection) = set_state(meta, NodeId(1), DesiredState::Out) else {
             panic!("not rejected")
@@ -306,6 +321,7 @@ fn last_metadata_node_cannot_be_removed() {
         );
         (failure.why.join(""), failure.hint.expect("it has a hint"))
     };
+
     let undrain = ("n3 is being removed".to_owned(), "vsctl node undrain n3".to_owned());
     assert_eq!(refused(&mut meta), undrain, "n3 does not count, because it is being removed");
     assert_eq!(
@@ -314,11 +330,13 @@ fn last_metadata_node_cannot_be_removed() {
         "it can be drained"
     );
     assert_eq!(refused(&mut meta), undrain);
+
     meta.run(Command::NodeUpdate { node: NodeId(3), spec: storage, dirs: vec![] });
     assert_eq!(
         refused(&mut meta),
         ("no other node has the metadata role".to_owned(), "vsctl node add HOST:PORT".to_owned())
     );
+
     meta.run(Command::NodeUpdate { node: TWO, spec: spec(), dirs: vec![] });
     assert_eq!(set_state(&mut meta, NodeId(1), DesiredState::Out), now(4, JobState::Waiting));
 }
@@ -434,6 +452,7 @@ fn job_log_keeps_the_newest_lines() {
     set_state(&mut meta, TWO, DesiredState::Draining);
     let mut update = job(&meta, 1);
     control(&mut meta, 1, JobAction::Pause);
+
     update.log = (0..3).map(|at| (at, JobNote::Text(format!("line {at}")))).collect();
     let put = Command::JobPut {
         job: JobRecord { bytes_done: 7, ..update.clone() },
@@ -451,9 +470,11 @@ fn job_log_keeps_the_newest_lines() {
     }
     let record = job(&meta, 1);
     assert_eq!((record.kind, record.node, record.bytes_done), (JobKind::Drain, Some(TWO), 7));
+
     update.log = (0..30).map(|at| (1_000_000 + at, JobNote::Text("late".to_owned()))).collect();
     meta.run(Command::JobPut { job: update.clone(), term: LeaderTerm::new(0, NodeId(0)) });
     assert_eq!((job(&meta, 1).log.len(), job(&meta, 1).log[0].0), (JOB_LOG_LINES_MAX, 1_000_010));
+
     update.log = vec![(1, JobNote::Text("x".repeat(501)))];
     assert_eq!(
         code(&meta.run(Command::JobPut { job: update, term: LeaderTerm::new(0, NodeId(0)) })),

@@ -135,7 +135,8 @@ fn epochs_are_kept_from_the_oldest_one_in_use() {
 #[test]
 fn node_that_may_hold_chunks_cannot_be_removed() {
     let mut meta = TestMeta::new();
-    let (two, three) = (joined(&mut meta, 2), joined(&mut meta, 3));
+    let two = joined(&mut meta, 2);
+    let three = joined(&mut meta, 3);
     set(&mut meta, &[ONE, two]);
     let asset = meta.upload(1, 1);
     set(&mut meta, &[ONE, three]);
@@ -237,11 +238,13 @@ fn next_incarnation(meta: &mut TestMeta) -> u64 {
 #[test]
 fn new_incarnation_uses_new_ids_and_keeps_unknown_assets() {
     let mut meta = TestMeta::new();
-    let (live, dead) = (meta.upload(1, 1), meta.upload(2, 2));
+    let live = meta.upload(1, 1);
+    let dead = meta.upload(2, 2);
     meta.run(Command::VideoPurge { video: video_id(2) });
     meta.housekeep(9);
     let fate =
         |meta: &TestMeta, id: u64| meta.view().asset_id_state(AssetId(id)).expect("readable");
+
     for incarnation in 1..=2 {
         let base = incarnation << 48;
         assert_eq!(next_incarnation(&mut meta), incarnation);
@@ -250,6 +253,7 @@ fn new_incarnation_uses_new_ids_and_keeps_unknown_assets() {
             Ok(Some(Epoch(base))),
             "the layout has an epoch of its own"
         );
+
         assert_eq!(set(&mut meta, &[ONE]), Response::Done);
         assert_eq!(joined(&mut meta, u8::try_from(incarnation).expect("small")), NodeId(base));
         let dirs =
@@ -259,6 +263,7 @@ fn new_incarnation_uses_new_ids_and_keeps_unknown_assets() {
             update,
             Response::Node { node: NodeId(base), dirs: vec![DirId(base), DirId(base + 1)] }
         );
+
         let n = 10 + u8::try_from(incarnation).expect("small");
         let asset = meta.upload(n, n);
         assert_eq!(asset.0 >> 48, incarnation);
@@ -267,6 +272,7 @@ fn new_incarnation_uses_new_ids_and_keeps_unknown_assets() {
             [AssetIdState::Live, AssetIdState::Unallocated]
         );
     }
+
     assert_eq!(
         [fate(&meta, live.0), fate(&meta, dead.0)],
         [AssetIdState::Live, AssetIdState::Dead],
@@ -279,8 +285,10 @@ fn new_incarnation_uses_new_ids_and_keeps_unknown_assets() {
         "others may have been allocated"
     );
     assert_eq!(fate(&meta, 3 << 48), AssetIdState::Unallocated);
+
     let video = meta.view().resolve("Film 1").expect("readable");
     assert!(matches!(video, VideoMatch::One(_)), "known videos stay");
+
     assert!(
         begin_incarnation(&mut Txn::new(&MemKvStore::default()), 1).is_err(),
         "there is no cluster"

@@ -79,7 +79,8 @@ fn misplaced_replicas_are_checked_merged_and_counted() {
     let id = |response| {
         if let Response::Node { node, .. } = response { node.0 } else { panic!("{response:?}") }
     };
-    let (fourth, fifth) = (id(later.run(join(4))), id(later.run(join(5))));
+    let fourth = id(later.run(join(4)));
+    let fifth = id(later.run(join(5)));
     let handed_off_part = put(early, Ballot(1), &part_missing(1, &[handed_off(1, fourth)]));
     assert_eq!(
         code(&later.run(handed_off_part.clone())),
@@ -123,6 +124,7 @@ fn handoff_node_holds_one_member_of_a_stripe() {
             0,
         )
     };
+
     let with = |mut part: Part, misplaced: &[(u8, u64, Option<u64>)]| {
         let row = |&(n, place, handoff): &(u8, u64, Option<u64>)| MisplacedReplica {
             chunk: chunk(n).hash,
@@ -132,6 +134,7 @@ fn handoff_node_holds_one_member_of_a_stripe() {
         part.misplaced = misplaced.iter().map(row).collect();
         part
     };
+
     // stripe 0 has chunks 1, 2, 3 on n1, n2, n3 and stripe 1 chunks 1, 4, 5 on the same; parity is
     // on n4 and n5
     let part = coded_part(0, &[1, 2, 3, 1, 4, 5]);
@@ -143,6 +146,7 @@ fn handoff_node_holds_one_member_of_a_stripe() {
         let answer = meta.run(put(asset, Ballot(1), &with(part.clone(), &bad)));
         assert_eq!(code(&answer), Some(ErrorCode::Invalid), "{bad:?}");
     }
+
     let two = [(1, 1, Some(6)), (1, 1, Some(7)), (2, 2, Some(7)), (4, 2, Some(6)), (5, 3, None)];
     assert_eq!(
         code(&meta.run(put(asset, Ballot(1), &with(part, &two)))),
@@ -150,6 +154,7 @@ fn handoff_node_holds_one_member_of_a_stripe() {
         "each stripe has its own"
     );
     assert_eq!(counted(&meta, asset), (4, 1, 5));
+
     let shared = [(1, 1, Some(6)), (2, 2, Some(6))];
     let part = coded_part(1, &[1, 2, 3, 4, 2, 5]);
     assert_eq!(
@@ -177,6 +182,7 @@ fn track_with_wrong_parity_is_rejected() {
     let plain = |no| part_of(ORIGINAL_TRACK, no, vec![chunk(1), chunk(2), chunk(4), chunk(3)]);
     let good =
         [coded(plain(0), Scheme::ERASURE_CODED, 0), coded(plain(1), Scheme::ERASURE_CODED, 2)];
+
     let accepted = |redundancy, parts: &[Part], parity_bytes: Option<u64>| {
         let mut meta = TestMeta::of(5);
         let asset = meta.open(UploadBegin { redundancy, ..begin(1) });
@@ -190,6 +196,7 @@ fn track_with_wrong_parity_is_rejected() {
         for part in parts {
             assert_eq!(code(&meta.run(put(asset, Ballot(1), part))), None);
         }
+
         let track = track_of(ORIGINAL_TRACK, Ballot(1), parts, 1);
         let track = Track { parity_bytes: parity_bytes.unwrap_or(track.parity_bytes), ..track };
         let source = SourceInfo::default();
@@ -202,6 +209,7 @@ fn track_with_wrong_parity_is_rejected() {
         };
         code(&meta.run(stored)).is_none()
     };
+
     assert!(accepted(Redundancy::Erasure, &good, None));
     assert!(
         !accepted(Redundancy::Erasure, &good, Some(0)),
@@ -210,6 +218,7 @@ fn track_with_wrong_parity_is_rejected() {
     assert!(accepted(Redundancy::Erasure, &good, Some(28)));
     assert!(!accepted(Redundancy::Replicate(3), &good, None), "copies have no parity");
     assert!(accepted(Redundancy::Replicate(3), &[plain(0), plain(1)], None));
+
     let broken = |break_it: &dyn Fn(&mut Part)| {
         let mut parts = good.clone();
         break_it(&mut parts[1]);
@@ -298,6 +307,7 @@ fn asset_shrinks_only_after_operator_removed_nodes() {
     let asset = meta.upload(1, 1);
     meta.set_layout(&[1, 2]);
     assert_eq!(code(&meta.run(placed(asset, 1, 3))), Some(ErrorCode::Conflict), "n3 may come back");
+
     let leaving = |ids: &[u64], desired_state| {
         let mut next = layout(Epoch(4), &[NodeId(1), NodeId(2)], SLOTS);
         let node =
@@ -306,6 +316,7 @@ fn asset_shrinks_only_after_operator_removed_nodes() {
         next.nodes.extend(more);
         next
     };
+
     let mut unnamed = TestMeta { tables: meta.tables.clone(), index: meta.index };
     unnamed.run(Command::LayoutSet { layout: leaving(&[3], DesiredState::In) });
     assert_eq!(
@@ -313,8 +324,10 @@ fn asset_shrinks_only_after_operator_removed_nodes() {
         Some(ErrorCode::Conflict),
         "it has no slot, but no operator drained it"
     );
+
     meta.run(Command::LayoutSet { layout: leaving(&[3], DesiredState::Out) });
     assert_eq!(meta.run(placed(asset, 1, 4)), Response::Done);
+
     meta.set_layout(&[1, 2]);
     assert_eq!(meta.run(placed(asset, 1, 5)), Response::Done, "as many as before");
     assert_eq!(meta.run(removal(3)), Response::Done);
@@ -326,12 +339,15 @@ fn erasure_coded_asset_keeps_enough_members_to_read() {
     let asset = meta.upload(1, 1);
     let term = LeaderTerm::new(0, NodeId(0));
     let epoch = meta.view().current_epoch().expect("readable").expect("there is one");
+
+    // The asset is marked as erasure-coded directly in the table.
     let mut coded = meta.asset(asset);
     coded.scheme = Scheme::ERASURE_CODED;
     let mut txn = Txn::new(&meta.tables);
     txn.put::<Assets>(&asset, &coded);
     let writes = txn.into_writes();
     meta.tables.write(writes);
+
     let mut next = layout(epoch.next(), &[NodeId(1), NodeId(2)], SLOTS);
     let node = |id| LayoutNode {
         id: NodeId(id),
@@ -341,6 +357,7 @@ fn erasure_coded_asset_keeps_enough_members_to_read() {
     let leaving: Vec<_> = [3, 4, 5].map(node).into();
     next.nodes.extend(leaving);
     assert_eq!(meta.run(Command::LayoutSet { layout: next }), Response::Done);
+
     let placed = Command::AssetPlaced { asset, version: FIRST, epoch: epoch.next(), term };
     assert_eq!(
         code(&meta.run(placed)),

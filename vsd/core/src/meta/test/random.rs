@@ -158,6 +158,7 @@ fn act() -> impl Strategy<Value = Act> {
             1 => prop::sample::subsequence((1..=NODES).collect::<Vec<_>>(), 5..=6),
         ]
     };
+
     prop_oneof![
         6 => (n(), on_duplicate, prop::bool::weighted(0.8), proptest::option::weighted(0.2, content()), redundancy())
             .prop_map(|(n, on_duplicate, keep_original, offered, redundancy)|
@@ -216,6 +217,7 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
         Ballot(upload(n).map_or(1, |upload| upload.ballot.0).wrapping_sub(behind))
     };
     let asset = |n: u8| upload(n).map_or(AssetId(1), |upload| upload.asset);
+
     let one = match act.clone() {
         Act::Begin { n, on_duplicate, keep_original, offered, redundancy } => {
             Command::UploadBegin(Box::new(UploadBegin {
@@ -227,7 +229,8 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             }))
         }
         Act::Received { n, content, behind } => {
-            let (ballot, sha256) = (ballot(n, behind), content_hash(content));
+            let ballot = ballot(n, behind);
+            let sha256 = content_hash(content);
             Command::UploadReceived { upload: upload_id(n), ballot, sha256, bytes: ORIGINAL_BYTES }
         }
         Act::Part { n, name, no, content, behind } => {
@@ -238,7 +241,8 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             let ballot = ballot(n, behind);
             let track = || track_written(view, asset(n), "v0", ballot, parts, content);
             let tracks = if failure { vec![] } else { vec![track()] };
-            let (source, failure) = (Some(SourceInfo::default()), failure.then(|| "no".to_owned()));
+            let source = Some(SourceInfo::default());
+            let failure = failure.then(|| "no".to_owned());
             Command::Commit { upload: upload_id(n), ballot, tracks, source, failure }
         }
         Act::Take { n } => Command::UploadTakeOver { upload: upload_id(n), node: NodeId(1) },
@@ -246,7 +250,8 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             Command::LeaseRenew { upload: upload_id(n), ballot: ballot(n, behind) }
         }
         Act::Fail { n, behind } => {
-            let (code, reason) = ("VS-E0102".to_owned(), "no video".to_owned());
+            let code = "VS-E0102".to_owned();
+            let reason = "no video".to_owned();
             Command::UploadFail { upload: upload_id(n), ballot: ballot(n, behind), code, reason }
         }
         Act::Abort { n } => Command::UploadAbort { upload: upload_id(n) },
@@ -273,16 +278,7 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
             Command::ClientClose { client: ClientId(Uuid::from_u128(n.into())) }
         }
         Act::Short { name } => Command::SettingSet { name, value: name.range().0 },
-        Act::Directories { keys } => {
-            let dir = |key| DirSpec {
-                key: Uuid::from_u128(u128::from(key)),
-                path: String::new(),
-                fault: None,
-                fault_cleared: false,
-            };
-            let spec = view.node(NodeId(1)).expect("readable").expect("known").spec;
-            Command::NodeUpdate { node: NodeId(1), spec, dirs: keys.into_iter().map(dir).collect() }
-        }
+        Act::Directories { keys } => update_directories(view, keys),
         Act::Join { key } => join(key),
         Act::Choose { node, zone, weight_milli } => Command::NodeSet {
             node: NodeId(node),
@@ -309,6 +305,18 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
         Act::Track(act) => return tracks::commands(view, &act),
     };
     vec![one]
+}
+
+/// The command by which n1 reports the directories with these keys.
+fn update_directories(view: View<'_>, keys: Vec<u8>) -> Command {
+    let dir = |key| DirSpec {
+        key: Uuid::from_u128(u128::from(key)),
+        path: String::new(),
+        fault: None,
+        fault_cleared: false,
+    };
+    let spec = view.node(NodeId(1)).expect("readable").expect("known").spec;
+    Command::NodeUpdate { node: NodeId(1), spec, dirs: keys.into_iter().map(dir).collect() }
 }
 
 /// A part that fits the asset's scheme and layout. With content 1 its first replica is missing, and
@@ -403,10 +411,9 @@ fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>
     let ballots = ballots(meta.view(), command);
     let now = meta.view().cluster_time().expect("readable");
     let fates = invariant::fates(&meta.tables, 100);
-    let (playback, node_jobs) = (
-        leader::playback_fingerprint(&meta.tables),
-        node_goals::node_job_snapshot(&meta.tables, command),
-    );
+    let playback = leader::playback_fingerprint(&meta.tables);
+    let node_jobs = node_goals::node_job_snapshot(&meta.tables, command);
+
     let response = meta.run(command.clone());
     if matches!(response, Response::Rejected(_)) {
         assert_eq!(meta.tables, before, "a rejection changes nothing: {command:?}");
@@ -416,6 +423,7 @@ fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>
     if ballots.is_some_and(|(written, granted)| written < granted) {
         assert_eq!(meta.tables, before, "an older ballot never writes: {command:?}");
     }
+
     assert!(meta.view().cluster_time().expect("readable") >= now, "time never runs back");
     let after = invariant::fates(&meta.tables, 100);
     assert!(
@@ -423,14 +431,17 @@ fn step(meta: &mut TestMeta, command: &Command, known_dirs: &mut BTreeSet<DirId>
         "assets only go forward: {command:?}"
     );
     playback.assert_preserved(&leader::playback_fingerprint(&meta.tables), command);
+
     let dirs = meta.view().all_dirs().expect("readable");
     known_dirs.extend(dirs.iter().map(|dir| dir.id));
     assert_eq!(known_dirs.len(), dirs.len(), "directories stay in the tables");
+
     if let Command::Tick { .. } = command {
         let once = meta.tables.clone();
         meta.run(command.clone());
         assert_eq!(meta.tables, once, "a repeated tick counts once");
     }
+
     invariant::check(&meta.tables);
 }
 
@@ -452,6 +463,7 @@ fn run_and_replay(
             log.push(command);
         }
     }
+
     // the whole log as one batch, with every entry encoded and decoded
     let mut txn = Txn::new(&replica);
     for (index, command) in (first..).zip(log) {
@@ -471,6 +483,7 @@ fn check_catalog(mut meta: TestMeta, acts: &[Act]) {
     for (key, _) in meta.tables.iter().filter(|(key, _)| Catalog::depends_on(key)) {
         catalog.update(key, &meta.view(), &layouts).expect("readable");
     }
+
     for act in acts {
         let before = meta.tables.clone();
         commands(meta.view(), act).into_iter().for_each(|command| drop(meta.run(command)));
@@ -482,12 +495,14 @@ fn check_catalog(mut meta: TestMeta, acts: &[Act]) {
         {
             catalog.update(key, &meta.view(), &layouts).expect("readable");
         }
+
         assert_eq!(&catalog, &Catalog::build(&meta.view(), &layouts).expect("readable"));
         let newest = meta.view().newest_videos(None, 999).expect("readable");
         assert!(
             catalog.search(&[], None).map(|(id, _)| id).eq(newest.iter().map(|video| video.id))
         );
     }
+
     invariant::check(&meta.tables);
 }
 
@@ -518,8 +533,10 @@ proptest! {
 
     #[test]
     fn a_batch_does_what_its_commands_do_alone(acts in vec(act(), 1..40)) {
-        let (mut alone, mut together) = (upgrade::upgraded(), upgrade::upgraded());
-        let (mut entries, mut responses) = (Vec::new(), Vec::new());
+        let mut alone = upgrade::upgraded();
+        let mut together = upgrade::upgraded();
+        let mut entries = Vec::new();
+        let mut responses = Vec::new();
         for act in &acts {
             for command in commands(alone.view(), act) {
                 let entry = CommandEntry { wall_ms: 7, client: None, command };

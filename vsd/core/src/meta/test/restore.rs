@@ -39,6 +39,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
     };
     let changes =
         AccountChanges { password_hash: Some("hash".to_owned()), ..AccountChanges::default() };
+
     let commands = [
         Command::Upgrade { version: 9 },
         Command::UploadBegin(Box::new(UploadBegin {
@@ -61,6 +62,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         RestoreCommand::AccessDone { source: ClusterId::from_random([7; 16]), saved_ms: 6 }.into(),
         RestoreCommand::Video(video).into(),
     ];
+
     assert_eq!(commands.each_ref().map(Command::version), [9; 11]);
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }

@@ -58,11 +58,13 @@ fn video_is_listed_with_original_and_ready_with_tracks() {
     assert_eq!(meta.open(begin(1)), asset, "the same upload begun again is the same upload");
     assert_eq!(fate(&meta, asset), AssetIdState::Open);
     assert_eq!(video(&meta, 1), None);
+
     meta.store_original(1, asset, Ballot(1), 1);
     assert_eq!(
         (fate(&meta, asset), status(&meta, asset)),
         (AssetIdState::Live, IngestStatus::Processing)
     );
+
     let listed = meta.commit(1, asset, Ballot(1), 1);
     assert_eq!(listed, Response::Listed { video: video_id(1), asset });
     assert_eq!(status(&meta, asset), IngestStatus::Ready);
@@ -71,6 +73,7 @@ fn video_is_listed_with_original_and_ready_with_tracks() {
         listed,
         "a retry is answered alike"
     );
+
     let head = meta.view().head(asset).expect("readable").expect("live");
     assert_eq!((head.scheme, head.placement_epoch), (Scheme::Replicate(3), Epoch(1)));
     assert_eq!(
@@ -86,6 +89,7 @@ fn tracks_not_matching_their_parts_are_rejected() {
     let asset = meta.open(begin(1));
     meta.store_original(1, asset, Ballot(1), 1);
     meta.run(put(asset, Ballot(1), &part("v0", 0, 1)));
+
     let good = track("v0", Ballot(1), 1, 1);
     let missing_part = track("v0", Ballot(1), 2, 1);
     let other_part = track("v0", Ballot(1), 1, 2);
@@ -93,6 +97,7 @@ fn tracks_not_matching_their_parts_are_rejected() {
     let wrong_chunks = Track { chunks: 2, ..good.clone() };
     let own_ballot = Track { ballot: Ballot(2), ..good.clone() };
     let bad_name = Track { name: "v 0".to_owned(), ..good.clone() };
+
     for bad in [missing_part, other_part, wrong_bytes, wrong_chunks, own_ballot, bad_name] {
         assert!(code(&meta.run(commit(1, vec![bad.clone()], Ballot(1)))).is_some(), "{bad:?}");
     }
@@ -105,6 +110,7 @@ fn tracks_not_matching_their_parts_are_rejected() {
         "one name twice"
     );
     assert_eq!(status(&meta, asset), IngestStatus::Processing);
+
     assert_eq!(code(&meta.run(commit(1, vec![good], Ballot(1)))), None);
 }
 
@@ -139,8 +145,10 @@ fn replaced_writer_is_fenced() {
     let asset = meta.open(begin(1));
     meta.store_original(1, asset, Ballot(1), 1);
     meta.run(put(asset, Ballot(1), &part("v0", 0, 1)));
+
     let taken = meta.run(Command::UploadTakeOver { upload: upload_id(1), node: NodeId(1) });
     assert!(matches!(taken, Response::Opened { ballot: Ballot(2), .. }), "{taken:?}");
+
     let before = meta.tables.clone();
     let old = Ballot(1);
     for command in [
@@ -162,6 +170,7 @@ fn replaced_writer_is_fenced() {
         "never granted"
     );
     assert_eq!(meta.tables, before);
+
     let earlier_parts = commit(1, vec![track("v0", old, 1, 1)], Ballot(2));
     assert_eq!(
         code(&meta.run(earlier_parts)),
@@ -284,7 +293,9 @@ fn duplicate_upload_returns_the_existing_video() {
 #[test]
 fn concurrent_duplicate_uploads_become_one_video() {
     let mut meta = TestMeta::new();
-    let (a, b) = (meta.open(begin(1)), meta.open(begin(2)));
+    let a = meta.open(begin(1));
+    let b = meta.open(begin(2));
+
     for n in 1..=2 {
         let received = Command::UploadReceived {
             upload: upload_id(n),
@@ -299,10 +310,12 @@ fn concurrent_duplicate_uploads_become_one_video() {
             meta.run(put(asset, Ballot(1), &part(ORIGINAL_TRACK, no, 1)));
         }
     }
+
     assert_eq!(
         meta.run(original_stored(1, Ballot(1), 1)),
         Response::Listed { video: video_id(1), asset: a }
     );
+
     let lost = Response::Duplicate { video: video_id(1), asset: a, restored: false };
     assert_eq!(
         [meta.run(original_stored(2, Ballot(1), 1)), meta.run(original_stored(2, Ballot(1), 1))],
@@ -379,6 +392,7 @@ fn upload_without_original_is_listed_with_its_tracks() {
     let mut meta = TestMeta::new();
     let options = TrackOptions { renditions: vec![], keep_original: false };
     let asset = meta.open(UploadBegin { options, ..begin(1) });
+
     let received = Command::UploadReceived {
         upload: upload_id(1),
         ballot: Ballot(1),
@@ -386,12 +400,14 @@ fn upload_without_original_is_listed_with_its_tracks() {
         bytes: 20,
     };
     assert_eq!([meta.run(received.clone()), meta.run(received)], [Response::Done, Response::Done]);
+
     assert_eq!(code(&meta.run(original_stored(1, Ballot(1), 1))), Some(ErrorCode::Conflict));
     meta.run(put(asset, Ballot(1), &part("v0", 0, 1)));
     assert_eq!(
         code(&meta.run(commit(1, vec![track("v0", Ballot(1), 1, 1)], Ballot(1)))),
         Some(ErrorCode::Conflict)
     );
+
     let nothing = Command::Commit {
         upload: upload_id(1),
         ballot: Ballot(1),
@@ -400,6 +416,7 @@ fn upload_without_original_is_listed_with_its_tracks() {
         failure: Some("no".to_owned()),
     };
     assert_eq!(code(&meta.run(nothing)), Some(ErrorCode::Conflict), "nothing would be stored");
+
     let whole = Command::Commit {
         upload: upload_id(1),
         ballot: Ballot(1),
@@ -435,6 +452,7 @@ fn trashed_video_expires_after_trash_keep() {
     let mut meta = TestMeta::new();
     let asset = meta.upload(1, 1);
     meta.upload(2, 2);
+
     let trash = Command::VideoTrash { video: video_id(1) };
     assert_eq!(
         meta.run(trash.clone()),
@@ -444,15 +462,18 @@ fn trashed_video_expires_after_trash_keep() {
         meta.run(trash.clone()),
         Response::Video { video: video_id(1), revision: 2, changed: false }
     );
+
     meta.run(Command::VideoRestore { video: video_id(1) });
     meta.run(Command::SettingSet { name: SettingName::TrashKeep, value: 60_000 });
     meta.advance_ms(70_000);
     meta.housekeep(10);
     assert!(video(&meta, 1).is_some(), "restored in time");
+
     meta.run(trash);
     meta.advance_ms(59_999);
     meta.housekeep(10);
     assert!(video(&meta, 1).is_some());
+
     meta.advance_ms(1);
     meta.housekeep(10);
     assert_eq!((video(&meta, 1), fate(&meta, asset)), (None, AssetIdState::Dead));
@@ -591,6 +612,7 @@ fn directory_with_failed_fsync_stays_read_only() {
         fault: fault.map(ToOwned::to_owned),
         fault_cleared: false,
     };
+
     let mut update =
         |dirs| match meta.run(Command::NodeUpdate { node: NodeId(1), spec: spec.clone(), dirs }) {
             Response::Node { dirs, .. } => {
@@ -599,6 +621,7 @@ fn directory_with_failed_fsync_stays_read_only() {
             }
             other => panic!("{other:?}"),
         };
+
     let broken = DirState::ReadOnly { reason: "fsync: I/O error".to_owned() };
     let one = update(vec![dir(2, None), dir(1, Some("fsync: I/O error"))]);
     assert_eq!(one, (vec![DirId(2), DirId(1)], vec![broken.clone(), DirState::Ok]));
@@ -607,6 +630,7 @@ fn directory_with_failed_fsync_stays_read_only() {
         (vec![DirId(1)], vec![broken.clone(), DirState::Missing])
     );
     assert_eq!(update(vec![dir(1, None), dir(2, None)]).1, [broken.clone(), DirState::Ok]);
+
     assert_eq!(
         update(vec![dir(3, None)]),
         (vec![DirId(3)], vec![DirState::Missing, DirState::Missing, DirState::Ok])
@@ -616,15 +640,18 @@ fn directory_with_failed_fsync_stays_read_only() {
         [broken, DirState::Ok],
         "absence clears no fault"
     );
+
     let cleared = DirSpec { fault_cleared: true, ..dir(1, None) };
     assert_eq!(update(vec![cleared.clone(), dir(2, None)]).1[..2], [DirState::Ok, DirState::Ok]);
     assert_eq!(update(vec![dir(1, None), dir(2, None)]).1[..2], [DirState::Ok, DirState::Ok]);
+
     let again = DirState::ReadOnly { reason: "again".to_owned() };
     assert_eq!(
         update(vec![DirSpec { fault: Some("again".to_owned()), ..cleared }]).1[0],
         again,
         "a new fault"
     );
+
     let unknown = Command::NodeUpdate { node: NodeId(9), spec: spec.clone(), dirs: vec![] };
     assert_eq!(code(&meta.run(unknown)), Some(ErrorCode::NotFound));
     let twice =
@@ -656,6 +683,7 @@ fn bad_uploads_are_refused() {
     let mut meta = TestMeta::new();
     let long = |n: usize| "x".repeat(n);
     let renditions = TrackOptions { renditions: vec![String::new(); 17], keep_original: true };
+
     let before = meta.tables.clone();
     for bad in [
         UploadBegin { title: String::new(), ..begin(1) },
@@ -671,6 +699,7 @@ fn bad_uploads_are_refused() {
         assert!(code(&meta.run(Command::UploadBegin(Box::new(bad.clone())))).is_some(), "{bad:?}");
     }
     assert_eq!(meta.tables, before);
+
     let asset =
         meta.open(UploadBegin { redundancy: Redundancy::Erasure, size: Some(5), ..begin(1) });
     let record = meta.view().asset(asset).expect("readable").expect("known");
@@ -706,8 +735,8 @@ fn events_are_recorded_and_trimmed() {
 #[test]
 fn rejected_command_changes_nothing() {
     let mut meta = TestMeta::new();
-    let (first, second) =
-        (meta.open(begin(1)), meta.open(UploadBegin { video: video_id(1), ..begin(2) }));
+    let first = meta.open(begin(1));
+    let second = meta.open(UploadBegin { video: video_id(1), ..begin(2) });
     meta.store_original(1, first, Ballot(1), 1);
     let received = Command::UploadReceived {
         upload: upload_id(2),

@@ -47,8 +47,10 @@ pub(crate) fn track_act() -> impl Strategy<Value = TrackAct> {
 pub(crate) fn commands(view: View<'_>, act: &TrackAct) -> Vec<Command> {
     let known = view.assets(None, 100).expect("readable");
     let Some(record) = leader::pick(&known, 0, AssetRecord::is_finished) else { return vec![] };
-    let (asset, ballot, version) =
-        (record.id, record.ballot, |behind| Version(record.highest_version.0 - behind));
+    let asset = record.id;
+    let ballot = record.ballot;
+    let version = |behind| Version(record.highest_version.0 - behind);
+
     let one = match *act {
         TrackAct::Request { ref names, is_automatic } => request(asset, names, is_automatic),
         TrackAct::Begin { node, has_job } => {
@@ -67,7 +69,8 @@ pub(crate) fn commands(view: View<'_>, act: &TrackAct) -> Vec<Command> {
             Command::TrackRenew { asset, version: version(behind), bytes_done: 1, bytes_total: 2 }
         }
         TrackAct::Write { name, content, behind, commits } => {
-            let (version, part) = (version(behind), random::written(view, asset, name, 0, content));
+            let version = version(behind);
+            let part = random::written(view, asset, name, 0, content);
             let put = Command::PartPut { asset, version, ballot, part: part.encode().0 };
             let track = Box::new(track_of(name, ballot, &[part], content));
             return [put]
@@ -250,7 +253,8 @@ fn chunks_are_kept_from_the_begin_of_a_track_until_its_removal() {
 
 #[test]
 fn a_writer_that_was_stopped_is_fenced() {
-    let (asset, version) = (ASSET, Version(2));
+    let asset = ASSET;
+    let version = Version(2);
     for (stop, state) in [
         (control(JobAction::Pause), JobState::Paused),
         (control(JobAction::Cancel), JobState::Cancelled),
@@ -266,14 +270,18 @@ fn a_writer_that_was_stopped_is_fenced() {
         let mut meta = encoding();
         let late = write(&meta, "360p", 2);
         accept(&mut meta, [late[0].clone(), stop]);
+
         for command in [late[0].clone(), late[2].clone(), renew(2), abort(2, Some("late"))] {
             refuse(&mut meta, command, Reason::VersionNotPending { asset, version });
         }
+
         meta.housekeep(1);
         assert_eq!(
             (job_state(&meta), all::<Parts>(&meta.tables).len(), meta.asset(asset).handoffs),
             (state, 3, 0)
         );
+
+        // Another attempt can still add the track.
         let again =
             meta.run(control(if state.is_over() { JobAction::Retry } else { JobAction::Resume }));
         let Response::Job { id, .. } = again else { panic!("{again:?}") };

@@ -56,6 +56,7 @@ fn new_commands_wait_for_all_nodes_and_then_old_ones_cannot_join() {
 fn existing_videos_are_indexed_in_steps_while_they_change() {
     let mut meta = TestMeta::new();
     let id = |n: u64| VideoId(Uuid::from_u128(Hash::of(&n.to_le_bytes()).leading_u64().into()));
+
     let mut txn = Txn::new(&meta.tables);
     for n in 0..2_100 {
         let (title, description, tags) = Default::default();
@@ -79,6 +80,7 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
     }
     let writes = txn.into_writes();
     meta.tables.write(writes);
+
     upgrade_node(&mut meta, 1);
     let mut steps = 0;
     while let Some(step) = next_upgrade_step(&meta.tables).expect("readable") {
@@ -90,8 +92,10 @@ fn existing_videos_are_indexed_in_steps_while_they_change() {
         steps += 1;
     }
     assert_eq!(steps, 3);
+
     let is_found = |name| matches!(meta.view().resolve(name), Ok(VideoMatch::One(_)));
     assert_eq!(["take30", "take2099.mp4", "take29"].map(is_found), [true, true, false]);
+
     let mut listed: Vec<VideoRecord> = Vec::new();
     for _ in 0..3 {
         let after =
@@ -158,6 +162,7 @@ fn a_node_rejoins_once_with_its_directories_and_slots() {
     meta.run(join(3));
     let before = rotated_layout(Epoch(2), &[1, 2, 3].map(NodeId));
     meta.run(Command::LayoutSet { layout: before.clone() });
+
     let rejoin = |key| Command::NodeRejoin {
         key: Uuid::from_u128(key),
         spec: new_spec(),
@@ -167,9 +172,12 @@ fn a_node_rejoins_once_with_its_directories_and_slots() {
         assert_eq!(meta.run(rejoin(8)), Response::Node { node: NodeId(4), dirs: vec![] });
     }
     assert_eq!(code(&meta.run(rejoin(9))), Some(ErrorCode::Conflict), "a copy of its directory");
+
     let view = meta.view();
     assert!(view.node(NodeId(1)).expect("readable").is_some_and(|old| old.removed));
     assert_eq!([1, 4].map(|node| view.dirs_of(NodeId(node)).expect("readable").len()), [0, 1]);
+
+    // The new id takes the slots of the old one.
     let after = view.current_layout().expect("readable").expect("bootstrapped");
     for key in (0..50).map(content_hash) {
         let renamed = before

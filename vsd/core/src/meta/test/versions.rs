@@ -92,18 +92,21 @@ fn version_begin_needs_a_finished_asset() {
     meta.set_layout(&[1, 2, 3, 4]);
     meta.set_layout(&[1, 2]);
     meta.set_layout(&[1, 2, 3, 4, 5]);
+
     let asset = meta.open(begin(1));
     assert_eq!(
         code(&meta.run(begin_version(asset, Scheme::ERASURE_CODED, 5))),
         Some(ErrorCode::Conflict),
         "open"
     );
+
     meta.store_original(1, asset, Ballot(1), 1);
     assert_eq!(
         code(&meta.run(begin_version(asset, Scheme::ERASURE_CODED, 5))),
         Some(ErrorCode::Conflict),
         "processing"
     );
+
     meta.commit(1, asset, Ballot(1), 1);
     meta.set_layout(&[1, 2, 3, 4]);
     meta.set_layout(&[1, 2]);
@@ -119,6 +122,7 @@ fn version_begin_needs_a_finished_asset() {
         let answer = meta.run(begin_version(asset, scheme, epoch));
         assert_eq!(code(&answer), Some(expected), "{scheme} {epoch}");
     }
+
     let begun = Response::Pending {
         asset,
         version: Version(2),
@@ -127,6 +131,7 @@ fn version_begin_needs_a_finished_asset() {
         epoch: Epoch(7),
     };
     assert_eq!(meta.run(begin_version(asset, Scheme::Replicate(2), 7)), begun);
+
     assert_eq!(
         code(&meta.run(begin_version(asset, Scheme::Replicate(2), 7))),
         Some(ErrorCode::Conflict),

@@ -110,8 +110,10 @@ impl Cluster {
                 self.receive(from, to, message);
             }
         }
+
         for at in 0..self.nodes.len() {
-            let (random, node) = (self.draw(), &mut self.nodes[at]);
+            let random = self.draw();
+            let node = &mut self.nodes[at];
             if node.part == Part::Leader {
                 if self.now_ms.is_multiple_of(HEARTBEAT_MS) {
                     let message = Message::Heartbeat(node.term);
@@ -128,8 +130,10 @@ impl Cluster {
     }
 
     fn receive(&mut self, from: usize, to: usize, message: Message) {
-        let (now_ms, random) = (self.now_ms, self.draw());
+        let now_ms = self.now_ms;
+        let random = self.draw();
         let node = &mut self.nodes[to];
+
         match message {
             Message::Poll(log) => {
                 if node.part != Part::Leader
@@ -138,6 +142,7 @@ impl Cluster {
                     self.send(to, from, Message::WouldVote);
                 }
             }
+
             Message::WouldVote => {
                 let Part::Polls(votes) = &mut node.part else { return };
                 votes.insert(from);
@@ -146,6 +151,7 @@ impl Cluster {
                     self.stand(to);
                 }
             }
+
             Message::Vote(term, log) => {
                 if term > node.term {
                     (node.term, node.voted, node.part) = (term, false, Part::Follower);
@@ -156,6 +162,7 @@ impl Cluster {
                     self.send(to, from, Message::Voted(term));
                 }
             }
+
             Message::Voted(term) => {
                 let Part::Candidate(votes) = &mut node.part else { return };
                 if term == node.term {
@@ -166,6 +173,7 @@ impl Cluster {
                     self.lead(to);
                 }
             }
+
             Message::Heartbeat(term) => {
                 if term >= node.term {
                     node.voted &= term == node.term;
@@ -202,7 +210,8 @@ impl Cluster {
 
     /// Runs until there is a leader; returns it with the number of attempts.
     fn elect(&mut self) -> (u64, usize, usize) {
-        let (from_ms, polls) = (self.now_ms, self.polls);
+        let from_ms = self.now_ms;
+        let polls = self.polls;
         loop {
             if let Some((term, at)) = self.leader() {
                 assert!(self.polls - polls <= ATTEMPTS_MAX, "{} attempts", self.polls - polls);
@@ -220,7 +229,8 @@ fn runs() -> impl Iterator<Item = Cluster> {
 
 #[test]
 fn a_dead_leader_is_soon_replaced_and_split_votes_do_not_repeat() {
-    let (mut elections, mut attempts) = (0, 0);
+    let mut elections = 0;
+    let mut attempts = 0;
     for mut cluster in runs() {
         cluster.elect();
         for _ in 0..4 {

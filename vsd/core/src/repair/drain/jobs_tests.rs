@@ -76,6 +76,7 @@ fn act() -> impl Strategy<Value = Act> {
         JobAction::Resume,
     ];
     let node = || 1..=u64::from(NODES);
+
     prop_oneof![
         3 => (node(), desired).prop_map(|(node, desired)| Act::SetState { node, desired }),
         3 => (0usize..3, prop::sample::select(actions.to_vec())).prop_map(|(nth, action)| Act::Control { nth, action }),
@@ -156,6 +157,7 @@ impl Cluster {
                 commands
             }
         };
+
         for command in commands {
             self.run(command);
         }
@@ -188,10 +190,8 @@ fn layout(view: View<'_>) -> Option<Command> {
 }
 
 fn placed(view: View<'_>) -> Vec<Command> {
-    let (epoch, term) = (
-        view.current_epoch().expect("readable").unwrap_or(Epoch(1)),
-        view.clock().expect("readable").term,
-    );
+    let epoch = view.current_epoch().expect("readable").unwrap_or(Epoch(1));
+    let term = view.clock().expect("readable").term;
     let finished =
         view.assets(None, 99).expect("readable").into_iter().filter(AssetRecord::is_finished);
     finished

@@ -18,6 +18,7 @@ fn refused_node_job_step_is_retried_slowly_and_logged_once() {
     cluster.run(Command::LayoutSet {
         layout: desired_layout(state.view(), epoch, &[1, 2].map(NodeId)),
     });
+
     // the other node returned with other roles after the removal was accepted
     let roles = |roles| Command::NodeUpdate {
         node: NodeId(2),
@@ -25,11 +26,13 @@ fn refused_node_job_step_is_retried_slowly_and_logged_once() {
         dirs: vec![],
     };
     cluster.run(roles([Role::Storage].into()));
+
     let removals = |secs| {
         let proposed =
             cluster.run_leader(|leader| async move { leader.run_node_jobs().await }, secs);
         proposed.iter().filter(|command| matches!(command, Command::NodeRemove { .. })).count()
     };
+
     assert_eq!(removals(95), 4, "each comes with a whole layout");
     let removal = cluster.jobs().pop().expect("it is open");
     let reported = removal
@@ -37,6 +40,7 @@ fn refused_node_job_step_is_retried_slowly_and_logged_once() {
         .iter()
         .filter(|(_, line)| line.to_string() == "n1 is the last node with the metadata role");
     assert_eq!((reported.count(), removal.state), (1, JobState::Running));
+
     cluster.run(roles(Role::REGISTERED.into()));
     removals(35);
     assert_eq!(cluster.jobs().pop().map(|job| job.state), Some(JobState::Done));

@@ -51,7 +51,8 @@ fn a_scan_of_several_pages_pauses_between_them_and_misses_no_asset() {
     let first = cluster.add_video(1);
     for n in 1..=u128::from(PAGE_ITEMS_MAX) {
         let random = n.to_le_bytes();
-        let (upload, video) = (UploadId::from_random(random), VideoId::from_random(random));
+        let upload = UploadId::from_random(random);
+        let video = VideoId::from_random(random);
         cluster.run(Command::UploadBegin(UploadBegin { upload, video, ..begin(0) }.into()));
     }
     let last = cluster.add_video(2);
@@ -86,6 +87,7 @@ fn new_leader_continues_the_same_migration_job_first() {
         let cluster = TestCluster::of(5);
         let videos = [1, 2].map(|n| cluster.add_video(n));
         cluster.set_copies(2, 2);
+
         cluster.crash_leader_at(commits, applied);
         lead(&cluster, 60);
         let reported = cluster.jobs();
@@ -93,6 +95,7 @@ fn new_leader_continues_the_same_migration_job_first() {
             reported.iter().map(|job| (job.asset, job.state)).collect::<Vec<_>>(),
             [(Some(videos[1]), JobState::Running)]
         );
+
         cluster.elect_again();
         cluster.set_copies(1, 2);
         let started = lead(&cluster, 60).into_iter().find_map(|command| match command {
@@ -105,6 +108,7 @@ fn new_leader_continues_the_same_migration_job_first() {
             "what was committed is not begun anew"
         );
         assert_eq!(videos.map(|video| cluster.asset(video).scheme), [Scheme::Replicate(2); 2]);
+
         let jobs = cluster.jobs();
         assert_eq!(
             jobs.iter().map(|job| job.asset).collect::<Vec<_>>(),

@@ -52,14 +52,17 @@ proptest! {
         moves in tasks(TaskClass::Move, 2_000, 60),
     ) {
         let mut open: Vec<_> = repairs.into_iter().chain(lost).chain(moves).collect();
-        let (mut failures, mut now) = (RetryTracker::default(), Duration::from_secs(1_000));
+        let mut failures = RetryTracker::default();
+        let mut now = Duration::from_secs(1_000);
         let mut tried_at: HashMap<u64, Duration> = HashMap::new();
+
         for _ in 0..800 {
             let started_at = now;
             let failed = failures.begin_pass(now);
             let mut list = open.clone();
             keep_most_urgent(&mut list, LIST_MAX, |task| rank(task, &failed));
             prop_assert!(list.len() == LIST_MAX.min(open.len()));
+
             for task in list {
                 if task.class == TaskClass::Move && failures.is_repair_retry_due(now, Duration::ZERO) {
                     break;
@@ -74,6 +77,7 @@ proptest! {
                         prop_assert!(*at > started_at || waiting.len() > LIST_MAX / 4, "it could be tried at once");
                     }
                 }
+
                 now += TASK;
                 tried_at.insert(task.no, now);
                 if now < task.fails_until {
@@ -85,6 +89,7 @@ proptest! {
             }
             now = now.max(started_at + PASS_MAX);
         }
+
         let left: Vec<_> = open.iter().filter(|task| task.fails_until <= Duration::from_secs(2_000)).collect();
         prop_assert!(left.is_empty(), "what fails for good holds up {left:?}");
     }
@@ -100,6 +105,7 @@ proptest! {
         let mut all: Vec<_> = repairs.into_iter().chain(lost).chain(moves).collect();
         all.sort_by_key(|task| (task.no + 1).wrapping_mul(order | 1));
         let names = |tasks: &[Task]| tasks.iter().map(|task| task.no).collect::<Vec<_>>();
+
         let mut slowly = Vec::new();
         let mut dropped = BTreeSet::new();
         for task in &all {
@@ -109,10 +115,12 @@ proptest! {
             }
         }
         dropped.extend(names(&keep_most_urgent(&mut slowly, LIST_MAX, |task| rank(task, &failed))));
+
         let mut at_once = all.clone();
         keep_most_urgent(&mut at_once, LIST_MAX, |task| rank(task, &failed));
         prop_assert_eq!(names(&slowly), names(&at_once));
         prop_assert_eq!(dropped.len() + slowly.len(), all.len());
+
         let count = |tasks: &[Task], kind| tasks.iter().filter(|task| rank(task, &failed).kind() == kind).count();
         for (kind, share) in [(REPAIR_RETRY, LIST_MAX / 4), (LOST, LIST_MAX / 8)] {
             prop_assert!(count(&slowly, kind) >= count(&all, kind).min(share), "kind {kind} has no share");
@@ -123,7 +131,8 @@ proptest! {
 
 #[test]
 fn failed_repair_preempts_moves_after_its_backoff() {
-    let (mut failures, no) = (RetryTracker::default(), Duration::ZERO);
+    let mut failures = RetryTracker::default();
+    let no = Duration::ZERO;
     let at = Duration::from_secs;
     failures.begin_pass(at(0));
     failures.record_failure(1, TaskClass::Move, at(1));
@@ -148,8 +157,10 @@ fn failed_repair_preempts_moves_after_its_backoff() {
 fn surveys_take_a_small_share_of_a_repair_in_bounded_memory() {
     // the share of surveys in the time for a million tasks, in percent, and the longest list
     let repair = |survey_s: u64, task_ms: u64| {
-        let (mut limit, mut left, mut longest, mut surveys) =
-            (TaskLimit::default(), 1_000_000, 0, 0);
+        let mut limit = TaskLimit::default();
+        let mut left = 1_000_000;
+        let mut longest = 0;
+        let mut surveys = 0;
         while left > 0 {
             let tasks = limit.get().min(left);
             (left, longest, surveys) = (left - tasks, longest.max(tasks), surveys + 1);
@@ -161,6 +172,7 @@ fn surveys_take_a_small_share_of_a_repair_in_bounded_memory() {
         }
         (100 * surveys * survey_s / (surveys * survey_s + task_ms * 1_000), longest)
     };
+
     assert_eq!(repair(1, 40), (0, TASKS_MIN), "a small library");
     assert_eq!(repair(400, 40), (20, 40_000));
     assert_eq!(repair(4_000, 40).1, TASKS_MAX);

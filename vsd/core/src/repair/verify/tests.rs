@@ -12,7 +12,8 @@ proptest! {
     /// ends with success never relies on a lost replica.
     #[test]
     fn verification_never_accepts_a_lost_replica(losses in prop::collection::vec((0usize..30, 0..PARTS), 0..6)) {
-        let (mut held, mut disks): (BTreeSet<_>, _) = ((0..PARTS).collect(), 0u32);
+        let mut held: BTreeSet<_> = (0..PARTS).collect();
+        let mut disks = 0u32;
         let mut verifying = AssetVerification::new(PARTS, PARTS);
         for at in 0.. {
             for (_, lost) in losses.iter().filter(|(when, _)| *when == at) {

@@ -243,6 +243,7 @@ fn after_failed_fsync_only_durable_records_count() {
         disk.with_faults(|faults| faults.sync_fails_after = Some(0));
         assert!(write(&mut engine, &[put(2)])[0].is_err());
         drop(engine);
+
         // the kernel had written it and reported an error
         let file = disk.files()[&file_name(1)].clone();
         disk.remove(&file_name(1)).expect("there");
@@ -250,15 +251,18 @@ fn after_failed_fsync_only_durable_records_count() {
         if loses {
             disk.flip_on_platter(&file_name(1), RECORD.end + 5_000, 3);
         }
+
         let checked = look(&disk, false, true);
         let withheld =
             SuperblockIssue::Recovery(RecoveryFinding::Withheld { superblock: 1, records: 1 });
         assert!(checked.flaws.contains(&withheld), "{:?}", checked.flaws);
+
         let after_failed_fsync = EngineConfig { failed_fsync: true, ..config() };
         disk.with_faults(|faults| faults.sync_fails_after = Some(0));
         assert!(fix(disk.clone(), &after_failed_fsync).is_err(), "a sync that fails again ends it");
         fix(disk.clone(), &after_failed_fsync).expect("fixed");
         assert_eq!(flaws(&disk), CLEAN);
+
         let engine = open(&disk);
         assert_eq!(engine.reader().chunk_bytes(&put(1).key()), Some(10_000));
         assert_eq!(engine.reader().chunk_bytes(&put(2).key()).is_none(), loses);
@@ -276,6 +280,7 @@ fn misnamed_files_are_reported() {
         header[4092..].copy_from_slice(&crc);
         [&header[..], &header, &file[8192..]].concat()
     };
+
     disk.insert_file(&file_name(3), b"");
     disk.insert_file(&file_name(4), &[7; 5_000]);
     disk.insert_file(&file_name(5), &[7; 50_000]);
@@ -283,6 +288,7 @@ fn misnamed_files_are_reported() {
     disk.insert_file(&file_name(7), &with_header(7, DirId(8), 1));
     disk.insert_file(&file_name(8), &with_header(9, DIR, 1));
     disk.insert_file("holiday.jpg", b"x");
+
     let cut_off = |superblock| SuperblockIssue::Recovery(RecoveryFinding::Truncated { superblock });
     let expected = vec![
         cut_off(2),
@@ -294,6 +300,7 @@ fn misnamed_files_are_reported() {
         SuperblockIssue::WrongNumber { superblock: 8, found: 9 },
     ];
     assert_eq!(flaws(&disk), [expected.clone(), expected]);
+
     for name in [6, 7] {
         assert!(fix(disk.clone(), &config()).is_err(), "not to be written to");
         disk.remove(&file_name(name)).expect("there");
@@ -301,6 +308,7 @@ fn misnamed_files_are_reported() {
     fix(disk.clone(), &config()).expect("fixed");
     let left: Vec<u32> = flaws(&disk)[0].iter().map(SuperblockIssue::superblock).collect();
     assert_eq!(left, [5, 8], "those that hold nothing are gone");
+
     let opened = |bytes: &[u8]| {
         disk.insert_file("x", bytes);
         open_superblock(&disk, "x").map(|file| file.number)

@@ -180,6 +180,7 @@ pub(crate) fn step() -> impl Strategy<Value = CaseStep> {
     let calls = prop_oneof![2 => 0usize..10, 1 => 0usize..60];
     let kill = (during(), calls, prop::option::of(seed()), prop::bool::weighted(0.4));
     let flip = (target, any::<bool>(), seed());
+
     prop_oneof![
         20 => changes().prop_map(CaseStep::Write),
         9 => carry().prop_map(CaseStep::Compact),

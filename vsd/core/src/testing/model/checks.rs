@@ -22,6 +22,7 @@ impl Model {
             let place = reader.locate(&key).map(|place| (place.superblock, place.offset));
             let bad = place.is_some() && self.expectation(name).damaged == place;
             let read_fault = self.faults().read_fails_after.is_some();
+
             match reader.check(&key) {
                 Ok(bytes) => {
                     assert_eq!(bytes as usize, put(name).chunk.bytes().len());
@@ -43,6 +44,7 @@ impl Model {
                 Err(ChunkReadError::NotFound) => panic!("DUR-1: {name} is listed and not found"),
             }
         }
+
         self.check_all();
     }
 
@@ -76,6 +78,7 @@ impl Model {
             Err(ChunkReadError::Io(_)) => reader.get(&key(name)),
             read => read,
         };
+
         let unreadable = read.is_err() && self.is_unreadable(name);
         let expectation = self.expectation(name);
         match read {
@@ -129,21 +132,27 @@ impl Model {
     /// Repairs the disk, then checks that everything acknowledged is readable and can be deleted.
     pub(super) fn finish(&mut self, at: &RefCell<String>) {
         let now = |what: &str| drop(at.replace(format!("at the end: {what}")));
+
         now("power cut");
         self.heal();
         self.reboot(1);
+
         now("compaction of all");
         self.compact_all();
+
         now("restart");
         self.restart(true);
         self.check_sequences();
+
         now("deletion of all");
         self.empty();
+
         now("compaction of all that was deleted");
         for _ in 0..2 {
             self.restart(true);
             self.compact_all();
         }
+
         if self.expectations.iter().any(|expectation| {
             expectation.possible && !expectation.may_reappear && expectation.damaged.is_none()
         }) {
@@ -154,6 +163,7 @@ impl Model {
             // for a footer
             return self.count("filled by tombstones");
         }
+
         let left = self.engine().reader().superblocks();
         assert!(left.len() <= 2, "ENG-SPACE: everything was deleted, and {left:?} stay");
         self.count("emptied");

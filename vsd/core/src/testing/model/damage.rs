@@ -91,6 +91,7 @@ impl Model {
         {
             return;
         }
+
         let hit = records(&self.disk.files()[&file])
             .into_iter()
             .find(|found| found.range().contains(&offset));
@@ -106,6 +107,7 @@ impl Model {
                     Some((reader.locate(&header.key).expect("just now").superblock, offset as u64));
             }
         }
+
         self.has_damage = true;
         self.count("flips");
         let bit = u8::try_from(rng.below(8)).expect("a bit");

@@ -64,6 +64,7 @@ pub fn run(seed: u64, shrink: bool) -> Result<Coverage, Box<ModelFailure>> {
     let mut runner =
         TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &bytes));
     let tree = case().new_tree(&mut runner).expect("every case can be made");
+
     let seen = RefCell::new(Coverage::default());
     let at = RefCell::new(String::new());
     let ran = without_panic_output(|| {
@@ -79,6 +80,7 @@ pub fn run(seed: u64, shrink: bool) -> Result<Coverage, Box<ModelFailure>> {
             Ok(())
         })
     });
+
     match ran {
         Ok(_) => Ok(seen.into_inner()),
         Err(TestError::Fail(why, case)) => Err(Box::new(ModelFailure {

@@ -112,6 +112,7 @@ impl Model {
         if !case.can_allocate {
             disk.disable_preallocation();
         }
+
         let mut model = Self {
             may_be_full: case.total_bytes.is_some(),
             case,
@@ -183,6 +184,7 @@ impl Model {
             CaseStep::Kill { during, after, power, full } => {
                 self.kill(during, *after, *power, *full)
             }
+
             // it could damage a record that is withheld or was not found, and the model would not
             // know which
             CaseStep::Flip { .. }
@@ -211,6 +213,7 @@ impl Model {
                 self.may_be_full = true;
                 self.disk.fill_up_to(*free_bytes);
             }
+
             CaseStep::ReadOnly => self.disk.set_read_only(true),
             CaseStep::Heal => self.heal(),
         }
@@ -256,22 +259,26 @@ impl Model {
     ) {
         self.failed_fsync |=
             matches!(self.engine().read_only_reason(), Some(ReadOnlyReason::FailedFsync(_)));
+
         self.killing = true;
         // a sync may fail without anyone noticing
         let sync_fails_after = self.faults().sync_fails_after;
         self.disk.with_faults(|faults| {
             *faults = Faults { killed_after: Some(after), sync_fails_after, ..Faults::default() }
         });
+
         // results from before the end count, even if nobody received them
         match during {
             KillPoint::Write(changes) => self.write(changes),
             KillPoint::Compact(carry) => self.compact(carry),
             KillPoint::Restart => self.restart(true),
         }
+
         self.stop(false);
         self.disk.with_faults(|faults| *faults = Faults::default());
         self.killing = false;
         self.count("kills");
+
         if full {
             self.apply(&CaseStep::FillUp(0));
         }
@@ -301,6 +308,7 @@ impl Model {
             Err(_) if self.killing => return,
             Err(error) => panic!("DSK-1: damage is no reason not to open: {error}"),
         };
+
         let uncertain = self.killing || (read_fault && self.faults().read_fails_after.is_none());
         self.has_damage |= uncertain;
         self.read_all = !uncertain && self.unreadable.is_empty();
@@ -310,6 +318,8 @@ impl Model {
         self.engine = Some(engine);
         self.skip.clear();
         self.moves_in_doubt = false;
+
+        // Records that recovery may have missed weaken what the model can expect.
         let unreadable = self.names_in(&self.unreadable, |_| true);
         let everything: Vec<_> =
             self.disk.files().into_keys().map(|file| (file, 0..usize::MAX)).collect();
@@ -327,6 +337,7 @@ impl Model {
                 (expectation.put_in_doubt, expectation.delete_in_doubt) = (false, false);
             }
         }
+
         let loss = recovery.findings.iter().find(|finding| finding.is_loss());
         assert!(
             loss.is_none() || self.withholding || self.has_damage,
@@ -345,8 +356,10 @@ impl Model {
         let reads = self.faults().read_fails_after.is_none() && self.read_all && !self.killing;
         let writes_fail = self.faults().write_fails_after.is_some() || self.killing;
         let mut deletes_left = if writes_fail { 0 } else { self.reserve_blocks() };
+
         let answers = self.engine().write_batch(&ops);
         assert_eq!(answers.len(), changes.len());
+
         let mut touched = BTreeSet::new();
         for (change, answer) in changes.iter().zip(&answers) {
             // equal changes in a batch are made once
@@ -361,6 +374,7 @@ impl Model {
                     ),
                 "DSK-1: {answer:?} for {change:?} after the directory stopped taking writes"
             );
+
             match answer {
                 Err(WriteError::ReadOnly(_)) => {
                     assert!(
@@ -379,6 +393,7 @@ impl Model {
                 }
                 Ok(_) => {}
             }
+
             match change {
                 ChunkChange::Put(name) => self.judge_put(*name, answer, known_good),
                 ChunkChange::Delete(name) => {
@@ -392,6 +407,8 @@ impl Model {
                 }
             }
         }
+
+        // A new chunk must not use the space that is reserved for deletes.
         let created = answers.iter().any(|answer| matches!(answer, Ok(WriteOutcome::Created)));
         if created
             && self.case.can_allocate
@@ -401,13 +418,14 @@ impl Model {
             let deletes =
                 changes.iter().filter(|change| matches!(change, ChunkChange::Delete(_))).count()
                     as u64;
-            let (kept, wanted) =
-                (self.reserve_blocks(), self.case.reserve_blocks - RECORDS_START / BLOCK_BYTES);
+            let kept = self.reserve_blocks();
+            let wanted = self.case.reserve_blocks - RECORDS_START / BLOCK_BYTES;
             assert!(
                 kept + deletes >= wanted,
                 "ENG-SPACE: a chunk was taken, and only {kept} of {wanted} blocks are kept"
             );
         }
+
         if !self.killing {
             self.check_all();
         }
@@ -443,6 +461,7 @@ impl Model {
                 expectation.put();
                 self.count("created");
             }
+
             Ok(WriteOutcome::AlreadyDurable) => {
                 *expectation = ChunkExpectation {
                     promised: true,
@@ -453,6 +472,7 @@ impl Model {
                 };
                 self.count("already durable");
             }
+
             Ok(other) => panic!("{other:?} is no answer to a put"),
             Err(error) => {
                 expectation.put_in_doubt = true;
@@ -470,6 +490,7 @@ impl Model {
         // an unreadable file may hold it
         let read_all = self.read_all;
         let expectation = &mut self.expectations[usize::from(name)];
+
         match answer {
             Ok(WriteOutcome::Deleted) => {
                 assert!(
@@ -479,6 +500,7 @@ impl Model {
                 *expectation = ChunkExpectation::default();
                 self.count("deleted");
             }
+
             Ok(WriteOutcome::Absent) => {
                 let excused = !expectation.promised
                     || expectation.damaged.is_some()
@@ -487,6 +509,7 @@ impl Model {
                 expectation.promised = false;
                 self.count("absent");
             }
+
             Ok(other) => panic!("{other:?} is no answer to a delete"),
             Err(error) => {
                 expectation.delete_in_doubt = true;
@@ -514,9 +537,11 @@ impl Model {
                 Err(error) => return assert!(self.killing, "no plan: {error}"),
             },
         };
+
         let batch = carrying.compaction.next(&reader, carry.bytes);
         carrying.stuck |= !batch.unreadable.is_empty();
         self.write(&carry.aimed_at(&batch.moves));
+
         let writes_fail = self.faults().write_fails_after.is_some() || self.killing;
         let sequences = |reader: &EngineReader<SimDisk>| {
             let of = |op: &WriteOp| reader.locate(&op.key()).map(|place| place.sequence);
@@ -525,6 +550,7 @@ impl Model {
         let before = sequences(&reader);
         let answers = self.engine().write_batch(&batch.moves);
         assert!(before == sequences(&reader), "ENG-SEQ: a move changes a sequence");
+
         let mut failed = false;
         for answer in &answers {
             match answer {
@@ -547,6 +573,7 @@ impl Model {
             failed |= answer.is_err();
         }
         self.moves_in_doubt |= failed;
+
         let done = carrying.compaction.bytes_left() == 0 && !carrying.stuck;
         if (done || carry.retires_early) && !failed {
             self.retire(&mut carrying, done);
@@ -555,6 +582,7 @@ impl Model {
         } else if carrying.stuck {
             self.skip.insert(carrying.compaction.superblock());
         }
+
         if !self.killing {
             self.check_all();
         }
