@@ -23,6 +23,7 @@ n3    FOLLOWER  2     40    40      40       40     0    12 ms
 voters 3 · quorum 2 · can lose 1 · last election 02:14:09 ago
 ";
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
+
     let object = fake.run(&["cluster", "status", "--json"]).await.json();
     assert_eq!(keys(&object), "leader term quorum voters members");
     assert_eq!(
@@ -30,8 +31,10 @@ voters 3 · quorum 2 · can lose 1 · last election 02:14:09 ago
         "id addr state term last commit applied match lag heartbeat_ms"
     );
     assert_eq!((&object["leader"], &object["members"][0]["match"]), (&json!("n1"), &Value::Null));
+
     fake.state().cluster.leader = None;
     assert_eq!(fake.run(&["cluster", "show", "--json"]).await.json()["leader"], Value::Null);
+
     let members = fake.run(&["cluster", "members"]).await;
     let expected = "\
 NODE  ADDR         RAFT ROLE  STATE     ROLES             ZONE
@@ -47,6 +50,7 @@ async fn without_quorum_only_stale_reads_work() {
     let fake = FakeDaemon::start().await;
     fake.add_video("8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35", "Big Buck Bunny", 12);
     fake.state().no_quorum = true;
+
     for args in [
         &["cluster", "status"][..],
         &["ls"],
@@ -60,6 +64,7 @@ async fn without_quorum_only_stale_reads_work() {
                         work with --stale; see `vsctl help consistency`\n";
         assert_eq!(refused.stderr, expected, "{args:?}");
     }
+
     for args in [
         &["--stale", "cluster", "status"][..],
         &["ls", "--stale"],
@@ -73,6 +78,7 @@ async fn without_quorum_only_stale_reads_work() {
         );
     }
     assert!(fake.state().change_seqs.is_empty());
+
     // An endpoint in the majority makes it succeed.
     let majority = FakeDaemon::start().await;
     let both = format!("{},{}", fake.addr, majority.addr);
@@ -240,6 +246,7 @@ async fn pings_are_counted() {
     let none = fake.run(&["node", "ping", "--json"]).await;
     assert_eq!(none.exit, Some(7), "{none:?}");
     assert_eq!(keys(&none.json()["items"][0]), "id addr sent answered min_us avg_us max_us why");
+
     // A ping responder that serves one connection at a time.
     let chunks = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     fake.state().nodes[1].addr = chunks.local_addr().unwrap().to_string();
@@ -257,6 +264,7 @@ async fn pings_are_counted() {
             });
         }
     });
+
     let some = fake.run(&["node", "ping", "--json"]).await;
     assert_eq!(some.exit, Some(9), "{some:?}");
     let items = some.json()["items"].clone();

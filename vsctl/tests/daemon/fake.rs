@@ -232,12 +232,14 @@ impl FakeDaemon {
         let session = &mut spool.session;
         session.sha256 = Hash::of(&spool.bytes).0.to_vec();
         session.size = spool.bytes.len() as u64;
+
         if let Some((_, code)) = refuse.filter(|(start, _)| spool.bytes.starts_with(start)) {
             let failure = Failure::new(code, "not a media file").because("no stream found");
             session.failure = Some(failure_to_wire(&failure));
             session.set_state(SessionState::Rejected);
             return Ok(session.clone());
         }
+
         session.video =
             format!("{}-0000-4000-8000-000000000000", &Hash::of(&spool.bytes).to_string()[..8]);
         session.duration_ms = 596_000;
@@ -245,6 +247,7 @@ impl FakeDaemon {
         session.physical_bytes = session.size * 3;
         session.set_state(SessionState::Processing);
         let session = session.clone();
+
         let video = v1::Video {
             id: session.video.clone(),
             title: session.title.clone(),
@@ -303,6 +306,7 @@ impl meta_server::Meta for FakeDaemon {
     ) -> Answer<v1::ListVideosResponse> {
         let request = request.into_inner();
         let age_ms = self.check_read(request.consistency())?;
+
         // Always pages of two: the client must not rely on the requested page size.
         let from: usize = request.page_token.parse().unwrap_or(0);
         let state = self.state();
@@ -311,6 +315,7 @@ impl meta_server::Meta for FakeDaemon {
             statuses => statuses.contains(&video.status),
         };
         let all: Vec<_> = state.videos.iter().filter(status_matches).cloned().collect();
+
         let next = from + 2;
         let next_page_token = if next < all.len() { next.to_string() } else { String::new() };
         let items = all.into_iter().skip(from).take(2).collect();
@@ -451,6 +456,7 @@ impl upload_server::Upload for FakeDaemon {
         self.check_write(&request, false)?;
         let request = request.into_inner();
         let mut state = self.state();
+
         if state.is_full && !state.spools.contains_key(&request.upload) {
             let session = state.find_duplicate(&request).ok_or_else(|| {
                 status_from_failure(&Failure::new(
@@ -460,6 +466,7 @@ impl upload_server::Upload for FakeDaemon {
             })?;
             return Ok(Response::new(v1::BeginResponse { session: Some(session) }));
         }
+
         let (node, node_addr) = state.spool_node.clone().unwrap_or_default();
         let fresh = || Spool {
             session: v1::Session {
@@ -475,6 +482,7 @@ impl upload_server::Upload for FakeDaemon {
             begun_with: request.clone(),
             ..Spool::default()
         };
+
         let spool = state.spools.entry(request.upload.clone()).or_insert_with(fresh);
         spool.session.durable_offset = spool.bytes.len() as u64;
         Ok(Response::new(v1::BeginResponse { session: Some(spool.session.clone()) }))
@@ -486,6 +494,7 @@ impl upload_server::Upload for FakeDaemon {
     ) -> Answer<Self::AppendStream> {
         let mut pieces = request.into_inner();
         let fake = self.clone();
+
         {
             let mut state = self.state();
             if let Some((node, addr)) =
@@ -499,13 +508,15 @@ impl upload_server::Upload for FakeDaemon {
             }
             state.appended_at.push(self.addr.clone());
         }
+
         let (sender, acks) = tokio::sync::mpsc::channel(16);
         tokio::spawn(async move {
             let (budget, limit) = {
                 let mut state = fake.state();
                 (state.break_after_bytes.pop(), state.end_after_bytes.pop())
             };
-            let (mut upload, mut taken) = (String::new(), 0);
+            let mut upload = String::new();
+            let mut taken = 0;
             while let Some(Ok(piece)) = pieces.next().await {
                 let is_first = upload.is_empty();
                 if is_first {
@@ -513,6 +524,7 @@ impl upload_server::Upload for FakeDaemon {
                 }
                 taken += piece.data.len();
                 let broken = budget.is_some_and(|budget| taken > budget);
+
                 let durable = {
                     let mut state = fake.state();
                     let Some(spool) = state.spools.get_mut(&upload) else { return };
@@ -524,6 +536,7 @@ impl upload_server::Upload for FakeDaemon {
                     }
                     spool.bytes.len() as u64
                 };
+
                 let ack = if broken { Err(Status::unavailable("restarting")) } else { Ok(durable) };
                 let ack = ack.map(|durable_offset| v1::AppendResponse { durable_offset });
                 let ended = limit.is_some_and(|limit| taken >= limit);
@@ -532,6 +545,7 @@ impl upload_server::Upload for FakeDaemon {
                 }
             }
         });
+
         Ok(Response::new(Box::pin(ReceiverStream::new(acks))))
     }
 

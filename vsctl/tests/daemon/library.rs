@@ -32,6 +32,7 @@ async fn lists_are_filtered_sorted_and_paged() {
     let contract = "id title status duration_ms views scheme logical_bytes physical_bytes \
                     created_at tracks tags width height missing_ms last_viewed_at";
     assert_eq!(keys.join(" "), contract);
+
     let sorted = fake
         .run(&["-o", "json", "ls", "--filter", "views>=2", "--sort", "-views", "--limit", "2"])
         .await;
@@ -50,8 +51,10 @@ async fn lists_are_filtered_sorted_and_paged() {
         &next,
     ];
     assert_eq!(ids(&fake.run(&more).await.json()), ["00000002"]);
+
     // Paging in server order has no duplicates and no gaps.
-    let (mut seen, mut token) = (Vec::new(), "0.".to_owned());
+    let mut seen = Vec::new();
+    let mut token = "0.".to_owned();
     loop {
         let page = fake.run(&["ls", "--json", "--limit", "1", "--page-token", &token]).await.json();
         seen.extend(ids(&page));
@@ -106,6 +109,7 @@ async fn rm_is_reversible_and_purge_asks() {
     let planned = fake.run(&["rm", BUNNY, "--dry-run"]).await;
     assert!(planned.stdout.starts_with("plan: move Big Buck Bunny"), "{planned:?}");
     assert_eq!(ids(&fake.run(&["ls", "--json"]).await.json()).len(), 5);
+
     let partial = fake.run(&["rm", BUNNY, "ffff"]).await;
     assert_eq!(partial.exit, Some(9), "{partial:?}");
     assert!(partial.stderr.contains("undo: vsctl video restore 8f3c2a1e"), "{partial:?}");
@@ -118,6 +122,7 @@ async fn rm_is_reversible_and_purge_asks() {
         ["8f3c2a1e"]
     );
     assert_eq!(fake.run(&["video", "restore", BUNNY]).await.exit, Some(0));
+
     let refused = fake.run(&["video", "purge", BUNNY]).await;
     assert_eq!(refused.exit, Some(12));
     assert!(
@@ -125,6 +130,7 @@ async fn rm_is_reversible_and_purge_asks() {
         "{refused:?}"
     );
     assert_eq!(ids(&fake.run(&["ls", "--json"]).await.json()).len(), 5);
+
     let purged = fake.run(&["video", "purge", BUNNY, "-y", "-q"]).await;
     assert_eq!(
         (purged.exit, purged.stdout, purged.stderr),
@@ -186,6 +192,7 @@ async fn usage_and_connection_errors_have_exit_codes() {
         );
         assert_eq!(ended.stdout, "", "{args:?}");
     }
+
     let version = run_command(vsctl(home.path(), &["--version"])).await;
     assert!(version.stdout.starts_with("vsctl 0.") && version.stdout.contains('('), "{version:?}");
 }
@@ -197,6 +204,7 @@ async fn contexts_persist_and_config_view_shows_origins() {
     assert_eq!(run(&["context", "add", "home", &fake.addr]).await.exit, Some(0));
     assert_eq!(run(&["context", "add", "away", "127.0.0.1:1", "--dry-run"]).await.exit, Some(0));
     assert_eq!(run(&["ls"]).await.exit, Some(0));
+
     let contexts = run(&["context", "ls", "--json"]).await.json();
     let cluster = "5b7d8f3c-0000-4000-8000-000000000000";
     assert_eq!(
@@ -205,6 +213,7 @@ async fn contexts_persist_and_config_view_shows_origins() {
             "name": "home", "current": true, "endpoints": [fake.addr], "cluster": cluster, "authority": null, "logged_in": false
         }])
     );
+
     let mut viewed =
         vsctl(fake.home.path(), &["config", "view", "--origin", "--json", "--timeout", "9s"]);
     viewed.env("VSCTL_STALE", "1");
@@ -217,6 +226,8 @@ async fn contexts_persist_and_config_view_shows_origins() {
     assert_eq!(origin("timeout"), "flag --timeout");
     assert_eq!(origin("stale"), "environment VSCTL_STALE");
     assert_eq!(origin("color"), "default");
+
+    // A misspelled key is an error, but the user can still find the file.
     std::fs::write(
         fake.home.path().join("config/v-stack/config.toml"),
         "[defaults]\n\ntimeuot = 1\n",
@@ -252,6 +263,7 @@ async fn completion_offers_ids_and_is_silent_offline() {
         let started = std::time::Instant::now();
         (run_command(command).await, started.elapsed())
     };
+
     // a completion gives up on a server that is slow
     let mut tries = 0..10;
     let found = loop {
@@ -262,6 +274,8 @@ async fn completion_offers_ids_and_is_silent_offline() {
     };
     assert!(found.stdout.contains(&format!("{BUNNY}\tBig Buck Bunny")), "{found:?}");
     assert!(!found.stdout.contains('\x1b'), "{found:?}");
+
+    // This endpoint listens but never answers.
     let silent = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is free");
     let (nothing, took) = complete(
         &silent.local_addr().expect("it is bound").to_string(),

@@ -12,11 +12,13 @@ const VIDEO: &str = "8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35";
 async fn cluster() -> FakeDaemon {
     let fake = FakeDaemon::start().await;
     fake.add_video(VIDEO, "Big Buck Bunny", 12);
+
     let mut state = fake.state();
     for node in &mut state.nodes {
         node.addr.clone_from(&fake.addr);
         node.chunk_bytes = 100 << 20;
     }
+
     state.storage.layouts =
         vec![maintenance::layout(1, [1, 2, 3]), maintenance::layout(2, [1, 4, 3])];
     state.storage.part = Some(maintenance::part());
@@ -34,6 +36,7 @@ async fn cluster() -> FakeDaemon {
         owed: 1,
         ..v1::RedundancyInfo::default()
     }];
+
     drop(state);
     fake
 }
@@ -176,6 +179,7 @@ async fn repair_status_pause_and_resume() {
         waiting: vec!["n3 is down: 3 chunks wait".to_owned()],
         ..v1::RepairStatusResponse::default()
     };
+
     let output = fake.run(&["repair", "status"]).await;
     assert_eq!(output.exit, Some(0), "{output:?}");
     assert!(
@@ -185,15 +189,18 @@ async fn repair_status_pause_and_resume() {
         "{output:?}"
     );
     assert!(output.stdout.ends_with("waiting   n3 is down: 3 chunks wait\n"), "{output:?}");
+
     let planned = fake.run(&["repair", "pause", "--dry-run"]).await;
     assert_eq!(planned.stdout, "plan: pause repair; it is running now\n", "{planned:?}");
     let paused = fake.run(&["repair", "pause", "--json"]).await;
     assert_eq!((paused.exit, &paused.json()["state"]), (Some(0), &json!("paused")));
     assert_eq!(fake.run(&["repair", "resume"]).await.exit, Some(0));
     assert_eq!(fake.state().storage.repair.state, "running");
+
     assert_eq!(fake.run(&["repair", "status", "-q"]).await.stdout, "", "no job is running");
     fake.state().storage.repair.job = Some(7);
     assert_eq!(fake.run(&["repair", "status", "-q"]).await.stdout, "j7\n");
+
     fake.state().storage.repair.chunks_missing = 1;
     assert_eq!(fake.run(&["repair", "status"]).await.exit, Some(8));
 }
@@ -212,6 +219,7 @@ async fn job_ls_watch_and_pause() {
         ..v1::Job::default()
     };
     fake.state().storage.jobs = vec![job(7, "running"), job(8, "done"), job(9, "failed")];
+
     assert_eq!(fake.run(&["job", "ls", "-q"]).await.stdout, "j7\n");
     assert_eq!(fake.run(&["job", "ls", "--all", "-q"]).await.stdout, "j7\nj8\nj9\n");
     let shown = fake.run(&["job", "show", "7"]).await;
@@ -219,9 +227,11 @@ async fn job_ls_watch_and_pause() {
         shown.stdout.starts_with("j7  repair  running  n3 is down\n  progress  25% of 4.0 MiB"),
         "{shown:?}"
     );
+
     let planned = fake.run(&["job", "pause", "j7", "--dry-run"]).await;
     assert_eq!(planned.stdout, "plan: pause j7, which is running now\n", "{planned:?}");
     assert_eq!(fake.run(&["job", "pause", "j7"]).await.exit, Some(0));
+
     let ends = [("j7", 6), ("j8", 0), ("j9", 1), ("j5", 5)];
     for (id, exit) in ends {
         let watched = fake.run(&["job", "watch", id]).await;
@@ -246,10 +256,12 @@ async fn settings_are_read_and_set_in_their_units() {
         setting("policy.hot_views", "count", 1_000),
     ];
     fake.state().storage.settings = settings.to_vec();
+
     let listed = fake.run(&["settings", "ls", "--columns", "name,value"]).await;
     let expected = "SETTING                VALUE\nrepair.grace            5min\nrepair.rate       \
                     64.0 MiB/s\npolicy.hot_views        1000\n";
     assert_eq!(listed.stdout, expected, "{listed:?}");
+
     for (name, value, key, expected) in [
         ("repair.grace", "5s", "value_ms", 5_000_u64),
         ("repair.rate", "50MiB/s", "value", 50 << 20),
@@ -258,6 +270,7 @@ async fn settings_are_read_and_set_in_their_units() {
         let set = fake.run(&["settings", "set", name, value, "--json"]).await;
         assert_eq!(set.json()[key], expected, "{set:?}");
     }
+
     for (name, value) in [("repair.rate", "5s"), ("policy.hot_views", "5s"), ("repair.grace", "7")]
     {
         let refused = fake.run(&["settings", "set", name, value]).await;

@@ -110,6 +110,7 @@ async fn drain_without_capacity_is_rejected_with_its_plan() {
     fake.state().storage.no_room = true;
     (fake.state().storage.plan.fits, fake.state().storage.plan.why) =
         (false, vec!["n3 would be 97 % full".to_owned()]);
+
     for args in [
         &["node", "drain", "n3"][..],
         &["node", "rm", "n3", "--yes"],
@@ -123,9 +124,11 @@ async fn drain_without_capacity_is_rejected_with_its_plan() {
         );
         assert!(dry.stderr.contains("n3 would be 97 % full"), "{args:?}: {dry:?}");
     }
+
     assert_eq!(fake.run(&["node", "drain", "n3"]).await.exit, Some(11));
     assert_eq!(fake.run(&["node", "rm", "n3", "--yes"]).await.exit, Some(11));
     assert!(fake.state().storage.jobs.is_empty());
+
     // a change of weight only waits for space
     let set = fake.run(&["node", "set", "n3", "--weight", "2", "--dry-run"]).await;
     assert_eq!(set.exit, Some(0), "{set:?}");
@@ -219,13 +222,16 @@ async fn rebalance_status_and_actions() {
         epoch: 2,
         ..Default::default()
     };
+
     let output = fake.run(&["rebalance", "status"]).await;
     let expected = "rebalance  waiting on n1\nlayout     epoch 2 · all data is in place\n";
     assert_eq!(output.stdout, expected, "{output:?}");
+
     let dry = fake.run(&["rebalance", "stop", "--dry-run"]).await;
     let expected = "plan: stop the move, which is waiting now; it leaves 5 chunks, 10.0 MiB; n1 \
                     +3 n2 +2 n3 -5\n";
     assert_eq!(dry.stdout, expected, "{dry:?}");
+
     for (action, state) in
         [("stop", "stopped"), ("start", "running"), ("pause", "paused"), ("resume", "running")]
     {
@@ -251,6 +257,7 @@ async fn job_logs_cancel_and_retry() {
         log: log.to_vec(),
         ..v1::Job::default()
     }];
+
     let logs = fake.run(&["job", "logs", "j7", "--utc"]).await;
     let expected = "\
 WHEN                  DESCRIPTION
@@ -258,6 +265,7 @@ WHEN                  DESCRIPTION
 2023-11-14T22:13:20Z  n1 is 96 % full
 ";
     assert_eq!(logs.stdout, expected, "{logs:?}");
+
     "running".clone_into(&mut fake.state().storage.jobs[0].state);
     let planned = fake.run(&["job", "cancel", "j7", "--dry-run"]).await;
     assert_eq!(planned.stdout, "plan: cancel j7, which is running now\n", "{planned:?}");
@@ -265,6 +273,7 @@ WHEN                  DESCRIPTION
     let watched = fake.run(&["job", "watch", "j7"]).await;
     assert_eq!(watched.exit, Some(6), "{watched:?}");
     assert_eq!(fake.run(&["job", "ls", "-q"]).await.stdout, "", "already finished");
+
     assert_eq!(fake.run(&["job", "retry", "j7", "-q"]).await.stdout, "j8\n");
     assert_eq!(fake.run(&["job", "watch", "j8"]).await.exit, Some(0));
 }

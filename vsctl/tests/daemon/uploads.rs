@@ -28,6 +28,7 @@ async fn upload_sends_every_byte_and_prints_the_video() {
     let bytes = test_bytes(5 * MIB + 17);
     let path = file(&fake, "na me $x 名前.mp4", &bytes);
     let path = path.to_str().unwrap();
+
     let output =
         fake.run(&["upload", path, "--title", "Big Buck\nBunny", "--tag", "genre=short"]).await;
     assert_eq!(output.exit, Some(0), "{output:?}");
@@ -37,6 +38,7 @@ async fn upload_sends_every_byte_and_prints_the_video() {
         format!("✓ Big Buck\\nBunny  {id}  9m56s  5.0 MiB (15.0 MiB stored)\n")
     );
     assert_eq!(output.stderr, format!("  play: vsplay {}\n", &id[..8]));
+
     let object = fake.run(&["upload", path, "-o", "jsonl"]).await.json();
     let keys: Vec<_> = object.as_object().unwrap().keys().cloned().collect();
     assert_eq!(
@@ -46,6 +48,7 @@ async fn upload_sends_every_byte_and_prints_the_video() {
     );
     assert_eq!(object["sha256"], Hash::of(&bytes).to_string());
     assert_eq!((&object["status"], &object["path"]), (&"ready".into(), &path.into()));
+
     let state = fake.state();
     assert!(state.spools.values().all(|spool| spool.bytes == bytes));
     let first =
@@ -53,6 +56,8 @@ async fn upload_sends_every_byte_and_prints_the_video() {
     assert_eq!(first.begun_with.file_name, "na me $x 名前.mp4");
     // Short files are offered by their hash.
     assert_eq!(first.begun_with.sha256, Hash::of(&bytes).0.to_vec());
+
+    // A finished upload leaves no state to resume from.
     assert!(
         !fake
             .home
@@ -124,11 +129,13 @@ async fn interrupted_upload_prints_how_to_resume() {
     let fake = FakeDaemon::start().await;
     let path = file(&fake, "film.mp4", &test_bytes(4 * MIB));
     let path = path.to_str().unwrap();
+
     let mut slow = fake.vsctl(&["upload", path, "--bwlimit", "256KiB/s", "--progress", "none"]);
     let child = slow.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     while fake.state().spools.values().next().is_none_or(|spool| spool.bytes.is_empty()) {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
+
     let pid = child.id().unwrap().to_string();
     tokio::process::Command::new("kill").args(["-INT", &pid]).status().await.unwrap();
     let ended = tokio::time::timeout(Duration::from_secs(10), child.wait_with_output())
@@ -138,6 +145,7 @@ async fn interrupted_upload_prints_how_to_resume() {
     assert_eq!(ended.status.code(), Some(130));
     let error_output = String::from_utf8(ended.stderr).unwrap();
     assert!(error_output.contains(&format!("vsctl upload {path}")), "{error_output}");
+
     // Resuming by id works from anywhere.
     let id = fake.state().spools.keys().next().unwrap()[..8].to_owned();
     let sessions = fake.run(&["session", "ls", "--json"]).await.json();
@@ -153,7 +161,8 @@ async fn rejected_files_fail_with_the_server_code() {
     fake.state().refuse = Some((b"bad".to_vec(), ErrorCode::MediaRejected));
     let bad = file(&fake, "bad.mp4", b"bad film");
     let good = file(&fake, "good.mp4", &test_bytes(100));
-    let (bad, good) = (bad.to_str().unwrap(), good.to_str().unwrap());
+    let bad = bad.to_str().unwrap();
+    let good = good.to_str().unwrap();
     let alone = fake.run(&["upload", bad, "-o", "jsonl"]).await;
     assert_eq!(alone.exit, Some(1), "{alone:?}");
     assert!(
@@ -175,13 +184,17 @@ async fn rejected_files_fail_with_the_server_code() {
 async fn full_cluster_accepts_a_large_duplicate() {
     let fake = FakeDaemon::start().await;
     let bytes = test_bytes(70 * MIB);
-    let (known, new) = (file(&fake, "film.mp4", &bytes), file(&fake, "new.mp4", &bytes[8..]));
-    let (known, new) = (known.to_str().unwrap(), new.to_str().unwrap());
+    let known = file(&fake, "film.mp4", &bytes);
+    let new = file(&fake, "new.mp4", &bytes[8..]);
+    let known = known.to_str().unwrap();
+    let new = new.to_str().unwrap();
+
     assert_eq!(fake.run(&["upload", "-q", known]).await.exit, Some(0));
     assert!(
         fake.state().spools.values().all(|spool| spool.begun_with.sha256.is_empty()),
         "long files are not offered"
     );
+
     fake.state().is_full = true;
     let output = fake.run(&["upload", known, "--progress", "json", "-o", "jsonl"]).await;
     assert_eq!(output.exit, Some(0), "{output:?}");
@@ -192,12 +205,15 @@ async fn full_cluster_accepts_a_large_duplicate() {
         output.stderr.contains(r#""stage":"hashing""#) && !output.stderr.contains("sending"),
         "{output:?}"
     );
+
     let refused = fake.run(&["upload", new]).await;
     assert!(refused.exit == Some(11) && refused.stderr.contains("[VS-E1101]"), "{refused:?}");
+
     // Piped input is tried only once: it cannot be hashed in advance.
     let mut piped = fake.vsctl(&["upload", "-"]);
     piped.stdin(std::fs::File::open(known).unwrap());
     assert_eq!(run_command(piped).await.exit, Some(11));
+
     let state = fake.state();
     assert_eq!(
         (state.change_seqs.as_slice(), state.spools.len()),
@@ -253,6 +269,7 @@ async fn empty_standard_input_is_refused() {
 async fn a_file_that_grows_while_it_is_sent_is_dropped() {
     let fake = FakeDaemon::start().await;
     let path = file(&fake, "film.mp4", &test_bytes(2 * MIB));
+
     let mut slow = fake.vsctl(&[
         "upload",
         path.to_str().unwrap(),
@@ -265,6 +282,7 @@ async fn a_file_that_grows_while_it_is_sent_is_dropped() {
     while fake.state().spools.values().next().is_none_or(|spool| spool.bytes.is_empty()) {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
+
     std::fs::File::options().write(true).open(&path).unwrap().set_len(2 * MIB as u64 + 1).unwrap();
     let ended = child.wait_with_output().await.unwrap();
     let error_output = String::from_utf8(ended.stderr).unwrap();
@@ -273,6 +291,7 @@ async fn a_file_that_grows_while_it_is_sent_is_dropped() {
         error_output.contains("is still being written") && error_output.contains("[VS-E0103]"),
         "{error_output}"
     );
+
     let state = fake.state();
     assert_eq!(
         state.spools.values().next().unwrap().session.state(),

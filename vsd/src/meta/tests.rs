@@ -43,6 +43,7 @@ fn options(dir: &Path) -> MetaOptions {
     }];
     let bootstrap =
         Command::Bootstrap { cluster: ClusterId::from_random([7; 16]), node: spec, dirs };
+
     MetaOptions {
         dir: dir.to_owned(),
         cluster: ClusterId::from_random([7; 16]),
@@ -61,7 +62,7 @@ fn options(dir: &Path) -> MetaOptions {
 
 /// Opens the metadata.
 pub(crate) async fn open(dir: &Path) -> Meta {
-    reopen(options(dir)).await.expect("sound")
+    reopen(options(dir)).await.expect("intact")
 }
 
 /// Reopens the metadata once the previous instance has released it.
@@ -160,6 +161,7 @@ async fn commands_share_entries_only_after_the_upgrade_and_get_their_own_respons
         .await;
         let is_upgraded = meta.propose(Command::Upgrade { version: 6 }).await.expect("answered")
             == Response::Done;
+
         let before = applied(&meta);
         let responses =
             futures::future::join_all((0..200).map(|n| propose_accepted(&meta, upload_begin(n))))
@@ -171,6 +173,7 @@ async fn commands_share_entries_only_after_the_upgrade_and_get_their_own_respons
             );
         }
         assert_eq!(applied(&meta) - before < 200, is_upgraded);
+
         close(meta).await;
     }
 }

@@ -132,7 +132,8 @@ async fn concurrent_puts_share_fsyncs() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let (store, _) = open(dir.path(), config());
     let put = |name: u8| {
-        let (store, bytes) = (Arc::clone(&store), Bytes::from(vec![name; 100_000]));
+        let store = Arc::clone(&store);
+        let bytes = Bytes::from(vec![name; 100_000]);
         let chunk =
             VerifiedChunk::verify(bytes.clone(), Hash::of(&bytes)).expect("the hash matches");
         tokio::spawn(async move { store.put(vsd_core::storage::Put::new(AssetId(1), chunk)).await })
@@ -158,18 +159,22 @@ async fn bad_puts_are_refused_each_with_its_status() {
     let (store, router) = open(dir.path(), config());
     let good = uri(b"good");
     let too_long = vec![0; CHUNK_BYTES_MAX + 1];
+
     assert_eq!(put(&router, &good, "bad").await, StatusCode::UNPROCESSABLE_ENTITY);
     assert_eq!(put(&router, &uri(b""), "").await, StatusCode::UNPROCESSABLE_ENTITY);
     assert_eq!(
         put(&router, &uri(&too_long), too_long.clone()).await,
         StatusCode::PAYLOAD_TOO_LARGE
     );
+
+    // The limit also holds for a body whose length is not announced.
     let pieces = too_long
         .chunks(1 << 20)
         .map(|piece| Ok::<_, std::io::Error>(piece.to_vec()))
         .collect::<Vec<_>>();
     let unannounced = Body::from_stream(tokio_stream::iter(pieces));
     assert_eq!(put(&router, &uri(&too_long), unannounced).await, StatusCode::PAYLOAD_TOO_LARGE);
+
     for index in ["", "x", "-1", "18446744073709551616"] {
         let answer = send(&router, Method::PUT, &good, &[("vs-index", index)], "good").await;
         assert_eq!(answer.status, StatusCode::BAD_REQUEST, "{index}");
@@ -179,10 +184,12 @@ async fn bad_puts_are_refused_each_with_its_status() {
     {
         assert_eq!(put(&router, uri, "good").await, StatusCode::BAD_REQUEST, "{uri}");
     }
+
     assert_eq!(
         send(&router, Method::DELETE, &good, &[], "").await.status,
         StatusCode::METHOD_NOT_ALLOWED
     );
+
     assert_eq!(store.stats()[0].1.chunks, 0);
     let answer = send(&router, Method::PUT, &good, &[], "good").await;
     assert_eq!(answer.status, StatusCode::CREATED, "an index is not required");
@@ -261,6 +268,7 @@ async fn probes_respond_and_metrics_are_prometheus_text() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let (_store, router) = open(dir.path(), config());
     put(&router, &uri(b"x"), "x").await;
+
     for (uri, status) in [
         ("/ping", StatusCode::OK),
         ("/livez", StatusCode::OK),
@@ -269,6 +277,7 @@ async fn probes_respond_and_metrics_are_prometheus_text() {
         assert_eq!(get(&router, uri, &[]).await.status, status, "{uri}");
         assert_eq!(send(&router, Method::HEAD, uri, &[], "").await.status, status, "{uri}");
     }
+
     let scraped = get(&router, "/metrics", &[]).await;
     let text = String::from_utf8(scraped.body.to_vec()).expect("text");
     for line in [

@@ -83,6 +83,7 @@ pub struct TrackBuffer {
 }
 
 impl TrackBuffer {
+    /// An empty buffer that is not positioned yet.
     #[must_use]
     pub fn new(timeline: TrackTimeline, is_selected: bool) -> Self {
         let start = Cursor::default();

@@ -65,6 +65,7 @@ impl PlaybackStats {
 }
 
 impl PlayClock {
+    /// A clock that waits at `position` for playback to start.
     #[must_use]
     pub fn new(position: Duration) -> Self {
         Self {
@@ -176,10 +177,12 @@ impl PlayClock {
         self.stalled = Duration::ZERO;
     }
 
+    /// Pauses or resumes. The phase does not change.
     pub fn pause(&mut self, paused: bool) {
         self.paused = paused;
     }
 
+    /// Moves to [`Phase::Ended`].
     pub fn end(&mut self) {
         self.phase = Phase::Ended;
     }

@@ -39,6 +39,7 @@ impl ChunkIndex {
         Self { track, segment, chunk }
     }
 
+    /// The place of the chunk within its track.
     #[must_use]
     pub fn cursor(self) -> Cursor {
         Cursor { segment: self.segment, chunk: self.chunk }

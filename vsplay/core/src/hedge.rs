@@ -214,6 +214,7 @@ impl Player {
     ) -> Option<MemberSource> {
         let buffer = &self.tracks[at.track];
         let cursor = cursors.get(member);
+
         match cursor.and_then(|cursor| buffer.slots.get(cursor)) {
             Some(BufferSlot::Buffered(_)) => {
                 Some(MemberSource { takes_s: 0.0, extra_bytes: 0, node: None })
@@ -228,6 +229,7 @@ impl Player {
                 let (_, part) = buffer.timeline.chunk(at.cursor())?;
                 let plan = self.placement.read_plan(group, member, part);
                 let node = fastest(self.candidates(now, &plan, bytes, &[]))?;
+
                 let is_played = cursor
                     .is_some_and(|cursor| self.is_upcoming(ChunkIndex::new(at.track, *cursor)));
                 Some(MemberSource {

@@ -119,6 +119,7 @@ impl NodeTable {
         }
     }
 
+    /// Sets or lifts the user's exclusion of a node.
     pub fn exclude_by_user(&mut self, id: NodeId, is_excluded: bool) {
         self.update(id, |node| node.is_excluded_by_user = is_excluded);
     }
@@ -132,6 +133,7 @@ impl NodeTable {
         self.0.iter().filter(move |(_, node)| node.is_excluded(now)).map(|(id, _)| *id)
     }
 
+    /// Counts a fetch as in flight, and forgets the node's recent throughput if it is out of date.
     pub fn fetch_started(&mut self, id: NodeId, now: Duration) {
         self.update(id, |node| {
             if node.is_measurement_old(now) {

@@ -82,10 +82,12 @@ pub const CONCURRENCY_MAX: usize = 64;
 /// A fetch that receives nothing for this long is cancelled and another node tried; sooner when the
 /// buffer is low.
 pub const STALL_TIMEOUT: Duration = Duration::from_secs(2);
+/// The stall timeout while the buffer is low.
 pub const STALL_TIMEOUT_LOW_BUFFER: Duration = Duration::from_millis(600);
 /// The same when no other node is left. The shorter timeouts double up to this with each round in
 /// which all nodes fail.
 pub const STALL_TIMEOUT_LAST_NODE: Duration = Duration::from_secs(5);
+/// A ping that is not answered in this time has failed.
 pub const PING_TIMEOUT: Duration = Duration::from_secs(2);
 /// A node is excluded when half of this many latest requests have failed.
 pub const RECENT_REQUESTS: usize = 6;
@@ -97,9 +99,11 @@ pub const EXCLUSION_TIME: Duration = Duration::from_secs(30);
 /// Wait before all nodes are tried again for a chunk; it doubles with every round up to the
 /// maximum.
 pub const RETRY_BACKOFF: Duration = Duration::from_millis(250);
+/// The limit up to which [`RETRY_BACKOFF`] doubles.
 pub const RETRY_BACKOFF_MAX: Duration = Duration::from_secs(2);
-/// Manifest parts fetched at a time, and the wait before a failed one is tried again.
+/// Manifest parts fetched at a time.
 pub const PARTS_IN_FLIGHT_MAX: usize = 4;
+/// Wait before a manifest part that failed to load is tried again.
 pub const PART_RETRY_WAIT: Duration = Duration::from_secs(1);
 /// Longest time between two steps that counts as waiting for nodes. Steps come several times as
 /// often while the process runs.

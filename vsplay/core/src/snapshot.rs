@@ -114,6 +114,7 @@ pub struct PlaybackSnapshot {
 }
 
 impl Player {
+    /// The state that the user sees. A pause hides every phase but the end.
     #[must_use]
     pub fn state(&self) -> PlaybackState {
         match self.phase() {
@@ -125,6 +126,7 @@ impl Player {
         }
     }
 
+    /// A copy of the state of playback, the buffer and the nodes, for display.
     #[must_use]
     pub fn snapshot(&self, now: Duration) -> PlaybackSnapshot {
         let stats = self.clock.stats();

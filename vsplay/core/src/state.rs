@@ -142,11 +142,13 @@ impl Player {
         self.generation
     }
 
+    /// The playback speed as a factor: 1.0 is normal.
     #[must_use]
     pub fn speed(&self) -> f64 {
         self.clock.speed
     }
 
+    /// Whether the player chooses the video track by itself.
     #[must_use]
     pub fn adapts_quality(&self) -> bool {
         self.settings.adapts_quality
@@ -168,6 +170,7 @@ impl Player {
         (0..self.tracks.len()).filter(|track| self.tracks[*track].is_selected)
     }
 
+    /// The index of the selected track of a kind, if there is one.
     #[must_use]
     pub fn selected_of(&self, kind: TrackKind) -> Option<usize> {
         self.selected().find(|track| self.track(*track).kind == kind)

@@ -284,7 +284,8 @@ fn metadata_is_needed_only_to_start() {
 fn pause_stops_the_clock_but_not_fetching() {
     let mut sim = with_audio(PlayerSettings::default(), vec![SimNode::new(8_000_000, 5)]);
     sim.run(s(5));
-    let (position, buffered) = (sim.player.position(), sim.fed[0].len());
+    let position = sim.player.position();
+    let buffered = sim.fed[0].len();
     sim.send(Event::Pause);
     sim.run(s(300));
     assert_eq!((sim.player.state(), sim.player.position()), (PlaybackState::Paused, position));
@@ -409,6 +410,7 @@ fn any_two_nodes_of_five_may_be_down_from_the_start() {
                 .iter()
                 .for_each(|id| sim.nodes.get_mut(&NodeId(*id)).expect("there").mode = mode);
             sim.run(s(200));
+
             assert_eq!(
                 (sim.ended.clone(), sim.fed_all()),
                 (Some(EndReason::Completed), true),
@@ -450,7 +452,8 @@ fn rebuild_uses_buffered_neighbours() {
     let mut sim = striped(PlayerSettings::default(), 5);
     sim.run(s(200));
     assert_eq!((sim.ended.clone(), sim.rebuilt), (Some(EndReason::Completed), 0));
-    let (intact, chunks) = (sim.report().bytes_fetched, sim.asked.len());
+    let intact = sim.report().bytes_fetched;
+    let chunks = sim.asked.len();
     assert_eq!(sim.report().bytes_wasted, 0);
     let mut sim = striped(PlayerSettings::default(), 5);
     sim.nodes.get_mut(&NodeId(3)).expect("there").mode = NodeMode::Dead;

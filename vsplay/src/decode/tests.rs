@@ -34,7 +34,8 @@ fn decoder_of(args: &str) -> Decoder {
 
 /// The two pixels in the middle of the first frame that is shown at this time.
 async fn pixels_at(decoder: Decoder, position: Duration) -> [[u8; 3]; 2] {
-    let (mut video, began) = (VideoDecoders::default(), Instant::now());
+    let mut video = VideoDecoders::default();
+    let began = Instant::now();
     video.show_from(Duration::ZERO, decoder);
     loop {
         if let Some(frame) = video.advance_to(position, Some((32, 32))) {

@@ -62,6 +62,7 @@ fn snapshot() -> PlaybackSnapshot {
     map.extend([1, 1, 2, 2, 1, 3, 2].map(|id| MapCell::Buffered(NodeId(id))));
     map.extend([MapCell::Fetching(NodeId(2)), MapCell::Pending]);
     map.extend([MapCell::Ahead; 60]);
+
     PlaybackSnapshot {
         state: PlaybackState::Playing,
         position: Duration::from_secs(192),
@@ -125,6 +126,7 @@ fn scene() -> Scene {
         elections: 3,
         ..ClusterState::default()
     };
+
     Scene {
         screen: Rect::ZERO,
         spilled_bytes: 0,
@@ -200,8 +202,8 @@ fn down_members() {
 
 #[test]
 fn the_picture_fills_its_pane_and_keeps_its_shape() {
-    let (room, picture) =
-        (Rect::new(1, 2, 64, 40), Picture { width: 1920, height: 1080, hdr: None });
+    let room = Rect::new(1, 2, 64, 40);
+    let picture = Picture { width: 1920, height: 1080, hdr: None };
     for (mode, pixels) in [
         (VideoMode::Half, (64, 36)),
         (VideoMode::Octant, (128, 72)),

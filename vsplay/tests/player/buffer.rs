@@ -38,7 +38,8 @@ fn buffer_above_mem_goes_to_disk_if_that_is_writable() {
 fn next_video_is_prefetched_and_counted_only_when_played() {
     let fake =
         FakeCluster::start(vec![TrackData::noise("v0", TrackKind::Video, 10, 2_000, 10_000)], 1);
-    let (served, views) = (&fake.nodes[0].served, || fake.views.load(Ordering::Relaxed));
+    let served = &fake.nodes[0].served;
+    let views = || fake.views.load(Ordering::Relaxed);
     let player = Served::start(&mut fake.command(&[VIDEO_ID, OTHER_ID, VIDEO_ID, OTHER_ID]));
     wait_until(|| (served.load(Ordering::Relaxed) > 12).then_some(()).ok_or("no prefetch"));
     let prefetched_ms =

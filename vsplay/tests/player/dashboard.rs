@@ -168,6 +168,7 @@ fn lost_terminal_ends_the_player_and_the_position_is_resumed() {
     if !has_tools(&["ffmpeg"]) {
         return;
     }
+
     let fake = FakeCluster::start(vec![clips::pattern()], 1);
     let saved = fake.machine.path("state/v-stack/positions").join(VIDEO_ID);
     let open_at = |args: &[&str], position: &str| {
@@ -178,11 +179,13 @@ fn lost_terminal_ends_the_player_and_the_position_is_resumed() {
         terminal.wait_for(position);
         terminal
     };
+
     for (from, key, to, is_closed) in [("00:00:0", "3", 12, true), ("00:00:1", "5", 20, false)] {
         let mut terminal = open_at(&[VIDEO_ID], from);
         let first = decoder_of(&terminal, &[]);
         terminal.press(key);
         let decoder = decoder_of(&terminal, &[&first]);
+
         if is_closed {
             terminal.hang_up()
         } else {
@@ -196,8 +199,10 @@ fn lost_terminal_ends_the_player_and_the_position_is_resumed() {
             assert_restored(&text);
         }
     }
+
     let output = fake.play(&["--headless", "--no-clock", "-O", "-", VIDEO_ID]);
     assert!(output.stdout == fake.track("v0"), "an output is whole");
+
     open_at(&[VIDEO_ID], "00:00:2").quit();
     open_at(&["--no-resume", VIDEO_ID], "00:00:0").quit();
     assert!(!saved.exists(), "a position at the start is forgotten");
@@ -241,6 +246,7 @@ fn keys_change_speed_tracks_and_nodes() {
     let mut terminal =
         Terminal::open(&fake, &["--status-json", "status", "--audio", "off", "-Q", "v0", VIDEO_ID]);
     terminal.wait_for("PLAYING");
+
     for (keys, text) in [
         ("]]", "1.50x"),
         ("[[[", "0.75x"),
@@ -252,6 +258,7 @@ fn keys_change_speed_tracks_and_nodes() {
         terminal.wait_for(text);
     }
     assert!(!terminal.screen().text().contains("Jerry"));
+
     terminal.press("s##n\u{1b}[Bx");
     terminal.wait_for("excluded");
     let served = |node: usize| fake.nodes[node].served.load(Ordering::Relaxed);
@@ -261,6 +268,7 @@ fn keys_change_speed_tracks_and_nodes() {
         (served(0) >= before[0] + 28).then_some(()).ok_or("n1 does not serve the new buffer")
     });
     assert!(served(1) <= before[1] + 4, "n2 only finishes what was in flight");
+
     terminal.quit();
     let status = fake.machine.read("status");
     assert!(

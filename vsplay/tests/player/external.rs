@@ -50,6 +50,7 @@ fn mpv_is_followed_and_steered() {
         fake.machine.read("mpv.conf") + "script=witness.lua\n",
     )
     .expect("writable");
+
     let player = Served::start(&mut fake.command(&[
         "--player", "mpv", "--start", "13", "--subs", "eng", VIDEO_ID, OTHER_ID, VIDEO_ID,
     ]));
@@ -71,18 +72,22 @@ fn mpv_is_followed_and_steered() {
             }
         });
     }
+
     player.act("pause");
     let paused_ms = number(&player.wait_for(|status| status["state"] == "paused"), "position_ms");
     std::thread::sleep(Duration::from_millis(400));
     player.wait_for(|status| number(status, "position_ms").abs_diff(paused_ms) < 200);
+
     player.json("POST /api/control", r#"{"action":"audio","track":"off"}"#, 400);
     player.control(json!({ "action": "speed", "speed": 2 }));
     player.act("resume");
     player.wait_for(|status| status["speed"] == 2.0 && status["state"] == "playing");
+
     player.seek(39_000);
     player.wait_for(|status| {
         status["video"] == OTHER_ID && number(status, "position_ms") % 1000 > 200
     });
+
     // A seek past the end is not taken for quitting.
     player.seek(60_000);
     player.wait_for(|status| status["video"] == VIDEO_ID);

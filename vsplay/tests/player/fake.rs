@@ -144,10 +144,12 @@ impl FakeCluster {
             .enable_all()
             .build()
             .expect("runtime");
+
         let (tracks, chunks) = build(&sources, scheme);
         let layout = layout(nodes);
         let metadata_up = Arc::new(AtomicBool::new(true));
         let views = Arc::new(AtomicU64::new(0));
+
         let (meta_addr, nodes) = runtime.block_on(async {
             let mut started = Vec::new();
             for id in 1..=nodes {
@@ -163,6 +165,7 @@ impl FakeCluster {
                 }
                 started.push(start_node(chunks).await);
             }
+
             let mut manifest = manifest(&tracks, &started, &layout, scheme);
             describe(&mut manifest);
             let parts = tracks.into_iter().map(|(track, parts)| (track.name, parts)).collect();
@@ -172,6 +175,7 @@ impl FakeCluster {
                 up: metadata_up.clone(),
                 views: views.clone(),
             };
+
             let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
             let addr = listener.local_addr().expect("bound");
             let server = Server::builder()
@@ -181,6 +185,7 @@ impl FakeCluster {
             tokio::spawn(server);
             (addr, started)
         });
+
         Self { meta_addr, nodes, metadata_up, views, sources, runtime, machine }
     }
 
@@ -247,6 +252,7 @@ fn parity(
 
 fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, Vec<u8>>) -> Built {
     const SEGMENTS_PER_PART: usize = 2;
+
     let mut segments = Vec::new();
     let mut start_us = 0;
     for (&end_us, bytes) in source.ends_us.iter().zip(&source.segments) {
@@ -262,6 +268,7 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
         segments.push(Segment { start_us, duration_us: end_us - start_us, chunks: refs });
         start_us = end_us;
     }
+
     let mut parts = Vec::new();
     for (no, group) in (0..).zip(segments.chunks(SEGMENTS_PER_PART)) {
         let first_segment = no * u32::try_from(SEGMENTS_PER_PART).expect("small");
@@ -279,6 +286,7 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
             recipes: None,
         });
     }
+
     let name = |part: &Part| {
         let (bytes, hash) = part.encode();
         PartRef {
@@ -288,6 +296,7 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
             segments: u32::try_from(part.segments.len()).expect("small"),
         }
     };
+
     let mut sha256 = Hasher::default();
     sha256.update(&source.bytes());
     let track = Track {
@@ -347,6 +356,7 @@ fn manifest(
         state: "up".to_owned(),
         ..v1::NodeInfo::default()
     };
+
     v1::Manifest {
         chapters: Vec::new(),
         video: Some(v1::Video {
@@ -396,6 +406,7 @@ async fn chunk(
     else {
         return StatusCode::NOT_FOUND.into_response();
     };
+
     let mut bytes = bytes.clone();
     match fault {
         Fault::Failing => return StatusCode::SERVICE_UNAVAILABLE.into_response(),
@@ -404,10 +415,13 @@ async fn chunk(
         Fault::None | Fault::Absent => {}
     }
     node.served.fetch_add(1, Ordering::Relaxed);
+
     let rate = node.rate.load(Ordering::Relaxed);
     if rate == 0 {
         return bytes.into_response();
     }
+
+    // All responses of a node share its rate.
     let pieces: Vec<_> = bytes.chunks(8 << 10).map(<[u8]>::to_vec).collect();
     let paced = tokio_stream::iter(pieces).then(move |piece| {
         let node = node.clone();
@@ -598,9 +612,11 @@ impl Cluster for Metadata {
             members: vec![member(1, "leader"), member(2, "follower"), member(3, "follower")],
             ..v1::ClusterState::default()
         };
+
         let up = self.up.clone();
         let every_second = futures::stream::unfold(0u64, move |count| {
-            let (state, up) = (state.clone(), up.clone());
+            let state = state.clone();
+            let up = up.clone();
             async move {
                 tokio::time::sleep(Duration::from_millis(if count == 0 { 0 } else { 1000 })).await;
                 up.load(Ordering::Relaxed).then_some((Ok(state), count + 1))

@@ -52,19 +52,23 @@ fn output_equals_tracks_byte_for_byte() {
     let fake = FakeCluster::start(video(), 3);
     let dir = tempfile::tempdir().expect("a directory");
     let file = dir.path().join("out.mp4");
+
     let (output, report) = play_with_report(&fake, &["-O", file.to_str().expect("text"), "8f3c"]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     assert_eq!(std::fs::read(&file).expect("written"), fake.track("v0"));
+
     assert_eq!(report["tracks"][0]["name"], "v0");
     for (at, name) in ["v0", "a0-eng"].into_iter().enumerate() {
         assert_eq!(report["tracks"][at]["sha256"], Hash::of(&fake.track(name)).to_string());
         assert_eq!(report["tracks"][at]["bytes"], fake.track(name).len());
     }
+
     assert_eq!((&report["rebuffer_count"], &report["rebuffer_ms"]), (&0.into(), &0.into()));
     assert_eq!(report["played_ms"], 10_000);
     assert_eq!(report["chunks_verified"], 15);
     assert_eq!(fake.views.load(Ordering::Relaxed), 1);
     assert_eq!(report["scheduler"], "smart");
+
     let keys: Vec<_> = report.as_object().expect("an object").keys().map(String::as_str).collect();
     let contract = "startup_ms rebuffer_count rebuffer_ms avg_buffer_ms played_ms bytes_fetched \
                     bytes_wasted throughput_mbps chunks_verified failovers hedges switches \
@@ -243,6 +247,8 @@ fn errors_have_documented_exit_codes() {
             stderr(&output)
         );
     }
+
+    // Now the cluster is unreachable.
     let addr = fake.meta_addr;
     let machine = fake.stop();
     let mut vsplay = machine.command(env!("CARGO_BIN_EXE_vsplay"));

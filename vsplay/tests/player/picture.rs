@@ -29,8 +29,10 @@ fn mode_follows_the_flag_or_the_terminal() {
     if !has_tools(&["ffmpeg"]) {
         return;
     }
+
     let mut fake = FakeCluster::start(vec![clips::pattern()], 1);
     let _alone = fake.machine.alone();
+
     let asked = ["kitty", "sixel", "octant", "quadrant", "half", "ascii"]
         .map(|mode| (mode, ("TMUX=1", false, mode)));
     let detected = [
@@ -43,6 +45,7 @@ fn mode_follows_the_flag_or_the_terminal() {
         ("TERM=xterm-kitty TMUX=1", false, "octant"),
         ("TERM=tmux-256color VTE_VERSION=7800", true, "quadrant"),
     ];
+
     for (flag, (variables, has_sixel, mode)) in
         asked.into_iter().chain(detected.map(|case| ("auto", case)))
     {
@@ -56,6 +59,7 @@ fn mode_follows_the_flag_or_the_terminal() {
                 terminal.screen().text()
             )),
         });
+
         let text = terminal.quit();
         assert!(text.rfind("_Ga=d") >= text.rfind("_Ga=T"), "no image stays");
         assert!(
@@ -71,17 +75,21 @@ fn keys_are_answered_within_100_ms_of_a_slow_line() {
     if !has_tools(&["ffmpeg"]) {
         return;
     }
+
     let mut fake = FakeCluster::start(vec![clips::pattern()], 1);
     let _alone = fake.machine.alone();
     let line = Line { bytes_per_ms: Some(BYTES_PER_MS), ..Line::default() };
     let mut terminal = Terminal::run(fake.command(&[VIDEO_ID]).env("TERM", "xterm-kitty"), line);
     terminal.wait_for("octant");
+
     let mut waits = Vec::new();
     for (key, answer) in [("]", "1.25x"), ("[", "1.00x")].repeat(4) {
         let filled = terminal.screen().output.len() + if waits.is_empty() { 15_000 } else { 2_500 };
         wait_until(|| {
             (terminal.screen().output.len() > filled).then_some(()).ok_or("the line is idle")
         });
+
+        // The wait is counted in bytes on the line, not by the clock.
         terminal.press(key);
         let mut replay = terminal.screen().clone();
         terminal.wait_for(answer);
@@ -92,6 +100,7 @@ fn keys_are_answered_within_100_ms_of_a_slow_line() {
         });
         waits.push(before_answer.count());
     }
+
     eprintln!("bytes between a key and its answer: {waits:?}");
     assert!(waits.iter().all(|bytes| *bytes <= 100 * BYTES_PER_MS), "{waits:?}");
     assert!(drawn_mode(&terminal).is_some());

@@ -21,7 +21,8 @@ const BYTES_PER_MS: usize = 192;
 
 /// The milliseconds at which a beep follows silence.
 fn beeps(mut audio: impl Read) -> impl Iterator<Item = usize> {
-    let (mut block, mut last_loud) = ([0; BYTES_PER_MS], 0);
+    let mut block = [0; BYTES_PER_MS];
+    let mut last_loud = 0;
     let loudness = std::iter::from_fn(move || {
         audio.read_exact(&mut block).ok()?;
         Some(block.as_chunks().0.iter().any(|sample| i16::from_le_bytes(*sample) > 5000))
@@ -34,7 +35,8 @@ fn beeps(mut audio: impl Read) -> impl Iterator<Item = usize> {
 /// A private PulseAudio with only a null sink, its recorder, and when each beep is heard.
 fn listen(machine: &Machine) -> ([Process; 2], Receiver<Instant>) {
     ["pulseaudio", "parec"].into_iter().for_each(|tool| machine.install(tool));
-    let (socket, mut server) = (machine.path("pulse.socket"), machine.command("pulseaudio"));
+    let socket = machine.path("pulse.socket");
+    let mut server = machine.command("pulseaudio");
     server.args(
         "-n --daemonize=no --exit-idle-time=-1 --disable-shm --realtime=no --high-priority=no"
             .split(' '),
@@ -46,7 +48,8 @@ fn listen(machine: &Machine) -> ([Process; 2], Receiver<Instant>) {
     let args =
         "-d null.monitor --format=s16le --rate=48000 --channels=2 --latency-msec=10".split(' ');
     let mut recorder = Process::spawn(machine.command("parec").args(args).stdout(Stdio::piped()));
-    let (mut audio, (heard, times)) = (recorder.0.stdout.take().expect("piped"), mpsc::channel());
+    let mut audio = recorder.0.stdout.take().expect("piped");
+    let (heard, times) = mpsc::channel();
     audio.read_exact(&mut [0; BYTES_PER_MS]).expect("a recording");
     thread::spawn(move || beeps(audio).try_for_each(|_| heard.send(Instant::now())));
     ([recorder, server], times)
@@ -77,14 +80,17 @@ fn sound_and_picture_are_within_40_ms() {
     if !has_tools(&["ffmpeg", "pulseaudio", "parec"]) {
         return;
     }
+
     let mut fake = FakeCluster::start(clips::flash_and_beep(), 1);
     let _alone = fake.machine.alone();
     let (_processes, heard) = listen(&fake.machine);
     let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
     let start = offsets_ms(&terminal, &heard);
+
     terminal.press("\x1b[C");
     terminal.wait_for("00:00:1");
     let seek = offsets_ms(&terminal, &heard);
+
     terminal.press(" ");
     terminal.wait_for("PAUSED");
     let silent_from = Instant::now() + Duration::from_millis(250);
@@ -92,9 +98,11 @@ fn sound_and_picture_are_within_40_ms() {
     assert!(heard.try_iter().all(|beep| beep < silent_from), "a pause is silent");
     terminal.press(" ");
     let pause = offsets_ms(&terminal, &heard);
+
     terminal.press("]]");
     terminal.wait_for("1.50x");
     let fast = offsets_ms(&terminal, &heard);
+
     eprintln!(
         "ms from beep to flash: start {start:?}, seek {seek:?}, pause {pause:?}, at 1.5x {fast:?}"
     );
@@ -107,6 +115,7 @@ fn first_program_that_works_plays() {
     if !has_tools(&["ffmpeg", "ffplay"]) {
         return;
     }
+
     let fake = FakeCluster::start(clips::flash_and_beep(), 1);
     let machine = &fake.machine;
     ["cat", "ffplay"].into_iter().for_each(|tool| machine.install(tool));
@@ -114,6 +123,7 @@ fn first_program_that_works_plays() {
         // Each works once.
         machine.install_script(name, &format!("[ ! -e {name}.pcm ] && exec cat > {name}.pcm"));
     }
+
     for file in ["pw-cat.pcm", "aplay.pcm", "ffplay.pcm"] {
         let mut command = fake.command(&["--player", "builtin", VIDEO_ID]);
         // SDL's dummy that keeps what it gets.

@@ -128,6 +128,7 @@ impl Terminal {
         for end in [&pty.master, &pty.slave] {
             fcntl(end, FcntlArg::F_SETFD(FdFlag::FD_CLOEXEC)).expect("a flag");
         }
+
         // Without a session of its own, /dev/tty would be the terminal of whoever runs the tests.
         let mut command = Command::new(find_tool("setsid").expect("util-linux"));
         command.arg("--ctty").arg(player.get_program()).args(player.get_args());
@@ -137,10 +138,12 @@ impl Terminal {
         command.current_dir(player.get_current_dir().expect("a home"));
         let slave = || pty.slave.try_clone().expect("a descriptor");
         let process = Process::spawn(command.stdin(slave()).stdout(slave()).stderr(slave()));
+
         let cells = vec![vec![' '; COLUMNS.into()]; ROWS.into()];
         let screen = Arc::new(Mutex::new(Screen { cells, line, ..Screen::default() }));
         let master = Arc::new(File::from(pty.master));
-        let (input, shown) = (Arc::downgrade(&master), screen.clone());
+        let input = Arc::downgrade(&master);
+        let shown = screen.clone();
         Self {
             process,
             master: Some(master),
@@ -197,7 +200,8 @@ impl Terminal {
 
 /// Until either side closes the terminal.
 fn emulate(master: &Weak<File>, screen: &Mutex<Screen>, line: Line) {
-    let (mut queue, mut piece) = (VecDeque::new(), [0; 4096]);
+    let mut queue = VecDeque::new();
+    let mut piece = [0; 4096];
     while let Some(mut master) = master.upgrade() {
         let wait_ms = if queue.is_empty() { 20_u8 } else { 0 };
         if poll(&mut [PollFd::new(master.as_fd(), PollFlags::POLLIN)], wait_ms) == Ok(1) {

@@ -32,15 +32,18 @@ fn routes_answer_and_controls_take_effect() {
         let answer = player.send(request, "Host: localhost", "");
         assert!(answer.0 == code && answer.1.contains(text), "{request}: {answer:?}");
     }
+
     assert!(number(&player.json("GET /api/stats", "", 200), "chunks_verified") > 0);
     wait_until(|| {
         player.json("GET /api/history", "", 200)["items"][0]["position_ms"]
             .as_u64()
             .ok_or("no history")
     });
+
     assert_eq!(player.act("pause")["state"], "paused");
     assert_eq!(player.seek(31_500)["position_ms"], 31_500);
     assert_eq!(player.control(json!({ "action": "speed", "speed": 4 }))["speed"], 4.0);
+
     for (action, track, chosen) in [
         ("quality", "360p", "360p"),
         ("quality", "auto", "auto"),
@@ -53,10 +56,12 @@ fn routes_answer_and_controls_take_effect() {
             chosen
         );
     }
+
     for action in ["exclude", "include"] {
         let status = player.control(json!({ "action": action, "node": "n1" }));
         assert_eq!(status["nodes"][0]["excluded_by_user"], action == "exclude");
     }
+
     player.act("resume");
     player.wait_for(|status| number(status, "position_ms") > 32_000);
     player.seek(u64::MAX);
@@ -79,6 +84,7 @@ fn bad_input_other_sites_and_a_taken_port_are_refused() {
     ] {
         assert!(player.json("POST /api/control", body, 400)["error"].is_string(), "{body}");
     }
+
     let from = |origin: &str| format!("Host: {}\r\nOrigin: {origin}", player.addr);
     for headers in [
         &from("http://other.invalid"),
@@ -98,12 +104,14 @@ fn bad_input_other_sites_and_a_taken_port_are_refused() {
         player.send("GET /api/status", &from(&format!("http://{}", player.addr)), "").0,
         200
     );
+
     let second = fake.play(&["--headless", "--serve", &player.addr, VIDEO_ID]);
     assert!(
         !second.status.success()
             && String::from_utf8_lossy(&second.stderr).contains("cannot listen"),
         "{second:?}"
     );
+
     player.wait_for(|status| status["state"] == "playing" && status["speed"] == 1.0);
     player.quit();
 }

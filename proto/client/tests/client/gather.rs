@@ -82,6 +82,7 @@ impl Cluster {
             hash: Hash::of(bytes),
             bytes: u32::try_from(bytes.len()).expect("short"),
         };
+
         let mut nodes = Vec::new();
         for at in 0..6 {
             let (node, addr) = start().await;
@@ -93,6 +94,7 @@ impl Cluster {
             }
             nodes.push((node, addr));
         }
+
         let in_layout = |id| LayoutNode {
             id: NodeId(id),
             zone: String::new(),
@@ -159,8 +161,10 @@ fn rebuild_runs_on_a_blocking_thread() {
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().max_blocking_threads(1).build();
     runtime.expect("a runtime").block_on(async {
+        // This task occupies the only blocking thread, so the rebuild has to wait.
         let (release, held) = std::sync::mpsc::channel::<()>();
         let holding = tokio::task::spawn_blocking(move || held.recv());
+
         let cluster = Cluster::start().await;
         let gathering = cluster.gather(&[0], &[1]);
         let all_answered = async {
@@ -176,11 +180,13 @@ fn rebuild_runs_on_a_blocking_thread() {
             // long enough to compute on this thread, if that is where it happens
             tokio::time::sleep(Duration::from_millis(200)).await;
         };
+
         let mut gathering = std::pin::pin!(gathering);
         tokio::select! {
             _ = &mut gathering => panic!("the members were rebuilt on the async thread"),
             () = all_answered => {}
         }
+
         drop(release);
         assert_eq!(gathering.await.members.expect("rebuilt"), [cluster.members[0].clone()]);
         assert!(holding.await.expect("no panic").is_err());

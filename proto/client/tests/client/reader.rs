@@ -161,9 +161,12 @@ async fn parts_of_a_version_that_is_gone_are_read_from_the_next() {
 #[tokio::test]
 async fn chunks_are_found_on_nodes_that_came_later() {
     let (metadata, reader) = start().await;
-    let (chunks, part) = (ChunkClient::new(), reader.part("v0", 0).await.expect("there"));
+    let chunks = ChunkClient::new();
+    let part = reader.part("v0", 0).await.expect("there");
     let chunk = part.segments[0].chunks[0];
-    let (emptied, newcomer) = (node(&[]).await, node(&CHUNKS).await);
+    let emptied = node(&[]).await;
+    let newcomer = node(&CHUNKS).await;
+
     metadata.state().nodes = vec![(1, emptied.clone())];
     reader.refresh(LIMIT).await.expect("an answer");
     assert_eq!(metadata.loads(), 2);
@@ -173,10 +176,12 @@ async fn chunks_are_found_on_nodes_that_came_later() {
         "nobody has it"
     );
     assert_eq!(metadata.loads(), 1);
+
     metadata.state().nodes = vec![(1, emptied), (2, newcomer)];
     assert_eq!(reader.chunk(&chunks, &part, &chunk).await.expect("moved"), CHUNKS[0]);
     assert_eq!(reader.chunk(&chunks, &part, &chunk).await.expect("moved"), CHUNKS[0]);
     assert_eq!(metadata.loads(), 1, "the newer manifest is kept");
+
     // a late answer must not replace a newer manifest
     metadata.state().version = 0;
     assert!(reader.refresh(LIMIT).await.is_none());
@@ -204,6 +209,7 @@ impl Meta for Metadata {
     async fn get_manifest(&self, _: Request<v1::GetManifestRequest>) -> Answer<v1::Manifest> {
         let mut state = self.state();
         state.loads += 1;
+
         let named = |part: &Part| v1::PartRef {
             hash: part.encode().1.0.to_vec(),
             bytes: 1,
@@ -217,6 +223,7 @@ impl Meta for Metadata {
             ..v1::TrackInfo::default()
         };
         let parts = state.parts.iter().map(named).collect();
+
         let member = |id: u64| LayoutNode {
             id: NodeId(id),
             zone: String::new(),
@@ -229,6 +236,7 @@ impl Meta for Metadata {
             addr: addr.clone(),
             ..v1::NodeInfo::default()
         });
+
         Ok(Response::new(v1::Manifest {
             video: Some(v1::Video { id: VIDEO.to_owned(), ..v1::Video::default() }),
             asset: 7,
@@ -274,7 +282,8 @@ impl Meta for Metadata {
     }
 
     async fn get_part(&self, request: Request<v1::GetPartRequest>) -> Answer<v1::GetPartResponse> {
-        let (state, request) = (self.state(), request.into_inner());
+        let state = self.state();
+        let request = request.into_inner();
         let is_there = request.version == state.version && !state.gone.contains(&request.no);
         let found = state.parts.iter().find(|part| is_there && part.index == request.no);
         let gone = || status_from_failure(&Failure::new(ErrorCode::NotFound, "no such part"));

@@ -68,6 +68,7 @@ impl Node {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let behind = listener.local_addr().expect("bound");
         let addr = proxy.local_addr().expect("bound").to_string();
+
         let node = Self {
             log: Arc::clone(log),
             behavior: Arc::new(Mutex::new(behavior)),
@@ -76,7 +77,10 @@ impl Node {
         };
         let server = Server::builder().add_service(MetaServer::new(node.clone()));
         tokio::spawn(server.serve_with_incoming(TcpListenerStream::new(listener)));
-        let (cut, behavior) = (Arc::clone(&node.cut), Arc::clone(&node.behavior));
+
+        // Clients come through a proxy, so that the node can cut their connections.
+        let cut = Arc::clone(&node.cut);
+        let behavior = Arc::clone(&node.behavior);
         tokio::spawn(async move {
             while let Ok((mut near, _)) = proxy.accept().await {
                 if *lock(&behavior) == NodeBehavior::Dead {
@@ -92,6 +96,7 @@ impl Node {
                 });
             }
         });
+
         node
     }
 
@@ -106,6 +111,7 @@ impl Node {
         let call_id =
             CallId::from_metadata(request.metadata()).expect("a valid id").expect("of a session");
         let title = request.into_inner().title.unwrap_or_default();
+
         match self.behavior() {
             NodeBehavior::Refuse(code) => {
                 return Err(status_from_failure(&Failure::new(code, "refused")));
@@ -113,6 +119,7 @@ impl Node {
             NodeBehavior::Frozen => std::future::pending().await,
             _ => {}
         }
+
         {
             let mut log = lock(&self.log);
             assert!(
@@ -125,6 +132,8 @@ impl Node {
                 log.applied.push(title.clone());
             }
         }
+
+        // The change is applied by now, but its answer may get lost.
         let then = match self.behavior() {
             NodeBehavior::ApplyAndDrop => Some(NodeBehavior::Good),
             NodeBehavior::ApplyAndDie => Some(NodeBehavior::Dead),
@@ -135,6 +144,7 @@ impl Node {
             self.cut.notify_waiters();
             std::future::pending::<()>().await;
         }
+
         Ok(Response::new(v1::Video { title, ..v1::Video::default() }))
     }
 }
@@ -301,8 +311,8 @@ async fn a_change_whose_answer_is_lost_is_sent_again_and_applied_once() {
 #[tokio::test]
 async fn another_node_finishes_what_a_dead_one_began() {
     let log = Arc::default();
-    let (first, second) =
-        (Node::start(&log, NodeBehavior::Good).await, Node::start(&log, NodeBehavior::Good).await);
+    let first = Node::start(&log, NodeBehavior::Good).await;
+    let second = Node::start(&log, NodeBehavior::Good).await;
     let session =
         ClientSession::new(FailoverClient::new(vec![first.addr.clone(), second.addr.clone()]));
     assert_eq!(rename(&session, "A").await, Ok("A".to_owned()));

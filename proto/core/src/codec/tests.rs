@@ -89,6 +89,7 @@ fn shape() -> impl Strategy<Value = Shape> {
         any::<u64>().prop_map(|number| Shape::Untagged(Untagged::Number(number))),
         ".{0,9}".prop_map(|text| Shape::Untagged(Untagged::Fields { text })),
     ];
+
     leaf.prop_recursive(3, 40, 20, |inner| {
         prop_oneof![
             collection::vec(inner.clone(), 0..20).prop_map(Shape::List),

@@ -44,7 +44,8 @@ fn shares(layout: &Layout, length: usize) -> Vec<f64> {
         if node.desired_state == DesiredState::In { f64::from(node.weight_milli) } else { 0.0 }
     };
     let of = |factor: f64| layout.nodes.iter().map(move |node| (factor * weight(node)).min(slots));
-    let (mut low, mut high) = (0.0, 10.0 * slots);
+    let mut low = 0.0;
+    let mut high = 10.0 * slots;
     for _ in 0..100 {
         let middle = f64::midpoint(low, high);
         if of(middle).sum::<f64>() < slots * length as f64 { low = middle } else { high = middle }
@@ -89,7 +90,8 @@ fn moved(before: &Layout, after: &Layout, length: usize) -> usize {
 /// How many nodes stayed in a slot, but at another index.
 fn reindexed(before: &Layout, after: &Layout) -> usize {
     let other_index = |slot: usize| {
-        let (was, is) = (ids(before, slot, SLOT_NODES_MAX), ids(after, slot, SLOT_NODES_MAX));
+        let was = ids(before, slot, SLOT_NODES_MAX);
+        let is = ids(after, slot, SLOT_NODES_MAX);
         is.iter()
             .enumerate()
             .filter(|(index, id)| was.contains(id) && was.get(*index) != Some(id))
@@ -100,6 +102,7 @@ fn reindexed(before: &Layout, after: &Layout) -> usize {
 
 fn check(layout: &Layout) {
     assert_eq!(layout.check(), Ok(()));
+
     let eligible = layout
         .nodes
         .iter()
@@ -107,6 +110,7 @@ fn check(layout: &Layout) {
     let eligible: Vec<_> = eligible.collect();
     let width = layout.slots[0].len();
     assert_eq!(width, eligible.len().min(SLOT_NODES_MAX));
+
     let is_even = eligible.iter().all(|node| node.weight_milli == eligible[0].weight_milli);
     for length in 1..=width {
         let held = held(layout, length);
@@ -116,6 +120,7 @@ fn check(layout: &Layout) {
                 "{held} slots of {share} in prefix {length}"
             );
         }
+
         let (crowded, forced) = crowded(layout, length);
         let most = if is_even {
             forced as f64
@@ -214,8 +219,11 @@ proptest! {
             if nodes.iter().all(|node| node.desired_state != DesiredState::In) {
                 continue;
             }
+
             let next = compute_layout(layout.epoch.next(), Some(&layout), nodes.clone());
             check(&next);
+
+            // Neither a second run nor the order of the nodes changes the table.
             let again = compute_layout(next.epoch, Some(&next), nodes.clone());
             prop_assert_eq!(&again, &next, "a second run changes nothing");
             nodes.reverse();
@@ -236,6 +244,7 @@ fn tables_match_earlier_releases() {
         }
         hasher.finish().short()
     };
+
     let grown = |zones: u64| {
         let mut layouts = vec![compute_layout(Epoch(1), None, equal(1, zones))];
         for n in 2..=7 {
@@ -243,7 +252,9 @@ fn tables_match_earlier_releases() {
         }
         layouts
     };
-    let (one, three) = (grown(1), grown(3));
+
+    let one = grown(1);
+    let three = grown(3);
     let without_n4 = compute_layout(
         Epoch(8),
         one.last(),
@@ -254,6 +265,7 @@ fn tables_match_earlier_releases() {
         .zip(1..)
         .map(|(weight, id)| node(id, id % 2, weight));
     let weighted = compute_layout(Epoch(1), None, weighted.collect());
+
     assert_eq!(
         [digest(&one), digest(&three), digest(&[without_n4]), digest(&[weighted])],
         ["cefa7178ab3d", "6970fae8a4ff", "9a1f0a705061", "7fab2639a7f7"]
@@ -271,6 +283,7 @@ fn full_node_releases_unwritten_slots_first() {
         nodes[4].weight_milli = weight_milli;
         compute_layout_with_full_nodes(Epoch(3), Some(&previous), nodes, full_nodes)
     };
+
     // With three replicas: slots that have the full node in their first three places and did not
     // before.
     let unwritten = |layout: &Layout| {
@@ -279,6 +292,7 @@ fn full_node_releases_unwritten_slots_first() {
         };
         (0..layout.slots.len()).filter(is_new).count()
     };
+
     let full_nodes =
         FullNodes { nodes: BTreeSet::from([full]), layouts_in_use: vec![older.clone()] };
     assert!(unwritten(&previous) > 0);

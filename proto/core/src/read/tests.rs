@@ -39,8 +39,10 @@ fn read_plan_lists_every_node_once_in_order() {
         unavailable: &[],
         misplaced: &[handoff, others],
     };
+
     let plan = ReadPlan::new(&ChunkGroup::replicated(chunk(0), 2), 0, &known);
     assert_eq!((plan.nodes, plan.likely_count), ([2, 1, 4, 3, 5, 6].map(NodeId).to_vec(), 4));
+
     let plan = ReadPlan::new(
         &ChunkGroup::replicated(chunk(0), 2),
         0,
@@ -51,6 +53,7 @@ fn read_plan_lists_every_node_once_in_order() {
         ([1, 4, 3, 6, 2, 5].map(NodeId).to_vec(), 3),
         "nodes that are up come first"
     );
+
     let stripe = ChunkGroup::stripe(AssetId(1), "v0", 0, vec![chunk(0), chunk(1), chunk(0)], 1);
     let plan = ReadPlan::new(&stripe, 1, &known);
     assert_eq!(
@@ -86,6 +89,7 @@ fn model() -> impl Strategy<Value = Model> {
     let misplaced = prop::collection::vec((any::<Index>(), node()), 0..3);
     let wanted = prop::collection::vec(any::<Index>(), 1..=2);
     let few = || prop::collection::btree_set(node(), 0..3);
+
     (group, wanted, slots, few(), few(), misplaced, copies, placed).prop_map(|input| {
         let ((names, is_stripe, width), wanted, slots, unavailable, dead, misplaced, extra, placed) = input;
         let group = match is_stripe {
@@ -96,6 +100,7 @@ fn model() -> impl Strategy<Value = Model> {
             }
             false => ChunkGroup::replicated(chunk(names[0]), width),
         };
+
         let layouts: Vec<_> = (1..).zip(&slots).map(|(epoch, slot)| layout(epoch, &slot[..5])).collect();
         let hash = |member: &Index| group.members[member.index(group.members.len())].hash;
         let mut copies = BTreeMap::new();
@@ -105,6 +110,7 @@ fn model() -> impl Strategy<Value = Model> {
         for (node, member, good) in &extra {
             copies.insert((*node, hash(member)), if *good { MemberResponse::Got } else { MemberResponse::Corrupt });
         }
+
         let handoff = |(member, node): &(Index, NodeId)| MisplacedReplica {
             chunk: hash(member),
             location: NodeId(1),
@@ -161,6 +167,7 @@ proptest! {
         let mut got = BTreeSet::new();
         let mut corrupt = Vec::new();
         let mut order = order;
+
         let end = loop {
             match read.next_step() {
                 ReadStep::Request(more) => open.extend(more.into_iter().inspect(|request| {
@@ -169,8 +176,11 @@ proptest! {
                 })),
                 end => break end,
             }
+
             prop_assert!(open.len() + got.len() <= model.group.data_count, "{open:?} with {got:?} got");
             prop_assert!(!open.is_empty(), "no request is open");
+
+            // The open requests are answered in a pseudo-random order.
             order = order.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
             let request = open.swap_remove(usize::try_from(order >> 33).expect("31 bits") % open.len());
             let response = model.response(request);
@@ -178,9 +188,11 @@ proptest! {
             corrupt.extend((response == MemberResponse::Corrupt).then_some(request));
             read.handle_response(request, response);
         };
+
         let there = (0..model.group.members.len()).filter(|member| model.is_anywhere(*member)).count();
         let has_wanted = model.wanted.iter().all(|member| model.is_anywhere(*member));
         prop_assert_eq!(end != ReadStep::Lost, has_wanted || there >= model.group.data_count);
+
         let held: BTreeSet<_> = got.iter().flat_map(|member| read.identical_members(*member)).collect();
         match end {
             ReadStep::Complete => prop_assert!(model.wanted.iter().all(|member| held.contains(member))),
@@ -215,6 +227,7 @@ fn held_members_are_not_fetched_and_inconsistent_stripes_not_used() {
     let mut read = GroupRead::new(&group, &[1], &known);
     read.mark_held(0);
     let request = |member, node| MemberRequest { member, node: NodeId(node) };
+
     assert_eq!(read.next_step(), ReadStep::Request(vec![request(1, 2)]));
     read.handle_response(request(1, 2), MemberResponse::Failed);
     assert_eq!(
@@ -222,12 +235,14 @@ fn held_members_are_not_fetched_and_inconsistent_stripes_not_used() {
         ReadStep::Request(vec![request(2, 3), request(3, 4)]),
         "the held neighbour is one of three"
     );
+
     read.handle_response(request(3, 4), MemberResponse::Got);
     assert_eq!(read.next_step(), ReadStep::Request(vec![]));
     read.handle_response(request(2, 3), MemberResponse::Corrupt);
     assert_eq!(read.next_step(), ReadStep::Request(vec![request(4, 5)]));
     read.handle_response(request(4, 5), MemberResponse::Got);
     assert_eq!(read.next_step(), ReadStep::Rebuild);
+
     read.mark_inconsistent();
     assert_eq!(
         read.next_step(),

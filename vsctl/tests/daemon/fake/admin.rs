@@ -26,6 +26,7 @@ pub(super) fn three_nodes() -> FakeState {
         heard_ms: Some(12),
         ..v1::NodeInfo::default()
     };
+
     let member = |id: u64| v1::Member {
         id,
         addr: format!("127.0.0.1:{id}"),
@@ -39,6 +40,7 @@ pub(super) fn three_nodes() -> FakeState {
         heartbeat_ms: Some(12),
         voter: true,
     };
+
     let taken =
         |node| v1::TakenSnapshot { node, index: 40, bytes: 4_096, ..v1::TakenSnapshot::default() };
     let replica = |node| v1::Replica {
@@ -49,6 +51,7 @@ pub(super) fn three_nodes() -> FakeState {
         same: Some(true),
         why: String::new(),
     };
+
     let ids = [1, 2, 3];
     FakeState {
         cluster: v1::ClusterState {
@@ -130,10 +133,12 @@ impl admin_server::Admin for FakeDaemon {
         self.check_write(&request, request.get_ref().dry_run)?;
         let request = request.into_inner();
         let mut node = self.node(request.node)?;
+
         if node.state == "down" && !request.lost {
             let failure = Failure::new(ErrorCode::Conflict, format!("n{} is down", node.id));
             return Err(status_from_failure(&failure));
         }
+
         let changed = node.state != "out";
         if node.chunks > 0 && !request.lost {
             let job = self.start_node_job("remove", node.id)?;
@@ -145,6 +150,7 @@ impl admin_server::Admin for FakeDaemon {
                 ..Default::default()
             }));
         }
+
         if !request.dry_run {
             "out".clone_into(&mut node.state);
             self.put(&node);
@@ -167,6 +173,7 @@ impl admin_server::Admin for FakeDaemon {
         let state = if request.undrain { "up" } else { "draining" };
         let changed = node.state != state;
         state.clone_into(&mut node.state);
+
         let job = if request.undrain || !changed {
             None
         } else {
@@ -179,6 +186,7 @@ impl admin_server::Admin for FakeDaemon {
                 job: None,
             }));
         }
+
         self.put(&node);
         Ok(Response::new(v1::DrainNodeResponse { node: Some(node), changed, job }))
     }
@@ -234,7 +242,8 @@ impl admin_server::Admin for FakeDaemon {
         self.check_write(&request, request.get_ref().dry_run)?;
         let request = request.into_inner();
         let mut state = self.state();
-        let (from, to) = (state.cluster.leader.unwrap_or_default(), request.to.unwrap_or(2));
+        let from = state.cluster.leader.unwrap_or_default();
+        let to = request.to.unwrap_or(2);
         let term = state.cluster.term + u64::from(from != to);
         if !request.dry_run {
             state.cluster.leader = Some(to);

@@ -75,6 +75,7 @@ impl FakeDaemon {
             first_segment: 0,
             segments: 2,
         };
+
         let info = v1::TrackInfo {
             name: "v0".to_owned(),
             kind: "video".to_owned(),
@@ -86,6 +87,7 @@ impl FakeDaemon {
             parts: vec![part],
             ..v1::ManifestTrack::default()
         };
+
         Ok(Response::new(v1::Manifest {
             video: state.videos.first().cloned(),
             asset: 7,
@@ -199,7 +201,8 @@ impl FakeDaemon {
             return Err(status_from_failure(&failure));
         }
         let id = state.storage.jobs.last().map_or(1, |job| job.id + 1);
-        let (kind, running) = (kind.to_owned(), "running".to_owned());
+        let kind = kind.to_owned();
+        let running = "running".to_owned();
         state.storage.jobs.push(v1::Job {
             id,
             kind,

@@ -35,8 +35,8 @@ async fn begun(meta: &Meta, nth: u64) -> AssetId {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn gc_reclaims_an_aborted_upload_and_nothing_else() {
-    let (meta_dir, chunks_dir) =
-        (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let meta_dir = tempfile::tempdir().expect("a folder");
+    let chunks_dir = tempfile::tempdir().expect("a folder");
     let meta = open(meta_dir.path()).await;
     let disk = RealDisk::new(chunks_dir.path(), None);
     let dir = Directory::open(
@@ -49,9 +49,12 @@ async fn gc_reclaims_an_aborted_upload_and_nothing_else() {
     let store = Arc::new(ChunkStore::new(vec![dir], vec![]).expect("a thread"));
     propose_accepted(&meta, Command::SettingSet { name: SettingName::DropDelay, value: 1_000 })
         .await;
-    let (aborted, open) = (begun(&meta, 1).await, begun(&meta, 2).await);
+
+    let aborted = begun(&meta, 1).await;
+    let open = begun(&meta, 2).await;
     let garbage = [put(&store, aborted, "a").await, put(&store, aborted, "b").await];
     let live = [put(&store, open, "a").await, put(&store, AssetId(1_000), "never allocated").await];
+
     let collector = GarbageCollector::start(meta.clone(), Arc::clone(&store), NodeId(1));
     propose_accepted(&meta, Command::UploadAbort { upload: upload_id(1) }).await;
     while !Metrics::of(|to| collector.metrics(to)).encode().contains("vsd_sweep_dropped_total 2\n")
@@ -60,6 +63,7 @@ async fn gc_reclaims_an_aborted_upload_and_nothing_else() {
     }
     assert_eq!(garbage.map(|key| store.known_status(&key)), [ReplicaState::Missing; 2]);
     assert_eq!(live.map(|key| store.known_status(&key)), [ReplicaState::Stored; 2]);
+
     collector.stop();
     meta.shutdown().await;
 }

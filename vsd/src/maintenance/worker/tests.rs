@@ -127,7 +127,8 @@ fn flip(path: &Path, dir: &Directory<RealDisk>, key: &ChunkKey) {
     let place = dir.reader().locate(key).expect("stored");
     let file = path.join(format!("{:08}.vsb", place.superblock));
     let file = OpenOptions::new().read(true).write(true).open(file).expect("a superblock");
-    let (mut byte, at) = ([0], place.offset + u64::from(place.payload_bytes));
+    let mut byte = [0];
+    let at = place.offset + u64::from(place.payload_bytes);
     file.read_exact_at(&mut byte, at).expect("read");
     file.write_all_at(&[byte[0] ^ 1], at).expect("flipped");
 }
@@ -171,8 +172,8 @@ impl DiskFaults for Unreadable {
 
 #[test]
 fn unreadable_chunks_recover_with_the_disk_but_corrupt_ones_stay_damaged() {
-    let (scratch, disk) =
-        (tempfile::tempdir().expect("a scratch directory"), Arc::new(Unreadable::default()));
+    let scratch = tempfile::tempdir().expect("a scratch directory");
+    let disk = Arc::new(Unreadable::default());
     let dirs = open_on(open_faulty(scratch.path(), None, disk.clone()), scratch.path());
     let keys = put_all(&dirs[0], 0..10, CHUNK_BYTES);
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
@@ -200,7 +201,8 @@ fn a_paused_scrub_resumes_after_a_restart() {
         worker.control_scrub(MaintenanceAction::Pause)
             && !worker.control_scrub(MaintenanceAction::Pause)
     );
-    let (status, paused_at) = (worker.scrub_status(), done(&worker));
+    let status = worker.scrub_status();
+    let paused_at = done(&worker);
     assert!(
         status.state == RunState::Paused && status.eta.is_none() && status.next_in.is_none(),
         "{status:?}"
@@ -237,7 +239,8 @@ fn a_paused_scrub_resumes_after_a_restart() {
 fn automatic_compaction_keeps_live_chunks() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
     let dirs = open(scratch.path());
-    let (small, count) = (3_000, 1_200);
+    let small = 3_000;
+    let count = 1_200;
     let keys = put_all(&dirs[0], 0..count, small);
     delete_all(
         &dirs[0],
@@ -246,23 +249,27 @@ fn automatic_compaction_keeps_live_chunks() {
     let allocated =
         || dirs[0].reader().superblocks().iter().map(|info| info.allocated_bytes).sum::<u64>();
     let before = allocated();
+
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
     // concurrent PUTs
     let more: Vec<_> = (count..count + 50).map(|nth| put(&dirs[0], bytes(nth, small)).0).collect();
     wait_until("a run to end", || {
         worker.compaction_status().last.is_some_and(|last| last.is_complete)
     });
+
     let status = worker.compaction_status();
     let last = status.last.expect("a run");
     assert!(last.superblocks > 0 && last.moved_bytes > 0 && last.freed_bytes > 0, "{last:?}");
     assert!((status.state, status.blocked_by, status.superblock) == (RunState::Idle, None, None));
     assert!(allocated() < before, "{before} bytes before, {} now", allocated());
+
     let kept =
         keys.iter().enumerate().filter(|(nth, _)| nth % 4 == 0).map(|(_, key)| key).chain(&more);
     for key in kept {
         dirs[0].reader().check(key).expect("the live chunk is intact");
     }
     assert_eq!(dirs[0].reader().stats().chunks, 300 + 50);
+
     drop((worker, dirs));
     assert_eq!(open(scratch.path())[0].reader().stats().chunks, 300 + 50, "and after a restart");
 }
@@ -277,8 +284,10 @@ fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
         *nth != 5 && dirs[0].reader().locate(key).is_some_and(|at| at.superblock == number)
     });
     assert!(!kept.is_empty());
+
     flip(scratch.path(), &dirs[0], &keys[5]);
     delete_all(&dirs[0], garbage.into_iter().map(|(_, key)| key));
+
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
     let exists = || dirs[0].reader().superblocks().iter().any(|info| info.number == number);
     wait_until("the superblock to be blocked", || {
@@ -294,6 +303,8 @@ fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
             .iter()
             .all(|planned| planned.superblock != number)
     );
+
+    // A good copy of the damaged chunk unblocks the superblock.
     assert_eq!(put(&dirs[0], bytes(5, 3_000)).1, WriteOutcome::Created);
     assert!(
         worker
@@ -302,6 +313,7 @@ fn a_superblock_with_a_damaged_chunk_is_not_compacted() {
             .iter()
             .any(|planned| planned.superblock == number)
     );
+
     assert!(worker.control_compaction(MaintenanceAction::Start, None));
     wait_until("the superblock to be removed", || !exists());
     dirs[0].reader().check(&keys[5]).expect("intact");
@@ -313,6 +325,7 @@ fn stopped_and_paused_compaction_does_nothing() {
     let dirs = open(scratch.path());
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
     assert!(worker.control_compaction(MaintenanceAction::Pause, None));
+
     let keys = put_all(&dirs[0], 0..800, 3_000);
     delete_all(&dirs[0], &keys[..600]);
     let planned = worker.plan_compaction(None).expect("a plan");
@@ -321,13 +334,17 @@ fn stopped_and_paused_compaction_does_nothing() {
         "{planned:?}"
     );
     assert_eq!(dirs[0].reader().stats().retired_superblocks, 0);
+
+    // The pause survives a restart.
     drop(worker);
     let worker = start_worker(&dirs, config_with_scrub_rate(FAST));
     assert_eq!(worker.compaction_status().state, RunState::Paused);
+
     assert!(worker.control_compaction(MaintenanceAction::Stop, None));
     let status = worker.compaction_status();
     assert!(status.state == RunState::Stopped && status.next_in.is_some(), "{status:?}");
     assert_eq!(dirs[0].reader().stats().retired_superblocks, 0);
+
     assert!(worker.control_compaction(MaintenanceAction::Start, Some(5)));
     wait_until("a run to end", || {
         worker.compaction_status().last.is_some_and(|last| last.is_complete)

@@ -36,7 +36,7 @@ impl Member {
         let Command::Bootstrap { node: spec, .. } = &mut **first else { unreachable!() };
         spec.addr.clone_from(&addr);
         options.addr.clone_from(&addr);
-        let meta = Meta::open(options).await.expect("sound");
+        let meta = Meta::open(options).await.expect("intact");
         let served = serve(listener, &meta);
         Self {
             dir,
@@ -60,6 +60,7 @@ impl Member {
             version: "0.1.0".to_owned(),
             ..JoinRequest::default()
         };
+
         let join_call = call_addr(
             &first.addr,
             None,
@@ -69,6 +70,7 @@ impl Member {
             |mut to, request| async move { to.join(request).await },
         );
         let answer = join_call.await.expect("admitted");
+
         let seeds =
             answer.members.iter().map(|member| (NodeId(member.id), member.addr.clone())).collect();
         let dir = tempfile::tempdir().expect("a folder");
@@ -87,7 +89,7 @@ impl Member {
             seeds: self.seeds.clone(),
             ..options(self.dir.path())
         };
-        let meta = reopen(options).await.expect("sound");
+        let meta = reopen(options).await.expect("intact");
         let served = serve(listener, &meta);
         self.running = Some((meta, served));
     }
@@ -178,6 +180,7 @@ async fn any_node_serves_reads_and_writes() {
             );
         }
     }
+
     // the leader dies, twice
     for round in 0..2 {
         let leader = metrics(members[2].meta()).current_leader.expect("known");
@@ -189,6 +192,7 @@ async fn any_node_serves_reads_and_writes() {
         }
         members[at].start().await;
     }
+
     for member in &members {
         let state = member.meta().read().await.expect("readable");
         let has = |n| state.view().upload(upload_id(n)).expect("readable").is_some();
@@ -272,8 +276,10 @@ async fn calls_fail_without_a_quorum_and_recover_with_it() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_node_at_an_old_address_refuses_calls_for_the_old_one() {
     let mut members = start_three().await;
-    let (addr, old) = (members[2].addr.clone(), members[2].node);
+    let addr = members[2].addr.clone();
+    let old = members[2].node;
     members[2].stop().await;
+
     // wiped, it joins again at the same address
     let gone = members.remove(2);
     let listener = TcpListener::bind(&addr).await.expect("the same port");
@@ -287,6 +293,7 @@ async fn a_new_node_at_an_old_address_refuses_calls_for_the_old_one() {
         running: None,
     };
     new.run(listener).await;
+
     let refused = members[0].meta().digest_of(old, 1).await;
     assert!(
         matches!(&refused, Err(PeerError::Refused(why)) if why.what.contains("n9 is not")),

@@ -39,7 +39,7 @@ fn has(meta: &Meta, uploads: std::ops::Range<u64>) -> bool {
 
 /// Opens the metadata of a node that was a member.
 async fn open_existing(dir: &Path, node: NodeId) -> Meta {
-    reopen(MetaOptions { node, mode: OpenMode::Existing, ..options(dir) }).await.expect("sound")
+    reopen(MetaOptions { node, mode: OpenMode::Existing, ..options(dir) }).await.expect("intact")
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -52,12 +52,16 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
         members.iter().all(|member| has(member.meta(), 0..120))
     })
     .await;
+
     for member in &mut members {
         member.stop().await;
     }
-    let (survivor, node) = (members[2].dir.path(), members[2].node);
-    let before = summarize_offline(survivor, node).expect("sound");
+    let survivor = members[2].dir.path();
+    let node = members[2].node;
+    let before = summarize_offline(survivor, node).expect("intact");
     assert_eq!((before.cluster.incarnation, before.voters[0].len()), (0, 3));
+
+    // Each round stops the procedure one step later, as a crash would.
     for steps in 0..=3 {
         let scratch = tempfile::tempdir().expect("a folder");
         let dir = scratch.path().join("meta");
@@ -72,6 +76,7 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
                 }
             }
         }
+
         // a restart finds either the old state, which has no quorum, or the new one
         let found = read_incarnation(&dir).expect("there is a state");
         assert_eq!(found, u64::from(steps == 3), "after {steps} steps");
@@ -79,9 +84,10 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
             let old = open_existing(&dir, node).await;
             assert!(old.incarnation() == 0 && old.propose(upload_begin(1_000)).await.is_err());
             close(old).await;
-            assert_eq!(summarize_offline(&dir, node).expect("sound").voters, before.voters);
+            assert_eq!(summarize_offline(&dir, node).expect("intact").voters, before.voters);
             assert_eq!(force_new_cluster(&dir, node, 1).expect("repeatable"), 1);
         }
+
         let new = open_existing(&dir, node).await;
         assert_eq!(new.incarnation(), 1);
         assert!(has(&new, 0..120), "after {steps} steps");
@@ -94,9 +100,10 @@ async fn force_new_cluster_is_atomic_and_repeatable() {
             metrics(&new).snapshot.map(|id| id.index) > Some(before.last),
             "and no snapshot of it"
         );
+
         drop(state);
         close(new).await;
-        let after = summarize_offline(&dir, node).expect("sound");
+        let after = summarize_offline(&dir, node).expect("intact");
         assert_eq!((after.voters, after.unconfirmed), (vec![[node].into()], 0));
     }
 }
@@ -194,7 +201,7 @@ async fn a_saved_snapshot_includes_entries_not_yet_in_the_state() {
     for uploads in [0..10, 10..30] {
         let meta = reopen(MetaOptions { snapshot_entries: 10_000, ..options(dir.path()) })
             .await
-            .expect("sound");
+            .expect("intact");
         for n in uploads.clone() {
             propose_accepted(&meta, upload_begin(n)).await;
         }
@@ -206,13 +213,17 @@ async fn a_saved_snapshot_includes_entries_not_yet_in_the_state() {
     // a power loss dropped the unflushed state
     fs::remove_dir_all(dir.path().join("state")).expect("removed");
     copy(&earlier.path().join("state"), &dir.path().join("state"));
-    let before = summarize_offline(dir.path(), NodeId(1)).expect("sound");
+    let before = summarize_offline(dir.path(), NodeId(1)).expect("intact");
     assert!(before.last >= before.applied + 20 && before.unconfirmed == 0, "{before:?}");
 
     let file = earlier.path().join("saved");
     let saved = save_snapshot(dir.path(), NodeId(1), &file, 5).expect("saved");
-    assert_eq!(summarize_offline(dir.path(), NodeId(1)).expect("sound"), before, "nothing changed");
-    let (index, header) = verify_snapshot(&fs::File::open(&file).expect("there")).expect("sound");
+    assert_eq!(
+        summarize_offline(dir.path(), NodeId(1)).expect("intact"),
+        before,
+        "nothing changed"
+    );
+    let (index, header) = verify_snapshot(&fs::File::open(&file).expect("there")).expect("intact");
     assert_eq!((index, header), (before.last, Some(saved.clone())));
     assert_eq!((saved.assets, saved.nodes, saved.index, saved.saved_ms), (30, 1, before.last, 5));
 
@@ -247,9 +258,11 @@ async fn a_damaged_snapshot_is_not_loaded() {
     let meta = open(dir.path()).await;
     propose_accepted(&meta, upload_begin(1)).await;
     close(meta).await;
+
     let file = dir.path().join("saved");
     save_snapshot(dir.path(), NodeId(1), &file, 5).expect("saved");
     let good = fs::read(&file).expect("readable");
+
     type Damage<'a> = &'a dyn Fn(&mut Vec<u8>);
     let damages: [Damage<'_>; 4] = [
         &|bytes| bytes.truncate(bytes.len() - 1),

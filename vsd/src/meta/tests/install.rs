@@ -33,6 +33,7 @@ async fn snapshot_install_survives_a_crash_at_any_step() {
         purge_log_without(&mut members, late, from).await;
         members[late].start().await;
         members[late].meta().inner.state.crash_at(step);
+
         if step < 6 {
             wait_until("the follower crashes during the install", || {
                 members[late].meta().fatal_error().is_some()
@@ -41,6 +42,7 @@ async fn snapshot_install_survives_a_crash_at_any_step() {
             members[late].stop().await;
             members[late].start().await;
         }
+
         let has_all = |member: &Member| {
             let state = member.meta().stale().state;
             (from..from + 120)

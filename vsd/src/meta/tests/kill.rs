@@ -22,11 +22,14 @@ fn kill_test_child() {
         .enable_all()
         .build()
         .expect("threads");
+
     runtime.block_on(async {
         let meta = open(Path::new(&dir)).await;
         let first =
             meta.read().await.expect("leads").view().uploads(None, 1_000).expect("readable").len()
                 as u64;
+
+        // Snapshots are taken all the time, so that the kill can interrupt one.
         let snapshots = meta.clone();
         tokio::spawn(async move {
             loop {
@@ -34,6 +37,7 @@ fn kill_test_child() {
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }
         });
+
         let workers = (0..8).map(|worker| {
             let meta = meta.clone();
             tokio::spawn(async move {
@@ -82,7 +86,8 @@ async fn acknowledged_writes_survive_kill_9() {
     let mut all = Vec::new();
     for kill in 0..KILLS {
         let upto = usize::try_from(5 + kill * 37 % 90).expect("small");
-        let (folder, earlier) = (dir.path().to_owned(), all.len());
+        let folder = dir.path().to_owned();
+        let earlier = all.len();
         all.extend(
             tokio::task::spawn_blocking(move || run_and_kill(&folder, upto))
                 .await
@@ -90,6 +95,7 @@ async fn acknowledged_writes_survive_kill_9() {
         );
         assert!(all.len() > earlier);
     }
+
     let meta = open(dir.path()).await;
     let state = meta.read().await.expect("leads");
     for n in &all {
@@ -98,11 +104,13 @@ async fn acknowledged_writes_survive_kill_9() {
             "upload {n} was acknowledged"
         );
     }
+
     let now = metrics(&meta);
     assert!(
         purged(&meta) > Some(0) && now.snapshot.is_some(),
         "snapshots and purges happened: {now:?}"
     );
+
     drop(state);
     close(meta).await;
 }
@@ -111,6 +119,7 @@ async fn acknowledged_writes_survive_kill_9() {
 async fn acknowledged_writes_survive_a_purge_and_kill_9() {
     let dir = tempfile::tempdir().expect("a folder");
     let mut acknowledged = Vec::new();
+
     // on a slow disk the child may be killed before the purge
     let meta = loop {
         let folder = dir.path().to_owned();
@@ -126,6 +135,7 @@ async fn acknowledged_writes_survive_a_purge_and_kill_9() {
         assert!(acknowledged.len() < 3_000, "most of the log is purged: {:?}", metrics(&meta));
         close(meta).await;
     };
+
     let state = meta.read().await.expect("leads");
     assert!(
         acknowledged.iter().all(|n| state
@@ -134,6 +144,7 @@ async fn acknowledged_writes_survive_a_purge_and_kill_9() {
             .expect("readable")
             .is_some())
     );
+
     drop(state);
     close(meta).await;
 }

@@ -63,6 +63,7 @@ async fn cluster_time_continues_after_a_restart() {
     let meta = open(dir.path()).await;
     propose_accepted(&meta, upload_begin(1)).await;
     let now = |meta: &Meta| meta.stale().state.view().cluster_time().expect("readable").0;
+
     let started = std::time::Instant::now();
     let mut applied = meta.watch_applied();
     while now(&meta) < 1_500 {
@@ -72,10 +73,12 @@ async fn cluster_time_continues_after_a_restart() {
         started.elapsed() >= Duration::from_millis(1_400),
         "cluster time does not outrun real time"
     );
+
     let before = now(&meta);
     close(meta).await;
     let meta = open(dir.path()).await;
     assert!(now(&meta) >= before);
+
     let started = std::time::Instant::now();
     while now(&meta) <= before && started.elapsed() < Duration::from_secs(10) {
         tokio::time::sleep(Duration::from_millis(20)).await;
@@ -88,6 +91,7 @@ async fn cluster_time_continues_after_a_restart() {
 async fn proposals_and_reads_are_batched() {
     let dir = tempfile::tempdir().expect("a folder");
     let meta = open(dir.path()).await;
+
     let started = std::time::Instant::now();
     let proposals = (0..500).map(|n| {
         let meta = meta.clone();
@@ -100,6 +104,7 @@ async fn proposals_and_reads_are_batched() {
         proposal.await.expect("no panic");
     }
     assert!(started.elapsed() < Duration::from_secs(10), "{:?}", started.elapsed());
+
     let state = meta.read().await.expect("leads");
     propose_accepted(&meta, received(1)).await;
     let shown = state.view().upload(upload_id(1)).expect("readable").expect("there").phase;

@@ -34,7 +34,7 @@ fn stores_pass_the_openraft_suite() {
 /// Fills a log without purging, and closes it.
 async fn filled(dir: &Path) {
     let meta =
-        reopen(MetaOptions { snapshot_entries: 10_000, ..options(dir) }).await.expect("sound");
+        reopen(MetaOptions { snapshot_entries: 10_000, ..options(dir) }).await.expect("intact");
     for n in 0..50 {
         propose_accepted(&meta, upload_begin(n)).await;
     }
@@ -143,8 +143,8 @@ fn generations(dir: &Path) -> Vec<String> {
 
 #[tokio::test]
 async fn readers_keep_the_old_state_during_an_install() {
-    let (ours, theirs) =
-        (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let ours = tempfile::tempdir().expect("a folder");
+    let theirs = tempfile::tempdir().expect("a folder");
     let snapshot = state_after(theirs.path(), 300).await.build_snapshot().await.expect("built");
     let mut state = state_after(ours.path(), 3).await;
     let before = state.read();
@@ -175,8 +175,8 @@ async fn readers_keep_the_old_state_during_an_install() {
 
 #[tokio::test]
 async fn a_damaged_snapshot_is_not_installed_and_changes_nothing() {
-    let (ours, theirs) =
-        (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let ours = tempfile::tempdir().expect("a folder");
+    let theirs = tempfile::tempdir().expect("a folder");
     let snapshot = state_after(theirs.path(), 50).await.build_snapshot().await.expect("built");
     let path = longest(&theirs.path().join("snapshots"), "snapshot");
     let mut bytes = fs::read(&path).expect("readable");
@@ -194,8 +194,8 @@ async fn a_damaged_snapshot_is_not_installed_and_changes_nothing() {
 
 #[tokio::test]
 async fn an_interrupted_install_is_finished_at_start() {
-    let (ours, theirs) =
-        (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let ours = tempfile::tempdir().expect("a folder");
+    let theirs = tempfile::tempdir().expect("a folder");
     let meta = open(theirs.path()).await;
     for n in 0..30 {
         propose_accepted(&meta, upload_begin(n)).await;

@@ -130,7 +130,8 @@ async fn chunks_spread_over_directories_and_are_found_and_listed_as_one() {
 
     let mut expected: Vec<_> = (0..MANY).map(key).collect();
     expected.sort_unstable();
-    let (mut listed, mut after) = (Vec::<ChunkKey>::new(), None);
+    let mut listed = Vec::<ChunkKey>::new();
+    let mut after = None;
     loop {
         let page = store.list(&(0..=u64::MAX), after, 7);
         listed.extend(&page);
@@ -317,7 +318,8 @@ async fn a_hanging_directory_is_lost_until_it_responds() {
 
     disks[0].stall(DiskCall::Read);
     let hung = tokio::spawn({
-        let (store, nth) = (Arc::clone(&store), first[0]);
+        let store = Arc::clone(&store);
+        let nth = first[0];
         async move { store.get(ASSET, name(nth)).await }
     });
     wait_for_loss(&store, true).await;

@@ -101,6 +101,7 @@ async fn a_put_queued_before_a_delete_cancels_it() {
     let store = store(std::slice::from_ref(&disk), NEVER_SLOW);
     put_all(&store, 0..1).await;
     let _watching = watch(&store);
+
     // queue order: another chunk (stalled), the PUT, the delete
     disk.stall(DiskCall::Sync);
     let task = |nth| {
@@ -116,6 +117,7 @@ async fn a_put_queued_before_a_delete_cancels_it() {
     }
     let mut deleting = std::pin::pin!(delete_one(&store, 0));
     assert!(poll!(deleting.as_mut()).is_pending());
+
     disk.resume_calls();
     assert!(has_counts(0, 1, 0)(deleting.await));
     assert_eq!(putting.await.expect("no panic").expect("known"), WriteOutcome::AlreadyDurable);

@@ -31,7 +31,9 @@ const fn profile(
     Profile { name, latency_ms, jitter_ms, bandwidth_mbps, loss }
 }
 
+/// A healthy link. Nodes have it unless the scenario gives them another.
 pub const NORMAL: Profile = profile("normal", 20.0, 5.0, 50.0, 0.0);
+/// The named network conditions that a link can have.
 pub const PROFILES: [Profile; 7] = [
     NORMAL,
     profile("latency", 150.0, 50.0, 50.0, 0.05),
@@ -68,6 +70,7 @@ pub struct Link {
 }
 
 impl Link {
+    /// A link without a trace. The same `seed` gives the same random behaviour.
     #[must_use]
     pub fn new(profile: Profile, seed: u64) -> Self {
         Self { profile, trace: None, random: Random::new(seed) }
@@ -104,8 +107,11 @@ pub enum Scenario {
     Traces(Vec<Trace>),
 }
 
+/// The number of nodes in every scenario.
 pub const NODES: usize = 3;
+/// When the bandwidth of one link drops in [`Scenario::Step`].
 pub const STEP_S: f64 = 40.0;
+/// The bandwidth of that link after the drop.
 pub const STEP_MBPS: f64 = 0.5;
 /// Twice the bitrate of the video. With much more no scheduler stalls, and with less all of them
 /// do.

@@ -103,6 +103,7 @@ pub struct Canvas {
 }
 
 impl Canvas {
+    /// A canvas on which nothing is drawn yet. `origin` is the column and row of its first cell.
     #[must_use]
     pub fn new(glyphs: Glyphs, palette: Palette, origin: (usize, usize)) -> Self {
         Self { glyphs, palette, origin, shown: Vec::new() }

@@ -176,8 +176,10 @@ fn parity(name: &str, stripes: u64, segments: &[Segment]) -> Vec<StripeParity> {
 fn track(shape: TrackShape, name: &str, scheme: SimScheme) -> (Track, Vec<Part>) {
     let name = if shape.name.is_empty() { name } else { shape.name };
     let segments: Vec<_> = (0..shape.segments).map(|no| segment(shape, no)).collect();
+
     let mut parts = Vec::new();
-    let (mut first_segment, mut stripes) = (0, 0);
+    let mut first_segment = 0;
+    let mut stripes = 0;
     for (no, group) in (0..).zip(segments.chunks(shape.per_part)) {
         let segments = group.to_vec();
         let parity =
@@ -194,6 +196,7 @@ fn track(shape: TrackShape, name: &str, scheme: SimScheme) -> (Track, Vec<Part>)
         });
         first_segment += u32::try_from(group.len()).expect("few");
     }
+
     let name_part = |part: &Part| PartRef {
         hash: Hash::of(b"unused"),
         bytes: 1,
@@ -273,6 +276,7 @@ impl PlayerSim {
             shapes.iter().enumerate().map(|(i, shape)| track(*shape, &format!("t{i}"), scheme));
         let (mut tracks, parts): (Vec<_>, Vec<_>) = named.unzip();
         let alternatives = tracks.split_off(shapes.len().min(2));
+
         let ids: Vec<_> = (1..=u64::try_from(nodes.len()).expect("few")).map(NodeId).collect();
         let in_layout = |id: &NodeId| LayoutNode {
             id: *id,
@@ -285,6 +289,7 @@ impl PlayerSim {
             (0..8).map(|slot| (0..count.min(5)).map(|i| (slot + i) % count).collect()).collect();
         let layout =
             Layout::new(Epoch(1), ids.iter().map(in_layout).collect(), slots).expect("valid");
+
         let media = parts
             .iter()
             .flatten()
@@ -293,6 +298,7 @@ impl PlayerSim {
         let parity =
             parts.iter().flatten().flat_map(|part| &part.parity).flat_map(|stripe| &stripe.chunks);
         let sizes = media.chain(parity).map(|chunk| (chunk.hash, u64::from(chunk.bytes))).collect();
+
         let groups = parts.iter().flatten().flat_map(|part| part.groups(AssetId(1), STRIPED));
         let placed = |group: ChunkGroup| {
             group
@@ -301,6 +307,7 @@ impl PlayerSim {
                 .collect::<Vec<_>>()
         };
         let stored = (scheme == SimScheme::Striped).then(|| groups.flat_map(placed).collect());
+
         let source = MediaSource {
             asset: AssetId(1),
             tracks,
@@ -315,6 +322,7 @@ impl PlayerSim {
             },
             connect: Duration::from_millis(1),
         };
+
         Self {
             now: Duration::ZERO,
             ticks_per_s: 100,
@@ -391,9 +399,12 @@ impl PlayerSim {
             let hash = self.requested.remove(fetch).expect("a requested chunk");
             self.verified.extend(self.player.fetch_target(*fetch).map(|piece| (piece, hash)));
         }
+
         let mut effects = Vec::new();
         self.player.step(self.now, event, &mut effects);
         effects.into_iter().for_each(|effect| self.run_effect(effect));
+
+        // The player must keep to its limits after every event.
         let held: u64 = self.verified.values().map(|hash| self.sizes[hash]).sum();
         assert!(held <= self.player.reserved_bytes(), "{held} bytes held");
         assert!(self.transfers.len() <= self.settings.concurrency, "too many in flight");
@@ -401,6 +412,8 @@ impl PlayerSim {
             self.player.reserved_bytes() <= self.settings.memory_bytes_max,
             "over the memory cap"
         );
+
+        // Everything that was played must have been fed.
         let mut played_to = self.player.position();
         for shown in self.shown.iter().rev() {
             let end = Duration::from_micros(self.player.track(shown.track).duration_us);
@@ -420,6 +433,7 @@ impl PlayerSim {
             let share = node.rate_bps
                 / u64::from(self.ticks_per_s)
                 / u64::try_from(active.len().max(1)).expect("few");
+
             for (fetch, transfer) in &mut active {
                 let fetch = **fetch;
                 if self
@@ -431,6 +445,7 @@ impl PlayerSim {
                     self.events.push(Event::ChunkFailed { fetch, why: FetchFailure::Absent });
                     continue;
                 }
+
                 match node.mode {
                     NodeMode::Dead => self
                         .events
@@ -454,6 +469,7 @@ impl PlayerSim {
                 }
             }
         }
+
         for event in &self.events {
             if let Event::ChunkDone { fetch } | Event::ChunkFailed { fetch, .. } = event {
                 self.transfers.remove(fetch);
@@ -491,8 +507,10 @@ impl PlayerSim {
                     from.iter().all(is_held),
                     "rebuilt from chunks that are not held: {from:?}"
                 );
+
                 let chunk = self.segment(at).chunks[at.chunk as usize];
                 assert_eq!(group.members[member], chunk, "another chunk is rebuilt");
+
                 self.rebuilt += 1;
                 self.requested.insert(fetch, chunk.hash);
                 self.events.push(Event::Rebuilt { fetch });
@@ -550,6 +568,7 @@ impl PlayerSim {
             self.verified.contains_key(&BufferKey::Media(at)),
             "fed without being verified: {at:?}"
         );
+
         let fed = &mut self.fed[at.track];
         if let Some(last) = fed.last() {
             let next = (last.segment, last.chunk + 1) == (at.segment, at.chunk);
@@ -560,6 +579,7 @@ impl PlayerSim {
         }
         fed.push(at);
         self.unconsumed.push((at, generation));
+
         if self.player.track(at.track).kind == TrackKind::Video {
             let segment = self.segment(at);
             let [start, end] = [at.chunk, at.chunk + 1].map(|chunks| {
@@ -571,6 +591,7 @@ impl PlayerSim {
                     segment.start_us + segment.duration_us * bytes / segment.bytes(),
                 )
             });
+
             let shown = self
                 .shown
                 .iter_mut()

@@ -37,7 +37,7 @@ fn the_position_is_what_was_heard_while_it_plays() {
     assert!(sim.player.position() <= s(40), "not beyond the buffer");
     sim.send(Event::Seek(s(90)));
     sim.send(Event::Heard(s(7)));
-    assert_eq!(sim.player.position(), s(90), "old sound does not undo a seek");
+    assert_eq!(sim.player.position(), s(90), "old audio does not undo a seek");
 }
 
 #[test]
@@ -142,7 +142,8 @@ fn ten_hours_seek_as_fast_as_ten_minutes() {
     let [short, long] = [600, 36_000].map(|length_s| {
         let mut sim = long_video(length_s);
         sim.run(s(5));
-        let (began, requests) = (sim.now, sim.asked.len() + sim.parts_asked);
+        let began = sim.now;
+        let requests = sim.asked.len() + sim.parts_asked;
         sim.send(Event::Seek(s(u64::from(length_s) - 95)));
         while sim.player.state() == PlaybackState::Starting {
             sim.run(TICK);

@@ -38,7 +38,8 @@ fn each_scheduler_follows_its_rule() {
         random == again && random != other && (1..=3).all(|node| percent(&random, node) > 15),
         "{random:?}"
     );
-    let (score, smart) = (by(Scheduler::Score, 0), by(Scheduler::Smart, 0));
+    let score = by(Scheduler::Score, 0);
+    let smart = by(Scheduler::Smart, 0);
     assert!(percent(&score, 1) > 90, "{score:?}");
     assert!(percent(&smart, 2) > 50 && percent(&smart, 3) < 15, "{smart:?}");
 }
@@ -134,6 +135,7 @@ fn hedges_cost_at_most_five_percent_however_often_they_would_help() {
             fast(5),
             scheme,
         );
+
         // every node slows down when it has sent half a chunk, so that each hedge wastes much
         for _ in 0..4_000 {
             sim.nodes.values_mut().for_each(|node| node.rate_bps = 40_000_000);
@@ -145,8 +147,9 @@ fn hedges_cost_at_most_five_percent_however_often_they_would_help() {
             }
             sim.run(s(1) / 10);
         }
-        let (report, video_bytes) =
-            (sim.complete(), sim.player.track(0).bytes + sim.player.track(1).bytes);
+
+        let report = sim.complete();
+        let video_bytes = sim.player.track(0).bytes + sim.player.track(1).bytes;
         assert!(
             (video_bytes * 102..=video_bytes * 105).contains(&(report.bytes_fetched * 100)),
             "{scheme:?} {video_bytes} {report:?}"

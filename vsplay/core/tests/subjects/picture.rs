@@ -81,8 +81,10 @@ impl Screen {
         let mut out = Vec::new();
         let is_whole = self.canvas.draw(frame, bytes_max, &mut out);
         assert!(out.len() <= bytes_max);
-        let (mut text, mut cursor, mut pen) =
-            (str::from_utf8(&out).expect("text"), (0, 0), [None; 2]);
+
+        let mut text = str::from_utf8(&out).expect("text");
+        let mut cursor = (0, 0);
+        let mut pen = [None; 2];
         while let Some(glyph) = take_char(&mut text) {
             if glyph != '\x1b' {
                 assert!(cursor.0 < COLUMNS && cursor.1 < ROWS, "outside the area");
@@ -90,6 +92,7 @@ impl Screen {
                 cursor.0 += 1;
                 continue;
             }
+
             assert_eq!(take_char(&mut text), Some('['));
             match (&take_numbers(&mut text)[..], take_char(&mut text)) {
                 (&[row, column], Some('H')) => cursor = (column - 1 - ORIGIN.0, row - 1 - ORIGIN.1),
@@ -103,6 +106,7 @@ impl Screen {
                 other => panic!("unknown: {other:?}"),
             }
         }
+
         assert_eq!(pen, [None; 2], "colours are reset");
         (is_whole, out.len())
     }
@@ -161,8 +165,11 @@ fn ascii_shows_brightness_without_colours() {
 fn kitty_pieces_decode_to_the_frame() {
     // the second fills its last piece exactly
     for (width, height) in [(1, 1), (64, 32), (71, 43)] {
-        let (image, mut out, mut bytes) = (frame(width, height, noise), Vec::new(), Vec::new());
+        let image = frame(width, height, noise);
+        let mut out = Vec::new();
+        let mut bytes = Vec::new();
         kitty(&image, 20, 7, &mut out);
+
         for piece in str::from_utf8(&out).expect("text").split_terminator("\x1b\\") {
             let (keys, data) = piece
                 .strip_prefix("\x1b_G")
@@ -173,6 +180,7 @@ fn kitty_pieces_decode_to_the_frame() {
                 format!("a=T f=24 s={width} v={height} c=20 r=7").split(' ').all(has),
                 bytes.is_empty()
             );
+
             bytes.extend(STANDARD.decode(data).expect("base64"));
             assert!(
                 data.len() <= 4096
@@ -189,8 +197,14 @@ fn decode_sixel(text: &str) -> Frame {
         .and_then(|text| text.strip_suffix("\x1b\\"))
         .expect("an image");
     let [1, 1, width, height] = take_numbers(&mut text)[..] else { panic!("no size") };
-    let (mut palette, mut pixels) = (BTreeMap::new(), BTreeMap::new());
-    let (mut x, mut y, mut color, mut repeat) = (0, 0, [0; 3], 1);
+
+    let mut palette = BTreeMap::new();
+    let mut pixels = BTreeMap::new();
+    let mut x = 0;
+    let mut y = 0;
+    let mut color = [0; 3];
+    let mut repeat = 1;
+
     while let Some(command) = take_char(&mut text) {
         match (command, &take_numbers(&mut text)[..]) {
             ('#', &[no @ 0..256, 2, r, g, b]) => {
@@ -209,16 +223,16 @@ fn decode_sixel(text: &str) -> Frame {
             other => panic!("unknown: {other:?}"),
         }
     }
+
     assert_eq!(pixels.len(), width * height);
     frame(width, height, |x, y| pixels[&(x, y)])
 }
 
 #[test]
 fn sixels_decode_to_the_frame_within_a_step_of_the_palette() {
-    let (image, mut out) = (
-        frame(53, 20, |x, y| if (10..20).contains(&x) { [255, 0, 255] } else { noise(x, y) }),
-        Vec::new(),
-    );
+    let image =
+        frame(53, 20, |x, y| if (10..20).contains(&x) { [255, 0, 255] } else { noise(x, y) });
+    let mut out = Vec::new();
     sixel(&image, &mut out);
     let shown = decode_sixel(str::from_utf8(&out).expect("text"));
     assert_eq!((shown.width, shown.height(), shown.pixels[15]), (53, 20, [255, 0, 255]));

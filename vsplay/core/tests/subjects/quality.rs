@@ -31,9 +31,11 @@ fn quality_follows_a_step_down_and_up_without_a_stall() {
         for (kbps, low) in [(3_000, 720), (1_200, 360)] {
             let mut sim = adaptive(segments_s, 20_000);
             sim.run(s(40));
+
             sim.node(1).rate_bps = kbps * 1_000;
             sim.run(s(150));
             assert_eq!(lines(&sim), [1080, low], "{segments_s:?} {:?}", sim.notes);
+
             sim.node(1).rate_bps = 20_000_000;
             sim.run(s(60));
             assert!(
@@ -41,6 +43,7 @@ fn quality_follows_a_step_down_and_up_without_a_stall() {
                 "{:?}",
                 sim.notes
             );
+
             let report = sim.complete();
             assert_eq!(
                 (report.rebuffer_count, sim.restarts.len()),
@@ -107,7 +110,8 @@ fn no_more_lines_are_fetched_than_fill_the_screen() {
 fn a_selected_rendition_stays_until_the_choice_is_given_back() {
     let mut sim = adaptive(UNALIGNED, 50_000);
     sim.run(s(15));
-    let (position, before) = (sim.player.position(), sim.asked.len());
+    let position = sim.player.position();
+    let before = sim.asked.len();
     sim.send(Event::Select(TrackKind::Video, Some(3)));
     sim.run(s(60));
     assert_eq!((lines(&sim), sim.shown[0].from), (vec![360], position));

@@ -85,6 +85,7 @@ proptest! {
         let mut sim = PlayerSim::with(settings, &shapes, nodes, scheme);
         sim.ticks_per_s = 25;
         let healthy = sim.nodes.clone();
+
         for action in actions {
             match action {
                 Action::Run(ms) => sim.run(Duration::from_millis(ms)),
@@ -96,6 +97,8 @@ proptest! {
                 Action::Send(event) => sim.send(event),
             }
         }
+
+        // Once the faults are gone, playback must reach the end.
         if !matches!(sim.ended, Some(EndReason::ChunkLost { .. } | EndReason::Completed)) {
             (sim.nodes, sim.metadata, sim.outputs) = (healthy, true, true);
             sim.send(Event::Resume);
