@@ -31,7 +31,10 @@ pub use crate::{
         scheme_to_wire, track_info,
     },
     session::{CLIENT_KEY, CallId, SEQ_KEY},
-    states::{JobStatus, MemberStatus, WorkStatus},
+    states::{
+        CheckStatus, JobKind, JobStatus, MemberStatus, ProcessStatus, StepKind, TokenKind,
+        TokenStatus, WorkStatus,
+    },
     status::{
         FAILURE_TRAILER, failure_from_status, failure_from_wire, failure_to_wire, is_from_node,
         leader_from_status, status_from_failure,

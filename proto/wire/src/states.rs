@@ -1,4 +1,4 @@
-//! The states that messages carry as text, as types. A state of a later release is `Unknown`.
+//! Types for the states and kinds that messages carry as text. One of a later release is `Unknown`.
 
 use vs_core::{manifest::LEFT_OUT, state::NodeState};
 
@@ -14,7 +14,9 @@ macro_rules! named_states {
         }
 
         impl $name {
-            fn from_name(name: &str) -> Self {
+            /// The value of this name; `Unknown` for any other text.
+            #[must_use]
+            pub fn from_name(name: &str) -> Self {
                 match name {
                     $($text => Self::$variant,)*
                     _ => Self::Unknown,
@@ -67,6 +69,79 @@ named_states! {
     }
 }
 
+named_states! {
+    /// The result of a check of `vsctl doctor`.
+    CheckStatus {
+        Ok = "ok",
+        Warning = "warning",
+        Failed = "failed",
+    }
+}
+
+named_states! {
+    /// What a job does.
+    JobKind {
+        Repair = "repair",
+        Move = "move",
+        Migrate = "migrate",
+        Drain = "drain",
+        Remove = "remove",
+        Encode = "encode",
+        Shrink = "shrink",
+        Reprocess = "reprocess",
+        Probe = "probe",
+    }
+}
+
+named_states! {
+    /// What a token is for.
+    TokenKind {
+        Api = "api",
+        Session = "session",
+        Join = "join",
+        Link = "link",
+    }
+}
+
+named_states! {
+    /// Whether a token works. A link is `Suspended` while its account may not share its video.
+    TokenStatus {
+        Valid = "valid",
+        Suspended = "suspended",
+        Expired = "expired",
+        Revoked = "revoked",
+        Used = "used",
+    }
+}
+
+named_states! {
+    /// The state of a process of `vsd dev`. A lab kills or freezes it; `Ended` exited by itself.
+    ProcessStatus {
+        Running = "running",
+        Killed = "killed",
+        Frozen = "frozen",
+        Ended = "ended",
+    }
+}
+
+named_states! {
+    /// What happened in a step of a trace. Those from `Kill` on are steps of the lab itself.
+    StepKind {
+        Put = "put",
+        Durable = "durable",
+        Failed = "failed",
+        Append = "append",
+        Send = "send",
+        Ack = "ack",
+        Apply = "apply",
+        Vote = "vote",
+        Kill = "kill",
+        Request = "request",
+        Done = "done",
+        Refused = "refused",
+    }
+}
+
 impl JobStatus {
     /// Whether the job has ended, well or not.
     #[must_use]
@@ -79,6 +154,10 @@ impl v1::NodeInfo {
     #[must_use]
     pub fn status(&self) -> NodeState {
         NodeState::from_name(&self.state)
+    }
+
+    pub fn set_status(&mut self, status: NodeState) {
+        status.as_str().clone_into(&mut self.state);
     }
 
     /// Whether it was removed from the cluster.
@@ -125,7 +204,38 @@ impl v1::SourceStream {
 
 impl v1::Job {
     #[must_use]
+    pub fn kind(&self) -> JobKind {
+        JobKind::from_name(&self.kind)
+    }
+
+    #[must_use]
     pub fn status(&self) -> JobStatus {
         JobStatus::from_name(&self.state)
+    }
+}
+
+impl v1::TokenInfo {
+    #[must_use]
+    pub fn kind(&self) -> TokenKind {
+        TokenKind::from_name(&self.kind)
+    }
+
+    #[must_use]
+    pub fn status(&self) -> TokenStatus {
+        TokenStatus::from_name(&self.state)
+    }
+}
+
+impl v1::NodeProcess {
+    #[must_use]
+    pub fn status(&self) -> ProcessStatus {
+        ProcessStatus::from_name(&self.state)
+    }
+}
+
+impl v1::Step {
+    #[must_use]
+    pub fn kind(&self) -> StepKind {
+        StepKind::from_name(&self.kind)
     }
 }

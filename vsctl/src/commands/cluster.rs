@@ -9,7 +9,10 @@ use std::{
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::{connect::follow::watch_cluster, rpc};
+use vs_client::{
+    connect::{follow::watch_cluster, tls::Credentials},
+    rpc,
+};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -354,10 +357,7 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
         );
         return Err(failure
             .because(format!("compared at index {index}"))
-            .hint(
-                "keep its data directory, and start the node with an empty one: `vsd serve --join \
-                 HOST:PORT`",
-            )
+            .hint(replace_node_hint())
             .into());
     }
     if !unknown.is_empty() {
@@ -370,6 +370,21 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
 
     app.print_message(&format!("✓ metadata is identical on {} at index {index}", same.join(" ")));
     Ok(Exit::Ok)
+}
+
+/// How to replace a node whose metadata differs from the leader's.
+fn replace_node_hint() -> String {
+    let has_tls = Credentials::current().is_some();
+    let join = if has_tls {
+        "as an admin run `vsctl node token > join.token`, then there `vsd serve --join HOST:PORT \
+         --token-file join.token`"
+    } else {
+        "`vsd serve --join HOST:PORT`"
+    };
+    format!(
+        "keep its data directory, and start the node with an empty one: {join}; remove its old id \
+         with `vsctl node rm NODE --lost`"
+    )
 }
 
 #[cfg(test)]

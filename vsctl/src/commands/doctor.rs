@@ -15,7 +15,7 @@ use vs_core::{
     unit::human_duration,
 };
 use vs_json::values::{node_name, non_empty};
-use vs_wire::v1;
+use vs_wire::{CheckStatus, v1};
 
 use super::node::find::{NodeArgs, NodeConnection, PING_TIMEOUT, fetch_nodes};
 use crate::{
@@ -58,6 +58,12 @@ row! {
     }
 }
 
+impl CheckRow {
+    fn status(&self) -> CheckStatus {
+        CheckStatus::from_name(&self.status)
+    }
+}
+
 static CHECKS: Schema = Schema {
     id: "check",
     keys: keys::<CheckRow>,
@@ -96,14 +102,18 @@ pub(crate) async fn run(DoctorArgs { fix }: DoctorArgs, app: &App) -> anyhow::Re
     } else {
         output::list(&app.style, &CHECKS, &rows, None)?;
     }
-    Ok(if rows.iter().any(|row| row.status == "failed") { Exit::Failed } else { Exit::Ok })
+    Ok(if rows.iter().any(|row| row.status() == CheckStatus::Failed) {
+        Exit::Failed
+    } else {
+        Exit::Ok
+    })
 }
 
-fn finding(name: &str, status: &str, detail: String, remedy: &str) -> v1::Check {
-    let remedy = if status == "ok" { "" } else { remedy };
+fn finding(name: &str, status: CheckStatus, detail: String, remedy: &str) -> v1::Check {
+    let remedy = if status == CheckStatus::Ok { "" } else { remedy };
     v1::Check {
         name: name.to_owned(),
-        status: status.to_owned(),
+        status: status.as_str().to_owned(),
         detail,
         remedy: remedy.to_owned(),
     }
@@ -117,9 +127,10 @@ async fn connect(
 ) -> Result<(Client, v1::Check), Failure> {
     let connected = Client::connect(std::slice::from_ref(&node.addr), PING_TIMEOUT).await;
     match (connected, answering.filter(|answering| answering.node.0 == node.id)) {
-        (Ok(client), _) => {
-            Ok((client, finding("reachable", "ok", format!("it answers at {}", node.addr), "")))
-        }
+        (Ok(client), _) => Ok((
+            client,
+            finding("reachable", CheckStatus::Ok, format!("it answers at {}", node.addr), ""),
+        )),
         (Err(_), Some(NodeConnection { client, .. })) => {
             let detail = format!(
                 "it answers at {}, but from here not at its node.advertise, {}",
@@ -128,7 +139,7 @@ async fn connect(
             );
             let remedy = "browsers do not mind; vsplay and `vsctl download` need that address, so \
                           turn on the router's hairpin NAT";
-            Ok((client.clone(), finding("reachable", "warning", detail, remedy)))
+            Ok((client.clone(), finding("reachable", CheckStatus::Warning, detail, remedy)))
         }
         (Err(failure), None) => Err(failure),
     }
@@ -144,9 +155,9 @@ async fn check_node(
 
     let off_ms = now_ms().abs_diff(answer.now_ms);
     let status = match off_ms {
-        CLOCK_FAIL_MS.. => "failed",
-        CLOCK_WARN_MS.. => "warning",
-        _ => "ok",
+        CLOCK_FAIL_MS.. => CheckStatus::Failed,
+        CLOCK_WARN_MS.. => CheckStatus::Warning,
+        _ => CheckStatus::Ok,
     };
     let off = human_duration(Duration::from_millis(off_ms));
     let clock = finding(
@@ -162,13 +173,13 @@ fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
     match failure.code {
         ErrorCode::NotSupported => finding(
             "reachable",
-            "warning",
+            CheckStatus::Warning,
             "its vsd has no checks".to_owned(),
             "vsctl cluster upgrade status",
         ),
         _ => finding(
             "reachable",
-            "failed",
+            CheckStatus::Failed,
             format!("{}: {}", node.addr, failure.what),
             "start it; players need its node.advertise too",
         ),
@@ -177,16 +188,17 @@ fn not_checked(node: &v1::NodeInfo, failure: &Failure) -> v1::Check {
 
 fn render_text(rows: &[CheckRow], app: &App) -> String {
     let mut text = String::new();
-    for status in ["failed", "warning", "ok"] {
+    for status in [CheckStatus::Failed, CheckStatus::Warning, CheckStatus::Ok] {
         // A check that passes is listed only if `--fix` has changed something.
         for row in rows.iter().filter(|row| {
-            row.status == status && (status != "ok" || row.detail.starts_with("fixed:"))
+            row.status() == status
+                && (status != CheckStatus::Ok || row.detail.starts_with("fixed:"))
         }) {
             let place = format!("{} {}", row.node.as_deref().unwrap_or("cluster"), row.check);
             text += &format!(
                 "{}{}{place}: {}\n",
-                paint(&app.style, status, false),
-                " ".repeat(9 - status.len()),
+                paint(&app.style, status.as_str(), false),
+                " ".repeat(9 - status.as_str().len()),
                 sanitize(&row.detail)
             );
             if let Some(remedy) = &row.remedy {
@@ -195,12 +207,12 @@ fn render_text(rows: &[CheckRow], app: &App) -> String {
         }
     }
 
-    let count = |status: &str| rows.iter().filter(|row| row.status == status).count();
+    let count = |status: CheckStatus| rows.iter().filter(|row| row.status() == status).count();
     text + &format!(
         "{} checks: {} ok, {} with a warning, {} failed\n",
         rows.len(),
-        count("ok"),
-        count("warning"),
-        count("failed")
+        count(CheckStatus::Ok),
+        count(CheckStatus::Warning),
+        count(CheckStatus::Failed)
     )
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::{Map, Value};
 use vs_client::cli::complete_hint;
-use vs_core::{error::Exit, id::NodeId, text::sanitize, unit::human_duration};
+use vs_core::{error::Exit, id::NodeId, state::NodeState, text::sanitize, unit::human_duration};
 use vs_json::{
     cluster::{ClusterRow, NodeRow, fault_tolerance},
     values::Timestamp,
@@ -151,8 +151,8 @@ fn count_nodes(nodes: &[Value]) -> String {
         }
     }
 
-    let shown = |(state, ids): &(String, Vec<String>)| match state.as_str() {
-        "up" => format!("{} up", ids.len()),
+    let shown = |(state, ids): &(String, Vec<String>)| match NodeState::from_name(state) {
+        NodeState::Up => format!("{} up", ids.len()),
         _ => format!("{} {state} ({})", ids.len(), ids.join(" ")),
     };
     if states.is_empty() {

@@ -19,7 +19,7 @@ use vs_core::{
     unit::human_duration,
 };
 use vs_wire::{
-    MemberStatus,
+    MemberStatus, ProcessStatus,
     v1::{self, Blow},
 };
 
@@ -358,7 +358,9 @@ impl Cluster {
             Err(_) => return Ok(()),
         };
 
-        if let Some(process) = processes.into_iter().find(|process| process.state == "ended") {
+        if let Some(process) =
+            processes.into_iter().find(|process| process.status() == ProcessStatus::Ended)
+        {
             let what = format!("the node at {} has exited by itself", process.addr);
             return Err(Failure::new(ErrorCode::Conflict, what).because(process.ended).hint(hint));
         }
@@ -398,7 +400,7 @@ impl Cluster {
 
     /// Whether every process runs, every node is up and answers, and every member is in sync.
     async fn is_healthy(&self) -> bool {
-        let is_running = |process: &v1::NodeProcess| process.state == "running";
+        let is_running = |process: &v1::NodeProcess| process.status() == ProcessStatus::Running;
         let request = v1::StatusRequest { consistency: v1::Consistency::Linearizable.into() };
         let ask = rpc!(admin.status);
         let (processes, status) =

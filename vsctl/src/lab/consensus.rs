@@ -14,7 +14,10 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
 };
-use vs_wire::v1::{self, Blow, Step};
+use vs_wire::{
+    StepKind,
+    v1::{self, Blow, Step},
+};
 
 use super::{
     clips::TestVideos,
@@ -131,7 +134,7 @@ pub(crate) async fn run(
     recorded_steps(&nodes, LAB_MS_MAX, app).await?;
     let mut steps = Steps::new();
     if kills {
-        steps.push(own_step("kill", cluster.members[leader].id, "kills the leader,"));
+        steps.push(own_step(StepKind::Kill, cluster.members[leader].id, "kills the leader,"));
         cluster
             .inject_process_fault(leader, Blow::Kill, Duration::from_millis(LAB_MS_MAX.into()))
             .await?;
@@ -184,11 +187,11 @@ async fn recorded_steps(
 
 /// A step of this client, taken now. Its time is comparable, because the nodes of `vsd dev` have
 /// the clock of this machine.
-fn own_step(kind: &str, peer: NodeId, detail: &str) -> (String, Step) {
+fn own_step(kind: StepKind, peer: NodeId, detail: &str) -> (String, Step) {
     let at_us = UNIX_EPOCH.elapsed().map_or(0, |since| since.as_micros().try_into().unwrap_or(0));
     let step = Step {
         at_us,
-        kind: kind.to_owned(),
+        kind: kind.as_str().to_owned(),
         peer: Some(peer.0),
         detail: detail.to_owned(),
         ..Step::default()
@@ -216,11 +219,11 @@ async fn edit(
             if_revision,
             ..Default::default()
         };
-        let sent = own_step("request", *id, "sends an edit to");
+        let sent = own_step(StepKind::Request, *id, "sends an edit to");
         match app.call_node("EditVideo", client.meta().edit_video(request)).await {
-            Ok(_) => Ok([sent, own_step("done", *id, "is told that it is done, by")]),
+            Ok(_) => Ok([sent, own_step(StepKind::Done, *id, "is told that it is done, by")]),
             Err(failure) if failure.code.exit_status() == Exit::Conflict => {
-                Ok([sent, own_step("refused", *id, "is told of a conflict, by")])
+                Ok([sent, own_step(StepKind::Refused, *id, "is told of a conflict, by")])
             }
             Err(failure) => Err(failure),
         }
@@ -237,8 +240,10 @@ async fn edit(
 /// commands are left out.
 fn rows(mut steps: Steps) -> Vec<StepRow> {
     steps.sort_by_key(|(_, step)| step.at_us);
-    let chunk =
-        steps.iter().find(|(_, step)| step.kind == "put").map(|(_, step)| step.chunk.clone());
+    let chunk = steps
+        .iter()
+        .find(|(_, step)| step.kind() == StepKind::Put)
+        .map(|(_, step)| step.chunk.clone());
     let edits: Vec<_> = steps
         .iter()
         .filter(|(_, step)| step.detail == EDIT_COMMAND)
@@ -249,8 +254,8 @@ fn rows(mut steps: Steps) -> Vec<StepRow> {
     let mut part_starts = HashMap::new();
     for (node, mut step) in steps {
         step.entries.retain(|index| edits.contains(index));
-        let part = match step.kind.as_str() {
-            "kill" | "vote" => "election",
+        let part = match step.kind() {
+            StepKind::Kill | StepKind::Vote => "election",
             _ if Some(&step.chunk) == chunk.as_ref() => "chunk",
             _ if node == "client" || !step.entries.is_empty() => "raft",
             _ => continue,
@@ -280,21 +285,21 @@ fn describe(step: &Step, earlier: usize) -> String {
     let detail = &step.detail;
     let entries = step.entries.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
 
-    match step.kind.as_str() {
-        "put" => format!("sends chunk {:.8} to {peer}: {detail}", step.chunk),
-        "durable" => format!(
+    match step.kind() {
+        StepKind::Put => format!("sends chunk {:.8} to {peer}: {detail}", step.chunk),
+        StepKind::Durable => format!(
             "hears that {peer} has synced it: copy {}{}",
             earlier + 1,
             if earlier == 1 { ", a quorum" } else { "" }
         ),
-        "failed" => {
+        StepKind::Failed => {
             format!("cannot write it to {peer}: {}", detail.rsplit(": ").next().unwrap_or_default())
         }
-        "vote" => format!("asked {peer} for its vote: {detail}"),
-        "append" => format!("appends the edit to its log as entry {entries}"),
-        "send" => format!("sends entry {entries} to {peer}, as leader of {detail}"),
-        "ack" => format!("hears that {peer} has synced entry {entries}"),
-        "apply" => format!(
+        StepKind::Vote => format!("asked {peer} for its vote: {detail}"),
+        StepKind::Append => format!("appends the edit to its log as entry {entries}"),
+        StepKind::Send => format!("sends entry {entries} to {peer}, as leader of {detail}"),
+        StepKind::Ack => format!("hears that {peer} has synced entry {entries}"),
+        StepKind::Apply => format!(
             "applies entry {entries}{}{}",
             if earlier == 0 { ": a majority has it" } else { "" },
             if detail == "Rejected" { "; refused" } else { "" }

@@ -96,16 +96,14 @@ impl Services {
 
         if request.dry_run {
             self.meta.dry_run(command).await?.into_result()?;
-            let state = if request.undrain {
-                info.state.replace(NodeState::Draining.as_str(), NodeState::Up.as_str())
-            } else {
-                NodeState::Draining.as_str().to_owned()
-            };
-            return Ok(v1::DrainNodeResponse {
-                node: Some(v1::NodeInfo { state, ..info }),
-                changed: true,
-                job: None,
-            });
+
+            let mut preview = info;
+            if !request.undrain {
+                preview.set_status(NodeState::Draining);
+            } else if preview.status() == NodeState::Draining {
+                preview.set_status(NodeState::Up);
+            }
+            return Ok(v1::DrainNodeResponse { node: Some(preview), changed: true, job: None });
         }
 
         self.meta.propose_for(call, command).await?.into_result()?;

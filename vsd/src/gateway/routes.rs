@@ -1,5 +1,7 @@
 //! Every route of the gateway, with what its caller needs and how the OpenAPI file describes it.
 //!
+//! Below `/videos` and `/watch`, `{id}` is the id of a video, a unique prefix of it, or its title.
+//!
 //! Links have no routes of their own. The gate turns `/s/SECRET` into `/watch/{id}`, and
 //! `/s/SECRET/FILE` into `/videos/{id}/FILE`, with the video of the link.
 

@@ -20,14 +20,7 @@ use vs_core::{
     id::{AssetId, Version, VideoId},
     manifest::TrackKind,
 };
-use vsd_core::{
-    access::caller::Caller,
-    meta::{
-        View,
-        table::{AssetRecord, VideoRecord},
-    },
-    stream::presentation::Presentation,
-};
+use vsd_core::access::caller::Caller;
 
 use super::{guard::AllowedNames, media::Media};
 use crate::{
@@ -36,11 +29,10 @@ use crate::{
     config::Config,
     ffmpeg::runner::FfmpegRunner,
     library::{
-        find::{asset_of, find_playable},
+        lookup::{LibraryState, PlayableVideo},
         reader::OPEN_VIDEO_TTL,
         service::Library,
     },
-    meta::StateRead,
     metrics::Metrics,
 };
 
@@ -118,42 +110,40 @@ impl Gateway {
     /// that, or its title. It asks the leader whether this node is up to date, and goes by this
     /// node's state if there is no quorum.
     pub(super) async fn open(&self, caller: &Caller, name: &str) -> Result<Arc<Media>, Failure> {
-        self.open_in(self.services.meta.freshest().await, caller, name).await
+        self.open_in(self.library().freshest().await, caller, name).await
     }
 
     /// Like [`Self::open`], but looks the video up in `state`.
     pub(super) async fn open_in(
         &self,
-        state: StateRead,
+        state: LibraryState,
         caller: &Caller,
         name: &str,
     ) -> Result<Arc<Media>, Failure> {
         // All callers share the cache, so the check of this one comes before it.
-        let video = find_playable(&state.view(), caller, name)?;
-        let asset = asset_of(&state.view(), &video)?;
+        let found = state.find_playable(caller, name)?;
+        let id = found.video.id;
+        let asset = &found.asset;
 
-        let key = (video.id, asset.id, asset.version, asset.tracks.len());
+        let key = (id, asset.id, asset.version, asset.tracks.len());
         let load = async {
-            let served_bytes = self.served_bytes.entry(video.id).or_default().await.into_value();
-            tokio::task::block_in_place(|| {
-                self.load_media(&state.view(), &video, asset, served_bytes)
-            })
+            let served_bytes = self.served_bytes.entry(id).or_default().await.into_value();
+            tokio::task::block_in_place(|| self.load_media(found, served_bytes))
         };
         self.media.try_get_with(key, Box::pin(load)).await.map_err(Arc::unwrap_or_clone)
     }
 
     fn load_media(
         &self,
-        view: &View<'_>,
-        video: &VideoRecord,
-        asset: AssetRecord,
+        found: PlayableVideo,
         served_bytes: Arc<AtomicU64>,
     ) -> Result<Arc<Media>, Failure> {
         Ok(Arc::new(Media {
-            presentation: Presentation::load(view, &asset)?,
-            video: self.library().open_video(view, video, &asset)?,
-            chapters: asset.chapters().to_vec(),
-            tracks: asset
+            presentation: found.presentation()?,
+            video: self.library().open_playable(&found)?,
+            chapters: found.asset.chapters().to_vec(),
+            tracks: found
+                .asset
                 .tracks
                 .into_iter()
                 .filter(|track| track.kind != TrackKind::Hidden)

@@ -40,7 +40,8 @@ pub(super) const HLS: &str = "application/vnd.apple.mpegurl";
 pub(super) const DASH: &str = "application/dash+xml";
 const VTT: &str = "text/vtt; charset=utf-8";
 
-/// `master.m3u8`.
+/// `master.m3u8`: the tracks that browsers can decode, with all renditions. Until there is such a
+/// track, it offers one of the uploaded file.
 pub(super) async fn hls_for_browsers(
     State(gateway): Shared,
     call: Call,
@@ -50,7 +51,8 @@ pub(super) async fn hls_for_browsers(
     Ok(typed(HLS, hls::master_playlist(media.playable()?, Audience::Browsers)))
 }
 
-/// `source.m3u8`.
+/// `source.m3u8`: the tracks of the uploaded file, for players that decode any codec. The audience
+/// only selects tracks, and has no effect on who may play them.
 pub(super) async fn hls_of_source(
     State(gateway): Shared,
     call: Call,
@@ -187,7 +189,7 @@ async fn find_track(
     let is_meant = |track: &Track| track.name == name && track_version(track) == version;
 
     // A player asks for many pieces, so this node's own state is tried first.
-    if let Ok(media) = gateway.open_in(gateway.services.meta.local(), caller, video).await
+    if let Ok(media) = gateway.open_in(gateway.library().local(), caller, video).await
         && let Some(at) = media.tracks.iter().position(is_meant)
     {
         return Ok((media, at));

@@ -30,10 +30,7 @@ use crate::{
         request::{InPath, Params},
         response::json,
     },
-    library::{
-        change::{Change, Edit},
-        find::find_video,
-    },
+    library::change::{Change, Edit},
     rpc::check_limit,
 };
 
@@ -157,7 +154,7 @@ async fn read_views(
     caller: &Caller,
     name: &str,
 ) -> Result<(VideoId, Views), Failure> {
-    let video = find_video(&gateway.services.meta.read().await?.view(), caller, name)?;
+    let video = gateway.library().find(caller, name).await?;
     let served = gateway.served_bytes.get(&video.id).await;
 
     let views = Views {

@@ -153,6 +153,14 @@ impl DataDir {
                 "`--join HOST:PORT` adds this machine to a cluster that exists; `--bootstrap` \
                  begins another one",
             )
+            .because(
+                "to join a cluster with TLS, run `vsctl --endpoint HOST:PORT node token > \
+                 join.token` as an admin, and add `--token-file join.token`",
+            )
+            .because(
+                "if this node replaces a lost one, start it, then remove the old id with `vsctl \
+                 --endpoint HOST:PORT node rm NODE --lost`",
+            )
             .hint(
                 "join a cluster with `vsd init --join HOST:PORT`, or begin a library with `vsd \
                  init`",

@@ -65,9 +65,25 @@ impl MarkerFile {
         self.dir.join(&self.name)
     }
 
+    /// Reads the marker. A node works without one, so a damaged one is only logged.
+    fn read(&self) -> Option<NodeMarker> {
+        match NodeMarker::try_read(&self.path()) {
+            Ok(marker) => Some(marker),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => None,
+            Err(error) => {
+                tracing::warn!(
+                    path = %self.path().display(),
+                    %error,
+                    "cannot read the marker, so the addresses of other nodes in it are not used"
+                );
+                None
+            }
+        }
+    }
+
     /// Addresses of the other nodes when this one last ran.
     pub(crate) fn members(&self) -> Vec<String> {
-        NodeMarker::read(&self.path()).map(|marker| marker.members).unwrap_or_default()
+        self.read().map(|marker| marker.members).unwrap_or_default()
     }
 
     /// Writes the marker. A node works without one, so a failure is only logged.
@@ -138,7 +154,7 @@ impl MarkerFile {
         );
         let lost = lost.because("the directory is empty: is its disk mounted?");
 
-        let marker = NodeMarker::read(&path);
+        let marker = self.read();
         if let Some(marker) = &marker
             && let Some(member) = living_member(marker).await
         {

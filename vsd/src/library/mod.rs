@@ -13,6 +13,7 @@ pub(crate) mod derived_chunks;
 pub(crate) mod describe;
 pub(crate) mod find;
 mod list;
+pub(crate) mod lookup;
 pub(crate) mod manifest;
 pub(crate) mod reader;
 pub(crate) mod redundancy;

@@ -411,11 +411,11 @@ impl ClusterMonitor {
 
         if age > STATE_MAX_AGE {
             for member in &mut state.members {
-                "unknown".clone_into(&mut member.state);
+                MemberStatus::Unknown.as_str().clone_into(&mut member.state);
                 member.heartbeat_ms = None;
             }
             for node in &mut state.nodes {
-                update_state(node, NodeState::without_reports);
+                node.set_status(node.status().without_reports());
             }
         }
 
@@ -433,7 +433,7 @@ impl ClusterMonitor {
 
         if let Some(node) = state.nodes.iter_mut().find(|node| node.id == me) {
             let own = self.own_node();
-            update_state(node, NodeState::seen_by_itself);
+            node.set_status(node.status().seen_by_itself());
             node.chunks = own.chunks;
             node.chunk_bytes = own.chunk_bytes;
             node.disk_used_bytes = own.disk_used_bytes;
@@ -491,11 +491,6 @@ fn log_state_changes(before: &v1::ClusterState, now: &v1::ClusterState) {
             _ => tracing::info!(node = %id, was, "the node is {now}"),
         }
     }
-}
-
-/// Changes the state that a node is shown in.
-fn update_state(node: &mut v1::NodeInfo, how: impl Fn(NodeState) -> NodeState) {
-    how(node.status()).as_str().clone_into(&mut node.state);
 }
 
 /// The part of the state that decisions need.

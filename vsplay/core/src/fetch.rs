@@ -73,7 +73,7 @@ impl Player {
         }
         self.recent.push_back(fetch.clone());
 
-        match fetch.piece {
+        match fetch.key {
             BufferKey::Media(at) => {
                 self.last_progress = now;
                 self.mark_buffered(now, at, fetch.node);

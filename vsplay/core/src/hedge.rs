@@ -99,7 +99,7 @@ impl Player {
         remaining_s: f64,
         effects: &mut Vec<Effect>,
     ) -> bool {
-        let Fetch { at, piece, total_bytes, .. } = *slow;
+        let Fetch { at, key, total_bytes, .. } = *slow;
         let can_race = self.fetches.len() < self.settings.concurrency
             && self.can_afford(total_bytes)
             && self.fits_in_memory(total_bytes);
@@ -121,7 +121,7 @@ impl Player {
             return false;
         };
 
-        let request = FetchRequest { at, piece, chunk, node, for_stripe: None };
+        let request = FetchRequest { at, key, chunk, node, for_stripe: None };
         if can_race {
             let hedge = self.start_fetch(now, request, effects);
             for (one, other) in [(id, hedge), (hedge, id)] {

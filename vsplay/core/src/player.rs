@@ -249,11 +249,11 @@ impl Player {
     fn drop_chunk(&mut self, track: usize, at: Cursor, effects: &mut Vec<Effect>) {
         let buffer = &mut self.tracks[track];
         let bytes = buffer.chunk_bytes(at);
-        let piece = BufferKey::Media(ChunkIndex::new(track, at));
+        let key = BufferKey::Media(ChunkIndex::new(track, at));
         match buffer.slots.remove(&at) {
-            Some(BufferSlot::Buffered(_)) => effects.push(Effect::Release { key: piece }),
+            Some(BufferSlot::Buffered(_)) => effects.push(Effect::Release { key }),
             Some(BufferSlot::Fetching(..) | BufferSlot::Rebuilding(_)) => {
-                self.cancel_all(|fetch| fetch.piece == piece, effects)
+                self.cancel_all(|fetch| fetch.key == key, effects)
             }
             Some(BufferSlot::Pending(_)) => {}
             None => return,

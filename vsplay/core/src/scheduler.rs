@@ -40,7 +40,7 @@ struct DueChunk {
 /// What to fetch, and from which node.
 pub(crate) struct FetchRequest {
     pub(crate) at: ChunkIndex,
-    pub(crate) piece: BufferKey,
+    pub(crate) key: BufferKey,
     pub(crate) chunk: ChunkRef,
     pub(crate) node: NodeId,
     pub(crate) for_stripe: Option<(StripeIndex, MemberRequest)>,
@@ -225,7 +225,7 @@ impl Player {
         }
         let fetch = self.start_fetch(
             now,
-            FetchRequest { at, piece: BufferKey::Media(at), chunk, node, for_stripe: None },
+            FetchRequest { at, key: BufferKey::Media(at), chunk, node, for_stripe: None },
             effects,
         );
         self.tracks[at.track].slots.insert(cursor, BufferSlot::Fetching(fetch, attempts));
@@ -242,11 +242,11 @@ impl Player {
         request: FetchRequest,
         effects: &mut Vec<Effect>,
     ) -> FetchId {
-        let FetchRequest { at, piece, chunk, node, for_stripe } = request;
+        let FetchRequest { at, key, chunk, node, for_stripe } = request;
         let fetch = self.next_fetch_id();
         let started = Fetch {
             at,
-            piece,
+            key,
             for_stripe,
             node,
             total_bytes: chunk.bytes.into(),
@@ -259,7 +259,7 @@ impl Player {
 
         self.fetches.insert(fetch, started);
         self.nodes.fetch_started(node, now);
-        effects.push(Effect::FetchChunk { fetch, at, key: piece, hash: chunk.hash, node });
+        effects.push(Effect::FetchChunk { fetch, at, key, hash: chunk.hash, node });
         fetch
     }
 

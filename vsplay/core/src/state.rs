@@ -187,7 +187,7 @@ impl Player {
     #[must_use]
     pub fn fetch_target(&self, fetch: FetchId) -> Option<BufferKey> {
         let rebuilding = || self.rebuilding(fetch).map(BufferKey::Media);
-        self.fetches.get(&fetch).map(|fetch| fetch.piece).or_else(rebuilding)
+        self.fetches.get(&fetch).map(|fetch| fetch.key).or_else(rebuilding)
     }
 
     /// When the segment of a chunk begins.
@@ -270,7 +270,7 @@ impl Player {
 pub(crate) struct Fetch {
     /// The chunk to play.
     pub(crate) at: ChunkIndex,
-    pub(crate) piece: BufferKey,
+    pub(crate) key: BufferKey,
     /// The stripe read that this fetch belongs to, if any.
     pub(crate) for_stripe: Option<(StripeIndex, MemberRequest)>,
     pub(crate) node: NodeId,

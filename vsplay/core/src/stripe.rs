@@ -330,7 +330,7 @@ impl Player {
         }
 
         // Any other member is fetched on behalf of the read.
-        let (chunk_at, piece) = match neighbour.filter(|_| !is_new) {
+        let (chunk_at, key) = match neighbour.filter(|_| !is_new) {
             Some(neighbour) => (neighbour, BufferKey::Media(neighbour)),
             None => {
                 (missing, BufferKey::Recovery(StripeMember { stripe: at, member: request.member }))
@@ -339,7 +339,7 @@ impl Player {
         let for_stripe = Some((at, request));
         self.start_fetch(
             now,
-            FetchRequest { at: chunk_at, piece, chunk, node: request.node, for_stripe },
+            FetchRequest { at: chunk_at, key, chunk, node: request.node, for_stripe },
             effects,
         );
     }

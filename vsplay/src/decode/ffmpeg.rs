@@ -217,9 +217,9 @@ async fn from_keyframe(
         let chunk = chunk.read()?;
         bytes.extend_from_slice(&chunk);
 
-        let Ok(pieces) = splitter.push(&chunk) else { break };
-        for piece in pieces {
-            let Mp4Piece::Fragment(fragment) = piece else { continue };
+        let Ok(items) = splitter.push(&chunk) else { break };
+        for item in items {
+            let Mp4Piece::Fragment(fragment) = item else { continue };
             if fragment.start == FragmentStart::Key
                 && Duration::from_micros(fragment.start_us) <= position
             {

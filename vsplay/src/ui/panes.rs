@@ -11,6 +11,7 @@ use ratatui::{
 };
 use vs_core::{
     id::NodeId,
+    state::NodeState,
     text::sanitize,
     unit::{format_hms, human_bytes, human_duration},
 };
@@ -204,10 +205,10 @@ pub(crate) fn draw_consensus(cells: &mut Buffer, area: Rect, scene: &Scene, them
 
 fn member_row<'a>(member: &Member, theme: Theme) -> Line<'a> {
     let role = sanitize(&member.state).to_uppercase();
-    let (role, style) = match member.state.as_str() {
-        "leader" => (role, theme.good()),
-        "down" => (format!("✗ {role}"), theme.bad()),
-        "candidate" => (role, theme.warn()),
+    let (role, style) = match member.status() {
+        MemberStatus::Leader => (role, theme.good()),
+        MemberStatus::Down => (format!("✗ {role}"), theme.bad()),
+        MemberStatus::Candidate => (role, theme.warn()),
         _ => (role, theme.accent()),
     };
 
@@ -350,10 +351,11 @@ pub(crate) fn draw_nodes(
 
 fn node_row<'a>(scene: &Scene, node: &NodeView, theme: Theme, with_downloads: bool) -> Line<'a> {
     let facts = scene.nodes.get(&node.id).cloned().unwrap_or_default();
-    let state = if node.excluded { "excluded".to_owned() } else { facts.state };
-    let style = match state.as_str() {
-        "up" => theme.good(),
-        "excluded" | "down" => theme.bad(),
+    let state = if node.excluded { "excluded" } else { facts.state.as_str() };
+    let style = match NodeState::from_name(&facts.state) {
+        _ if node.excluded => theme.bad(),
+        NodeState::Up => theme.good(),
+        NodeState::Down => theme.bad(),
         _ => theme.warn(),
     };
 

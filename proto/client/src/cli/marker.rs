@@ -4,7 +4,7 @@
 //! node is started.
 
 use std::{
-    fs,
+    fs, io,
     path::{Path, PathBuf},
 };
 
@@ -42,7 +42,17 @@ impl NodeMarker {
     /// None if the file is missing or damaged.
     #[must_use]
     pub fn read(path: &Path) -> Option<Self> {
-        toml::from_str(&fs::read_to_string(path).ok()?).ok()
+        Self::try_read(path).ok()
+    }
+
+    /// Reads a marker file.
+    ///
+    /// # Errors
+    /// `NotFound` if the file is missing, `InvalidData` if it is damaged, and other I/O errors.
+    pub fn try_read(path: &Path) -> io::Result<Self> {
+        let text = fs::read_to_string(path)?;
+        toml::from_str::<Self>(&text)
+            .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.message()))
     }
 
     /// The node of this user that listened last at one of these addresses.

@@ -19,7 +19,7 @@ use vs_core::{
     hash::Hash,
     token::{Secret, Token},
 };
-use vs_wire::v1;
+use vs_wire::{TokenKind, v1};
 
 use super::prompt;
 use crate::{
@@ -326,7 +326,7 @@ pub(crate) async fn logout(app: &App) -> anyhow::Result<Exit> {
 async fn end_session(app: &App) -> Result<Option<String>, Failure> {
     let app = app.for_background(&app.connection.endpoints.value);
     let token = identity(&app).await?.token.unwrap_or_default();
-    if token.kind != "session" {
+    if token.kind() != TokenKind::Session {
         return Ok(Some(token.id));
     }
 

@@ -9,7 +9,10 @@ use vs_client::{
     rpc,
 };
 use vs_core::{error::Exit, text::sanitize, token::Secret};
-use vs_wire::v1::{self, create_token_request::Grant};
+use vs_wire::{
+    TokenKind, TokenStatus,
+    v1::{self, create_token_request::Grant},
+};
 
 use super::login::{identity, token_of};
 use crate::{
@@ -163,7 +166,7 @@ pub(super) async fn create(
         &format!("{} is a {what}; it is shown once\n  {}", info.id, usage),
     );
 
-    if !app.dry_run && info.kind != "link" {
+    if !app.dry_run && info.kind() != TokenKind::Link {
         restrict_stdout();
     }
     if app.dry_run {
@@ -178,10 +181,10 @@ pub(super) async fn create(
 
 /// What messages call this kind of token.
 fn noun(info: &v1::TokenInfo) -> &str {
-    match info.kind.as_str() {
-        "api" => "token",
-        "join" => "join token",
-        other => other,
+    match info.kind() {
+        TokenKind::Api => "token",
+        TokenKind::Join => "join token",
+        _ => &info.kind,
     }
 }
 
@@ -192,8 +195,10 @@ pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<
 
     let rows: Vec<_> = all
         .iter()
-        .filter(|token| (token.kind == "link") == links)
-        .filter(|token| args.all || ["valid", "suspended"].contains(&&*token.state))
+        .filter(|token| (token.kind() == TokenKind::Link) == links)
+        .filter(|token| {
+            args.all || matches!(token.status(), TokenStatus::Valid | TokenStatus::Suspended)
+        })
         .map(|token| TokenRow::new(token, None))
         .collect();
     output::list(&app.style, &TOKENS, &rows, None)?;

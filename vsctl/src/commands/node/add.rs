@@ -5,7 +5,7 @@ use std::{collections::HashMap, time::Instant};
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use vs_client::rpc;
+use vs_client::{connect::tls::Credentials, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -14,7 +14,7 @@ use vs_core::{
     unit::human_duration,
 };
 use vs_wire::{
-    WorkStatus,
+    JobKind, WorkStatus,
     v1::{self, NodeChange},
 };
 
@@ -159,7 +159,16 @@ fn not_joined(addr: &str, nodes: &[v1::NodeInfo], app: &App) -> Failure {
 
     let member = app.cluster().addr();
     let addr = shell_quote(addr);
-    failure.hint(format!("start it there: `vsd serve --join {member} --advertise {addr}`"))
+    let serve = format!("vsd serve --join {member} --advertise {addr}");
+    let has_tls = Credentials::current().is_some();
+    failure.hint(if has_tls {
+        format!(
+            "as an admin run `vsctl node token > join.token`, then start it there: `{serve} \
+             --token-file join.token`"
+        )
+    } else {
+        format!("start it there: `{serve}`")
+    })
 }
 
 /// Sets the zone and weight. Returns the node and, if something has changed, the epoch at that
@@ -257,7 +266,7 @@ async fn wait_until_moved(node: NodeId, epoch: u64, app: &App) -> Result<(), Fai
 /// What each move has moved so far, by the id of its job.
 async fn fetch_move_stats(app: &App) -> Result<HashMap<u64, MoveStats>, Failure> {
     let jobs = job::fetch_jobs(app).await?;
-    let moves = jobs.iter().filter(|job| job.kind == "move");
+    let moves = jobs.iter().filter(|job| job.kind() == JobKind::Move);
     Ok(moves.map(|job| (job.id, job::move_stats(job))).collect())
 }
 

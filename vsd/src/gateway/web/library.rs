@@ -67,7 +67,7 @@ pub(crate) async fn page(
     let query = shown.to_params().to_query()?;
 
     // The stale read is then as new as can be, and the page also works without a quorum.
-    gateway.services.meta.freshest().await;
+    gateway.library().freshest().await;
     let listed = gateway.library().list(&call.caller, &query, Consistency::Stale).await?;
     let next = listed.next.map(|next| Shown { page: Some(next.to_text()), ..shown.clone() });
 

@@ -31,10 +31,7 @@ use crate::{
         problem::{Reply, invalid},
         request::InPath,
     },
-    library::{
-        change::{Change, Edit},
-        find::find_own_video,
-    },
+    library::change::{Change, Edit},
     meta::cluster_view::addrs_with_role,
 };
 
@@ -42,10 +39,10 @@ const OTHER_GATEWAYS_MAX: usize = 8;
 
 pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
     let caller = &call.caller;
-    let state = gateway.services.meta.freshest().await;
+    let state = gateway.library().freshest().await;
     let detail = gateway.library().detail(caller, &name, Consistency::Stale).await?;
     let video = detail.video.unwrap_or_default();
-    let may_change = find_own_video(&state.view(), caller, &video.id).is_ok();
+    let may_change = state.may_change(caller, &video.id);
 
     let gateways = other_gateways(&gateway);
     let screen = if video.status() == VideoStatus::Ready {

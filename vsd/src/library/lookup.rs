@@ -1,0 +1,75 @@
+//! Looks videos up for players and pages.
+
+use vs_core::error::Failure;
+use vsd_core::{
+    access::caller::Caller,
+    meta::table::{AssetRecord, VideoRecord},
+    stream::presentation::Presentation,
+};
+
+use super::{
+    find::{asset_of, find_own_video, find_playable, find_video},
+    reader::OpenVideo,
+    service::Library,
+};
+use crate::meta::StateRead;
+
+/// The library at one moment, so that several lookups agree and ask the leader at most once.
+pub(crate) struct LibraryState(StateRead);
+
+/// A video that its caller may play, with the state in which it was found.
+pub(crate) struct PlayableVideo {
+    pub(crate) video: VideoRecord,
+    pub(crate) asset: AssetRecord,
+    state: StateRead,
+}
+
+impl Library {
+    /// The newest record of a video. This needs a quorum.
+    pub(crate) async fn find(&self, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
+        let state = self.meta.read().await?;
+        find_video(&state.view(), caller, name)
+    }
+
+    /// The newest state if there is a quorum, and otherwise this node's. Stale reads are as new as
+    /// this afterwards.
+    pub(crate) async fn freshest(&self) -> LibraryState {
+        LibraryState(self.meta.freshest().await)
+    }
+
+    /// This node's state, which may be behind the leader's.
+    pub(crate) fn local(&self) -> LibraryState {
+        LibraryState(self.meta.local())
+    }
+
+    /// Reads the video's manifest and all its parts. This blocks.
+    pub(crate) fn open_playable(&self, found: &PlayableVideo) -> Result<OpenVideo, Failure> {
+        self.open_video(&found.state.view(), &found.video, &found.asset)
+    }
+}
+
+impl LibraryState {
+    /// Whether the video exists and the caller may change it.
+    pub(crate) fn may_change(&self, caller: &Caller, name: &str) -> bool {
+        find_own_video(&self.0.view(), caller, name).is_ok()
+    }
+
+    /// Finds a video that the caller may see and that is not in the trash.
+    pub(crate) fn find_playable(
+        self,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<PlayableVideo, Failure> {
+        let state = self.0;
+        let video = find_playable(&state.view(), caller, name)?;
+        let asset = asset_of(&state.view(), &video)?;
+        Ok(PlayableVideo { video, asset, state })
+    }
+}
+
+impl PlayableVideo {
+    /// Reads what HLS and DASH offer of the video. This blocks.
+    pub(crate) fn presentation(&self) -> Result<Option<Presentation>, Failure> {
+        Ok(Presentation::load(&self.state.view(), &self.asset)?)
+    }
+}
