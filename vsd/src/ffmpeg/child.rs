@@ -13,6 +13,7 @@ use std::{
 
 use command_fds::{CommandFdExt, FdMapping};
 use nix::{
+    fcntl::{FcntlArg, fcntl},
     sys::signal::{Signal, killpg},
     unistd::Pid,
 };
@@ -60,6 +61,9 @@ pub(crate) fn common_args(input: &str) -> [&'static str; 10] {
 const LEVEL_TAGS: [&str; 3] = ["[error] ", "[fatal] ", "[panic] "];
 /// Bytes of a child's messages that are kept.
 const STDERR_BYTES_MAX: usize = 8 << 10;
+/// The first output is usually the video. With the usual 64 KiB, ffmpeg would stop whenever its
+/// reader does something else.
+const FIRST_PIPE_BYTES: i32 = 1 << 20;
 /// How long a child may take to end after SIGTERM.
 const TERM_GRACE: Duration = Duration::from_secs(2);
 /// How long a child may take to end once it has closed its output.
@@ -94,6 +98,10 @@ impl ChildProcess {
         let mut mappings = Vec::new();
         for child_fd in (FIRST_OUTPUT_FD..).take(pipes) {
             let (sender, receiver) = pipe::pipe()?;
+            if child_fd == FIRST_OUTPUT_FD {
+                // The kernel refuses this beyond a quota, and the usual size is only slower.
+                let _ = fcntl(&receiver, FcntlArg::F_SETPIPE_SZ(FIRST_PIPE_BYTES));
+            }
             outputs.push(receiver);
             mappings.push(FdMapping { parent_fd: sender.into_blocking_fd()?, child_fd });
         }

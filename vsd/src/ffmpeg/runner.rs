@@ -29,7 +29,7 @@ use super::child::{
 use crate::config::MediaConfig;
 
 /// Read from ffmpeg at a time.
-const READ_BYTES: usize = 64 << 10;
+const READ_BYTES: usize = 256 << 10;
 const STDIN: &str = "pipe:0";
 
 /// Starts ffmpeg processes, and remembers ffmpeg's version.

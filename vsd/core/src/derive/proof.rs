@@ -9,6 +9,7 @@ use std::{ops::Range, sync::Arc};
 use bytes::Bytes;
 use futures::{
     FutureExt, StreamExt, TryStreamExt,
+    future::join,
     stream::{self, BoxStream},
 };
 use vs_core::{
@@ -57,6 +58,8 @@ pub(crate) struct Proof<'a, N> {
     node: &'a N,
     rebuilt: BoxStream<'a, Result<(DerivedChunk, Bytes), Failure>>,
     hasher: Hasher,
+    /// The last chunk, which the next step adds to `hasher`.
+    unhashed: Bytes,
     chunks: Vec<DerivedChunk>,
 }
 
@@ -91,20 +94,29 @@ impl<'a, N: NodeHost> Proof<'a, N> {
             .boxed()
         };
         let rebuilt = stream::iter(recipes).map(rebuild).buffered(REBUILDS_AT_ONCE).boxed();
-        Self { node, rebuilt, hasher: Hasher::default(), chunks: Vec::new() }
+        Self {
+            node,
+            rebuilt,
+            hasher: Hasher::default(),
+            unhashed: Bytes::new(),
+            chunks: Vec::new(),
+        }
     }
 
     /// Rebuilds the next chunk, and returns its length; `None` after the last.
     pub(crate) async fn step(&mut self) -> Result<Option<u32>, Failure> {
-        let Some((derived, bytes)) = self.rebuilt.try_next().await? else { return Ok(None) };
-
+        // The chunk of the last step is hashed meanwhile, so that the rebuilds never stand still.
         let mut hasher = std::mem::take(&mut self.hasher);
+        let unhashed = std::mem::take(&mut self.unhashed);
         let hashing = self.node.run_blocking(move || {
-            hasher.update(&bytes);
+            hasher.update(&unhashed);
             hasher
         });
-        self.hasher = hashing.await.ok_or_else(aborted)?;
+        let (hasher, rebuilt) = join(hashing, self.rebuilt.try_next()).await;
+        self.hasher = hasher.ok_or_else(aborted)?;
 
+        let Some((derived, bytes)) = rebuilt? else { return Ok(None) };
+        self.unhashed = bytes;
         self.chunks.push(derived);
         Ok(Some(derived.chunk.bytes))
     }

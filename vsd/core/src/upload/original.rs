@@ -1,7 +1,9 @@
 //! Stores the original of a video: as recipes, from the tracks that were just stored, or as it is.
 
 use bytes::Bytes;
-use futures::{SinkExt, TryFutureExt, channel::mpsc, future::try_join};
+use futures::{
+    SinkExt, StreamExt, TryFutureExt, TryStreamExt, channel::mpsc, future::try_join, stream,
+};
 use vs_core::{
     derived::rebuild::Ingredients,
     error::Failure,
@@ -26,6 +28,9 @@ use crate::{
         recipes::{RecipeMaker, RecipeSize, empty_rest_track},
     },
 };
+
+/// Chunks of the file that are being read at a time, so that the matcher does not wait for them.
+const READ_AHEAD: usize = 2;
 
 /// The file that a host reads, and the writer of its tracks.
 pub(crate) struct OriginalFile<'a, W> {
@@ -103,8 +108,12 @@ impl<W: MediaHost> OriginalFile<'_, W> {
 
         let making = async move {
             let mut maker = RecipeMaker::new(reader, sources, self.bytes);
-            for (at, bytes) in file_chunks(self.bytes, host.chunk_bytes_max()) {
-                if let Some(recipes) = maker.push(host.read_file(at, bytes).await?).await? {
+            let read = |(at, bytes)| host.read_file(at, bytes).map_ok(move |chunk| (at, chunk));
+            let places = stream::iter(file_chunks(self.bytes, host.chunk_bytes_max()));
+            let mut chunks = places.map(read).buffered(READ_AHEAD).boxed();
+
+            while let Some((at, chunk)) = chunks.try_next().await? {
+                if let Some(recipes) = maker.push(chunk).await? {
                     // If the writer has failed, it reports that itself.
                     drop(sender.send(as_segment(recipes)).await);
                 }

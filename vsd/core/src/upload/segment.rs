@@ -112,7 +112,13 @@ impl Segmenter {
             return Err(SegmentError::StartsInside);
         }
 
-        let fresh = || OpenSegment { start_us: fragment.start_us, ..OpenSegment::default() };
+        // A buffer that grows from nothing would take several times its final size on the way.
+        let last_bytes = done.as_ref().map_or(0, |done| done.bytes.len());
+        let fresh = || OpenSegment {
+            start_us: fragment.start_us,
+            bytes: BytesMut::with_capacity((last_bytes + last_bytes / 4).min(SEGMENT_BYTES_MAX)),
+            ..OpenSegment::default()
+        };
         let open = self.open.get_or_insert_with(fresh);
         index_fragment(&mut open.fragments, open.bytes.len(), fragment);
         open.bytes.extend_from_slice(&fragment.bytes);
