@@ -97,7 +97,8 @@ scenario('languages', { concurrency: 2 }, async (t) => {
     await page.getByLabel('Subtitles').selectOption('German');
     for (const [language, hertz] of [['German', 880], ['English', 440]]) {
       await page.getByLabel('Audio').selectOption(language);
-      await page.evaluate((wanted) => probe.until(() => probe.hears(wanted)), hertz);
+      // While the old player fades, 880 Hz and silence sound like 440 Hz.
+      await page.evaluate((wanted) => probe.until(() => video.played.length && probe.hears(wanted)), hertz);
       assert(await page.evaluate(() => video.currentTime >= 20), 'it goes on where it was');
       await page.evaluate(() => probe.until(() => [...video.textTracks].some((track) => track.mode === 'showing')));
     }

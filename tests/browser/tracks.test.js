@@ -168,12 +168,14 @@ scenario('tracks and chapters on the page', { concurrency: 2 }, async (t) => {
   });
 
   check('choosing a chapter seeks to it', async () => {
+    const long = 'Departure '.repeat(11).trim();
     const chapter = (start, end, title) => `[CHAPTER]\nTIMEBASE=1/1\nSTART=${start}\nEND=${end}\ntitle=${title}\n`;
-    writeFileSync(join(folder, 'chapters.txt'), `;FFMETADATA1\n${chapter(0, 2, 'Arrival')}${chapter(2, SECONDS, 'Departure')}`);
+    writeFileSync(join(folder, 'chapters.txt'), `;FFMETADATA1\n${chapter(0, 2, 'Arrival')}${chapter(2, SECONDS, long)}`);
     const file = await remux('chapters.mp4', `${PICTURE} ${tone(900)} -i chapters.txt -map_chapters 2 ${CODECS}`);
 
     await watch('hls.js', node, await node.upload(file), async (page) => {
-      assert.deepEqual(await optionsOf(page, 'Chapter'), ['0:00 Arrival', '0:02 Departure']);
+      assert.deepEqual(await optionsOf(page, 'Chapter'), ['0:00 Arrival', `0:02 ${long}`]);
+      assert(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'the menu is wider than the page');
 
       // While it is paused, only the menu can move it.
       await page.evaluate(() => {
@@ -181,7 +183,7 @@ scenario('tracks and chapters on the page', { concurrency: 2 }, async (t) => {
         video.currentTime = 1;
         return probe.until(() => !video.seeking);
       });
-      for (const [option, start] of [['0:02 Departure', 2], ['0:00 Arrival', 0]]) {
+      for (const [option, start] of [[`0:02 ${long}`, 2], ['0:00 Arrival', 0]]) {
         await menu(page, 'Chapter').selectOption(option);
         await page.evaluate((start) => probe.until(() => !video.seeking && Math.abs(video.currentTime - start) < 0.25), start);
       }

@@ -106,7 +106,8 @@ function applyChoices(hls, choices) {
     if (choices.qualityAt >= 0) hls.loadLevel = choices.qualityAt;
   });
   hls.on(Hls.Events.SUBTITLE_TRACKS_UPDATED, () => {
-    if (choices.subtitlesAt >= 0) hls.subtitleTrack = choices.subtitlesAt;
+    // Right after this event hls.js selects a track itself, so ours has to come later.
+    if (choices.subtitlesAt >= 0) queueMicrotask(() => (hls.subtitleTrack = choices.subtitlesAt));
   });
 }
 
