@@ -39,6 +39,8 @@ fn sequence(parameters: &[u8], last: u8) -> Token {
         b'C' => KeyCode::Right,
         b'D' => KeyCode::Left,
         b'Z' => KeyCode::BackTab,
+        b'~' if parameters == b"5" => KeyCode::PageUp,
+        b'~' if parameters == b"6" => KeyCode::PageDown,
         b'n' => return Token::Ready,
         b'c' if parameters.split(|byte| *byte == b';').any(|attribute| attribute == b"4") => {
             return Token::HasSixel;
@@ -48,4 +50,16 @@ fn sequence(parameters: &[u8], last: u8) -> Token {
 
     let modifiers = if parameters == b"1;2" { KeyModifiers::SHIFT } else { KeyModifiers::NONE };
     Token::Key(KeyEvent::new(code, modifiers))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn page_keys_are_told_from_function_keys() {
+        assert_eq!(parse(b"\x1b[5~"), Some((Token::Key(KeyCode::PageUp.into()), 4)));
+        assert_eq!(parse(b"\x1b[6~q"), Some((Token::Key(KeyCode::PageDown.into()), 4)));
+        assert_eq!(parse(b"\x1b[15~"), Some((Token::Unknown, 5)));
+    }
 }
