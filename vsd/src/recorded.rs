@@ -19,15 +19,22 @@ pub(crate) fn from_tags(tags: &[String]) -> Option<u64> {
 /// The time in a name such as `VID_20240714_101502.mp4` or `2024-07-14 10.15.02.mkv`. A name has no
 /// time zone, so it counts as UTC.
 pub(crate) fn from_file_name(name: &str) -> Option<u64> {
-    let numbers: Vec<_> =
-        name.split(|c: char| !c.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
-    (0..numbers.len()).find_map(|at| wall_ms(as_utc(leading_time(&numbers[at..])?)?))
+    let is_digit = |c: char| c.is_ascii_digit();
+    let starts = name.match_indices(is_digit).filter(|(at, _)| !name[..*at].ends_with(is_digit));
+    starts.map(|(at, _)| &name[at..]).find_map(|rest| wall_ms(as_utc(leading_time(rest)?)?))
 }
 
-/// The date that these runs of digits begin with, and its time of day if one follows.
-fn leading_time(numbers: &[&str]) -> Option<DateTime> {
-    let (date, rest) = match numbers {
-        [year, month, day, rest @ ..] if [year.len(), month.len(), day.len()] == [4, 2, 2] => {
+/// The date that a text begins with, and its time of day if one follows.
+fn leading_time(text: &str) -> Option<DateTime> {
+    let numbers: Vec<_> =
+        text.split(|c: char| !c.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
+    // `2019.S01E01` is an episode.
+    let has_letters = text.chars().take("2024-07-14".len()).any(|c| c.is_ascii_alphabetic());
+
+    let (date, rest) = match numbers.as_slice() {
+        [year, month, day, rest @ ..]
+            if [year.len(), month.len(), day.len()] == [4, 2, 2] && !has_letters =>
+        {
             (format!("{year}{month}{day}"), rest.to_vec())
         }
         [date, rest @ ..] if date.len() == 8 => ((*date).to_owned(), rest.to_vec()),
