@@ -199,12 +199,6 @@ impl Catalog {
         self.trash.last().map(|(at, _)| *at)
     }
 
-    /// How many uploads have not ended.
-    #[must_use]
-    pub fn open_uploads(&self) -> usize {
-        self.open_uploads.len()
-    }
-
     /// The records of the open uploads, without reading those of the many that have ended.
     ///
     /// # Errors

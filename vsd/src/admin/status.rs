@@ -57,7 +57,6 @@ impl Services {
         let mut status = v1::StatusResponse {
             cluster_id: view.cluster()?.map(|cluster| cluster.id.to_string()).unwrap_or_default(),
             nodes: self.meta.node_infos(&view)?,
-            open_sessions: u32::try_from(catalog.open_uploads()).unwrap_or(u32::MAX),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             started_at_ms: self.started_ms,
             ..v1::StatusResponse::default()
@@ -67,6 +66,11 @@ impl Services {
         problems.extend(self.count_videos(&view, caller, &catalog, &mut status)?);
         for upload in catalog.open_upload_records(&view)? {
             problems.extend(problems::of_upload(&view, &upload, &status.nodes)?);
+
+            // The upload of a removed node stays open until it expires, but cannot go on.
+            let is_on_removed_node =
+                status.nodes.iter().any(|node| node.id == upload.node.0 && node.is_removed());
+            status.open_sessions += u32::from(!is_on_removed_node);
         }
         if let Some((repair, rebalance)) = &work {
             problems.extend(problems::of_work(repair, rebalance));

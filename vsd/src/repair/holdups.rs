@@ -1,9 +1,17 @@
-//! Names the uploads that a move or a removal waits for, each with what an operator can do about
-//! it.
+//! Names the uploads and the jobs that a move or a removal waits for, each with what an operator
+//! can do about it.
 
-use vs_core::{error::Failure, id::NodeId, text::counted};
+use vs_core::{
+    error::Failure,
+    id::{Epoch, NodeId},
+    limit::PAGE_ITEMS_MAX,
+    text::counted,
+};
 use vsd_core::{
-    meta::table::{UploadPhase, UploadRecord},
+    meta::{
+        View,
+        table::{AssetRecord, JobRecord, UploadPhase, UploadRecord},
+    },
     repair::open_uploads::{keeps_epoch, keeps_node},
 };
 
@@ -37,6 +45,30 @@ pub(crate) async fn uploads_keeping_node(
         }
     }
     Ok(found)
+}
+
+/// The jobs that are writing to a video which an earlier epoch still places.
+pub(crate) fn jobs_keeping_epochs(
+    view: &View<'_>,
+    current: Epoch,
+) -> Result<Vec<JobRecord>, Failure> {
+    let is_held = |asset: AssetRecord| asset.placement_epoch < current && asset.pending.is_some();
+
+    let mut found = Vec::new();
+    for job in view.jobs(None, PAGE_ITEMS_MAX)? {
+        let Some(asset) = job.asset.filter(|_| !job.state.is_over()) else { continue };
+        if view.asset(asset)?.is_some_and(is_held) {
+            found.push(job);
+        }
+    }
+    Ok(found)
+}
+
+/// A line for each of the first ones.
+pub(crate) fn describe_jobs(jobs: &[JobRecord]) -> impl Iterator<Item = String> {
+    jobs.iter().take(NAMED_MAX).map(|JobRecord { id, .. }| {
+        format!("{id} is writing to a video that has to move; see `vsctl job show {id}`")
+    })
 }
 
 /// A line for each of the first ones.

@@ -20,7 +20,7 @@ use vsd_core::{
 
 use super::{
     executor::RepairerHandle,
-    holdups::{describe_holdups, uploads_keeping_epochs},
+    holdups::{describe_holdups, describe_jobs, jobs_keeping_epochs, uploads_keeping_epochs},
 };
 use crate::{
     meta::{MetaError, handle::Meta},
@@ -192,11 +192,14 @@ impl RepairService {
         let state = match moves.state {
             _ if is_stopped && assets_behind > 0 => WorkStatus::Stopped.as_str(),
             WorkState::Idle if assets_behind > 0 => {
-                let others = assets_behind.saturating_sub(uploads.len() as u64);
+                let jobs = jobs_keeping_epochs(&view, epoch)?;
+                waiting.extend(describe_jobs(&jobs));
+
+                let others = assets_behind.saturating_sub((uploads.len() + jobs.len()) as u64);
                 if others > 0 {
                     let videos = counted(others, "video");
                     waiting.push(format!(
-                        "{videos} still being encoded, converted or checked: `vsctl job ls`"
+                        "the replicas of {videos} are checked next: `vsctl repair status`"
                     ));
                 }
                 WorkState::Waiting.as_str()
