@@ -120,11 +120,11 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s j -l jobs -d 'Fil
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l on-duplicate -d 'If the library has the same bytes' -r -f -a "skip\t'Return the existing video'
 new\t'Create another video'
 error\t'Refuse'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l wait -d 'The state to wait for' -r -f -a "stored\t'The uploaded file is stored on a quorum'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l wait -d 'Wait for stored, ready or none' -r -f -a "stored\t'The uploaded file is stored on a quorum'
 ready\t'The video can be played'
 none\t'All bytes are sent'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -751,7 +751,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "restore" -d 'Upload the videos of a backup that the library lacks'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -853,7 +853,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Upload the videos of a backup that the library lacks'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l user -d 'Log in with the password of this account' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l authority -d 'Trust this authority without asking' -r
@@ -1997,9 +1997,10 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l wait -d 'The state to wait for' -r -f -a "stored\t'The uploaded file is stored on a quorum'
+complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l wait -d 'Wait for stored, ready or none' -r -f -a "stored\t'The uploaded file is stored on a quorum'
 ready\t'The video can be played'
 none\t'All bytes are sent'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -5534,7 +5535,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "restore" -d 'Upload the videos of a backup that the library lacks'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "ls" -d 'List links'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "revoke" -d 'End a link at once'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "ls" -d 'List the accounts'

@@ -63,6 +63,13 @@ impl TrackKind {
         }
     }
 
+    #[must_use]
+    pub fn from_name(name: &str) -> Option<Self> {
+        let all =
+            [Self::Original, Self::Video, Self::Audio, Self::Subtitle, Self::Poster, Self::Hidden];
+        all.into_iter().find(|kind| kind.as_str() == name)
+    }
+
     /// Whether such a track is fragmented MP4.
     #[must_use]
     pub fn is_audio_or_video(self) -> bool {
@@ -325,6 +332,14 @@ impl Track {
     #[must_use]
     pub fn language_tag(&self) -> Option<LanguageTag> {
         LanguageTag::parse(self.details.language_tag.as_ref().or(self.language.as_ref())?)
+    }
+
+    /// Whether a user may have added the track. Subtitles from the uploaded file name their source
+    /// codec, unless that is WebVTT.
+    #[must_use]
+    pub fn may_be_added(&self) -> bool {
+        self.kind == TrackKind::Poster
+            || (self.kind == TrackKind::Subtitle && self.transcoded_from.is_none())
     }
 
     #[must_use]

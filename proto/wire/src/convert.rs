@@ -6,7 +6,7 @@ use vs_core::{
     layout::{DesiredState, Layout, LayoutNode, Scheme},
     manifest::{PartRef, SourceRef, Track, TrackKind},
     media::{
-        details::{Chapter, TrackDetails, TrackFlag},
+        details::{Chapter, TrackDetails, TrackFlag, caption},
         language::LanguageTag,
     },
 };
@@ -204,6 +204,13 @@ impl From<&Chapter> for v1::Chapter {
     }
 }
 
+impl From<&v1::Chapter> for Chapter {
+    /// Shortens the title to one line.
+    fn from(chapter: &v1::Chapter) -> Self {
+        Self { title: caption(&chapter.title), start_us: chapter.start_ms.saturating_mul(1000) }
+    }
+}
+
 impl From<&Track> for v1::ManifestTrack {
     fn from(track: &Track) -> Self {
         let part = |part: &PartRef| v1::PartRef {
@@ -226,17 +233,8 @@ impl TryFrom<v1::ManifestTrack> for Track {
 
     fn try_from(track: v1::ManifestTrack) -> Result<Self, InvalidMessage> {
         let info = track.info.ok_or_else(|| invalid("a track without its description"))?;
-        let kind = [
-            TrackKind::Original,
-            TrackKind::Video,
-            TrackKind::Audio,
-            TrackKind::Subtitle,
-            TrackKind::Poster,
-            TrackKind::Hidden,
-        ]
-        .into_iter()
-        .find(|kind| kind.as_str() == info.kind)
-        .ok_or_else(|| invalid(format!("unknown kind of track `{}`", info.kind)))?;
+        let kind = TrackKind::from_name(&info.kind)
+            .ok_or_else(|| invalid(format!("unknown kind of track `{}`", info.kind)))?;
 
         let part = |part: v1::PartRef| {
             Ok(PartRef {

@@ -12,6 +12,7 @@ use crate::wait::wait_for;
 const SCRIPT: &str = r#"#!/bin/sh
 case "$*" in *' -i '*)
   while [ -e "$0.hold" ]; do : >"$0.waits"; sleep 0.1; done
+  [ -e "$0.dies" ] && kill -KILL $$
 esac
 if [ -e "$0.other" ]; then
   for argument; do
@@ -66,6 +67,13 @@ impl HeldFfmpeg {
     /// From now on it reads one second of its input, and reports success.
     pub fn end_early(&self) {
         fs::write(self.file("ffmpeg.ends"), "").expect("the file is written");
+    }
+
+    /// Whether it is killed from now on, as by a kernel that is out of memory.
+    pub fn set_dying(&self, is_dying: bool) {
+        let marker = self.file("ffmpeg.dies");
+        let changed = if is_dying { fs::write(marker, "") } else { fs::remove_file(marker) };
+        changed.expect("the file is written or removed");
     }
 
     fn file(&self, name: &str) -> PathBuf {

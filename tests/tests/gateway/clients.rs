@@ -61,7 +61,8 @@ fn a_form_takes_its_file_under_any_name_and_its_fields_in_any_order() {
     assert_eq!(post(&[&file, "private=true"])["title"], "this library has no accounts");
     assert!(node.tools().ls(&[]).is_empty() && node.tools().sessions(&[]).is_empty());
 
-    let session = post(&["tags=year=2024", &file, "title=Late", "redundancy=replicate:2"]);
+    let session =
+        post(&["tags=year=2024", &file, "title=Late", "private=No", "redundancy=replicate:2"]);
     let video = await_video(
         &node,
         &format!("/uploads/{}", session["id"].as_str().expect("an id")),
@@ -127,7 +128,8 @@ fn each_audio_codec_has_its_group_and_the_mpd_has_rate_and_channels() {
         let members = master
             .lines()
             .filter(|line| line.contains("TYPE=AUDIO") && attribute(line, "GROUP-ID") == group);
-        let names: Vec<_> = members.map(|line| attribute(line, "NAME")).collect();
+        let names: Vec<_> =
+            members.filter_map(|line| attribute(line, "URI").split('/').nth(1)).collect();
         let (_, audio_codecs) =
             attribute(variant, "CODECS").split_once(',').expect("it has video and audio");
         format!("{audio_codecs}: {}", names.join(" "))

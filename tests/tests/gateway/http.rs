@@ -694,6 +694,13 @@ fn assert_escaped(node: &Node, method: &str, path: &str, headers: Headers<'_>, b
             "{name}"
         );
         assert_eq!(name.matches(['"', ';']).count(), 4, "{name}");
+    } else if kind.ends_with("mpegurl") {
+        // A playlist is no markup. The title of a track has to stay inside its quoted string.
+        for line in text.split(['\r', '\n']) {
+            let unquoted: String = line.split('"').step_by(2).collect();
+            assert_eq!(line.matches('"').count() % 2, 0, "{path}: {text}");
+            assert!(!unquoted.to_lowercase().contains("zq"), "{path}: {text}");
+        }
     } else {
         assert!(!["<zq", "\"zq", "&zq"].iter().any(|raw| text.contains(raw)), "{path}: {text}");
         assert!(kind.starts_with("text/html") || !text.contains("#EXT-ZQ"), "{path}: {text}");

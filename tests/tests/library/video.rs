@@ -31,6 +31,7 @@ const UPLOAD_KEYS: &[&str] = &[
     "missing_ms",
     "sidecars",
     "warnings",
+    "notices",
 ];
 const LS_KEYS: &[&str] = &[
     "id",
@@ -48,6 +49,7 @@ const LS_KEYS: &[&str] = &[
     "height",
     "missing_ms",
     "last_viewed_at",
+    "recorded_at",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

@@ -228,7 +228,10 @@ fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
     let folder = everyday::folder().join("folder");
     let tools = node.tools();
     let _ = run(bare("cp").arg("-a").arg(&folder).arg(tools.home())).ok();
-    tools.vsctl(&["upload", "-r", "folder"]).ok().says(&["2 uploaded, 4 other files skipped"]);
+    tools
+        .vsctl(&["upload", "-r", "folder"])
+        .ok()
+        .says(&["2 uploaded, 2 kept as subtitles or posters, 2 other files skipped"]);
     assert_eq!(
         ["Alien", "Brazil"].map(|title| track_words(&tools.show(title))),
         ["h264 aac text poster", "h264 aac"]
@@ -250,7 +253,7 @@ fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
     tools
         .vsctl(&["upload", "-r", "folder"])
         .ok()
-        .says(&["Brazil.de.srt was not stored", "Brazil.jpg was not stored"]);
+        .says(&["Brazil.de.srt: added as track s0", "Brazil.jpg was not stored"]);
     let without_original =
         tools.upload(Path::new("folder/Brazil (1985)/Brazil.mp4"), &["--keep-original=false"]);
     assert_eq!(tools.show(&without_original.id)["tracks"][2]["language"], "deu");

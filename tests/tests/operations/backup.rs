@@ -300,7 +300,7 @@ fn another_library_and_an_unmounted_disk_are_refused() {
 }
 
 #[test]
-fn damage_to_a_backup_is_found_not_restored_and_mended() {
+fn damage_to_a_backup_is_found_not_restored_and_fixed() {
     let node = Node::start(&[]);
     let new = Node::start(&[]);
     let tools = node.tools();
@@ -365,6 +365,11 @@ fn a_killed_backup_says_what_it_lacks_and_resumes_and_so_does_a_restore() {
     assert!(!proxy.is_cut() && find(&tools, "b -name '*.part*'").is_empty());
     assert_run(&tools, "verify b", 0, &[(&small.id, "ok"), (&large.id, "ok")]);
 
+    // This is all that a run leaves on a disk that is full before it begins.
+    let _ = tools.shell("touch b/v-stack/backup.new").ok();
+    vsctl(&tools, "backup verify b").fails(8, "VS-E0801").says(&["could not write backup.json"]);
+    must(&tools, "backup create b");
+
     let (new, proxy, _) = Node::start_behind_proxy();
     let tools = tools.at(proxy.addr());
     let first = start(tools.command("vsctl").args(["backup", "restore", "b"]), None);
@@ -387,7 +392,7 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     must(tools, "backup create new --as-files");
     assert_eq!(tools.shell("stat -c %a new").ok().out(), "700\n");
     assert_eq!(sha256(&tools.home().join("b/Film.mkv")), sha256(&subtitled.path));
-    let french = fs::read_to_string(tools.home().join("b/Film.fra.vtt"));
+    let french = fs::read_to_string(tools.home().join("b/Film.fr.vtt"));
     assert!(french.is_ok_and(|text| text.contains("Bonsoir")), "{:?}", find(tools, "b"));
 
     fs::write(tools.home().join("new.fr.srt"), SUBTITLES.replace("Bonsoir", "Salut"))
@@ -398,7 +403,7 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     let hashes =
         tracks(tools, &subtitled.id).into_iter().filter(|track| track["kind"] == "subtitle");
     let parts: Vec<_> = hashes
-        .map(|track| format!("b/Film.fra.vtt.{}.part", &text(&track["sha256"])[..12]))
+        .map(|track| format!("b/Film.fr.vtt.{}.part", &text(&track["sha256"])[..12]))
         .collect();
     let _ = tools.shell(&format!("mkdir -p {}", parts.join(" "))).ok();
     let other = store(&node, 9, &[]);
@@ -412,7 +417,7 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     let with = |word: &str| find(tools, &format!("b -type f -exec grep -l {word} {{}} +"));
     assert_eq!(
         (with("Salut"), with("Bonsoir").len()),
-        (vec![tools.home().join("b/Film.fra.vtt")], 1)
+        (vec![tools.home().join("b/Film.fr.vtt")], 1)
     );
     must(tools, "backup create b --prune --yes");
     assert_eq!((with("Salut").len(), with("Bonsoir").len()), (1, 0));

@@ -68,9 +68,11 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
     assert_eq!(fs::metadata(&file).expect("it exists").permissions().mode() & 0o777, 0o600);
 
     let new = Library::start(&[]);
-    backup(new.admin(), "restore", &folder, &[])
-        .ok()
-        .says(&["restored 2 accounts and 1 link", "2 restored"]);
+    backup(new.admin(), "restore", &folder, &[]).ok().says(&[
+        "restored 2 accounts and 1 link",
+        "revoke it again",
+        "2 restored",
+    ]);
     assert_eq!(details(new.admin()), details(old.admin()));
     let _ = log_in_as(&new.admin().other_user("ana"), "ana", PASSWORD).ok();
     assert_eq!([status(&new, &open), status(&new, &revoked)], [200, 401]);
@@ -91,9 +93,11 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
 
     // A removed account stays in the backup until that is pruned.
     let _ = backup(old.admin(), "create", &folder, &[]).ok();
+    must(old.admin(), &format!("purge --yes {diary}"));
     backup(old.admin(), "restore", &folder, &["--account", "ben"])
         .ok()
         .says(&["restored 1 account"]);
+    assert_eq!(old.admin().show(&diary)["viewers"], json!(["ben"]));
     must(old.admin(), "user rm ben --yes");
     backup(old.admin(), "create", &folder, &["--prune", "--yes"])
         .ok()

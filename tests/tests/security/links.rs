@@ -23,7 +23,9 @@ fn with_own_token(user: &Tools, name: &str) -> (Tools, String) {
 fn a_link_ends_with_a_revoked_token_and_neither_with_a_log_out_nor_with_a_password() {
     let library = Library::start(&[]);
     let ana = library.add_user("ana", "uploader");
-    let video = ana.upload(&Clip::Short.path(), &["--private"]).id;
+    let video = ana.upload(&Clip::Short.path(), &[]).id;
+    ana.try_upload(&Clip::Short.path(), &["--private"]).ok().says(&["is private now"]);
+
     let share = |tools: &Tools, label: &str| {
         Issued::by(tools, &["share", &video, "--download", "--label", label])
     };

@@ -98,6 +98,14 @@ fn a_library_on_a_full_disk_shrinks() {
         (number(&listed["disk_used_bytes"]) >= DISK_BYTES - FREE_BYTES).then_some(())
     });
 
+    // Other jobs wait on such a disk, and say so.
+    must(tools, "video reprocess @last --no-wait");
+    let open = tools.items(&["job", "ls"]);
+    let waiting = open.iter().find(|job| job["kind"] == "reprocess").expect("it is a job");
+    let waiting = text(&waiting["id"]);
+    vsctl(tools, &format!("job show {waiting}")).ok().says(&["n1 is at least 85 % full"]);
+    must(tools, &format!("job cancel {waiting} --yes"));
+
     tools.configure(&[("originals.derive", "on")]);
     await_job(tools, "the job to end", |job| job["state"] == "done");
     let file_bytes = fs::metadata(&file).expect("the file exists").len();

@@ -6,7 +6,7 @@ use std::{
 };
 
 use serde_json::json;
-use vs_tests::line::{text, vsctl};
+use vs_tests::line::{must, text, vsctl};
 
 use super::library::{H264, Library, PICTURE, TONE, attribute, column};
 
@@ -71,6 +71,53 @@ fn chapters_are_shown_and_served() {
 }
 
 #[test]
+fn a_backup_keeps_the_details_of_a_video_without_its_original() {
+    let library = Library::start();
+    let tools = library.tools();
+    library.write("chapters", ";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/1\nSTART=1\nEND=4\ntitle=Sea\n");
+    library.ffmpeg(
+        &format!(
+            "{PICTURE} {TONE} -i chapters -map 0 -map 1 -map 1 {H264} -c:a aac -metadata \
+             creation_time=2015-06-01T10:00:00Z -metadata:s:a:0 title=Cast -disposition:a:0 \
+             comment -disposition:a:1 default"
+        ),
+        "Bare.mkv",
+    );
+    let _ = library.upload(&["Bare.mkv", "--keep-original=false"]);
+    let before = tools.show("Bare");
+
+    must(tools, "backup create b");
+    must(tools, "purge --yes Bare");
+    must(tools, "backup restore b");
+
+    let after = tools.show("Bare");
+    assert_eq!(after["chapters"][0]["title"], "Sea");
+    assert_eq!(after["chapters"], before["chapters"]);
+    assert!(text(&after["recorded_at"]).starts_with("2015-06-01"), "{after}");
+
+    let audio = library.tracks("Bare", "audio");
+    assert_eq!(column(&audio, "flags"), json!([["commentary"], ["default"]]));
+    assert_eq!(column(&audio, "title"), json!(["Cast", null]));
+}
+
+#[test]
+fn a_pair_of_mono_streams_is_as_long_as_the_longer_one() {
+    let library = Library::start();
+    library.ffmpeg(
+        &format!(
+            "{PICTURE} -f lavfi -i aevalsrc=sin(900*t):c=FL:d=4 -f lavfi -i \
+             aevalsrc=sin(900*t):c=FR:d=1 -map 0 -map 1 -map 2 {H264} -c:a pcm_s16le"
+        ),
+        "Pair.mov",
+    );
+    let _ = library.upload(&["Pair.mov"]);
+
+    let audio = library.tracks("Pair", "audio");
+    assert_eq!(column(&audio, "channels"), json!([2]));
+    assert!(audio[0]["duration_ms"].as_u64() > Some(3_900), "{audio:?}");
+}
+
+#[test]
 fn the_date_of_recording_is_that_of_the_container_the_name_or_the_file() {
     let library = Library::start();
     let apple = "-movflags use_metadata_tags \
@@ -79,6 +126,7 @@ fn the_date_of_recording_is_that_of_the_container_the_name_or_the_file() {
         ("Apple.mov", format!("{apple} -metadata creation_time=2020-01-01T00:00:00Z")),
         ("VID_20010101_000000.mp4", "-metadata creation_time=2015-06-01T10:00:00Z".to_owned()),
         ("VID_20240714_101502.mkv", "-metadata creation_time=1970-01-01T00:00:09Z".to_owned()),
+        ("Tape.avi", "-metadata date=1999-12-31".to_owned()),
         ("Plain.mp4", String::new()),
     ];
     for (name, args) in &files {
@@ -95,6 +143,7 @@ fn the_date_of_recording_is_that_of_the_container_the_name_or_the_file() {
     assert_eq!(
         dates,
         [
+            "1999-12-31T00:00:00",
             "2001-09-09T01:46:40",
             "2012-03-04T10:00:00",
             "2015-06-01T10:00:00",

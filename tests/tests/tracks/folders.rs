@@ -88,3 +88,26 @@ fn previews_are_skipped_and_each_linked_folder_is_read_once() {
     assert_eq!(column(&videos, "title"), json!(["GX01", "Other", "Single"]));
     assert_eq!(column(&videos, "tags"), json!([{"folder": "card"}, {"folder": "a"}, {}]));
 }
+
+#[test]
+fn videos_with_one_title_are_downloaded_with_their_own_subtitles() {
+    let library = Library::start();
+    for (name, extension) in [("old", "mp4"), ("new", "m4v")] {
+        library.clip(&format!("{name}.{extension}"));
+        library.write(&format!("{name}.en.srt"), subrip(extension));
+        let _ = library.upload(&[&format!("{name}.{extension}"), "--title", "Heat"]);
+    }
+
+    let rows = library.tools().items(&["download", "--all", "--to", "out"]);
+    assert_eq!(rows.len(), 2);
+    for row in rows {
+        let path = row["path"].as_str().expect("the path is text");
+        let (stem, extension) = path.rsplit_once('.').expect("it has an extension");
+        let subtitles = library.read(&format!("{stem}.en.vtt"));
+        assert!(subtitles.ends_with(format!("{extension}\n").as_bytes()), "{row}");
+    }
+
+    // The subtitles of a video that is left out on purpose are no orphans.
+    let plan = library.upload(&["-r", "out", "--exclude", "*.m4v", "--dry-run"]);
+    assert!(!plan.err.contains("belongs to no video"), "{plan}");
+}

@@ -6,7 +6,7 @@ use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use vs_tests::{
-    Node, Tools,
+    Cluster, Node, Tools,
     line::{must, text, vsctl},
     media::{Clip, held::HeldFfmpeg, repeated_numbered},
     program::{bare, run, vsd},
@@ -15,7 +15,7 @@ use vs_tests::{
     wait::poll_slowly,
 };
 
-use super::library::{H264, Library, PICTURE, attribute, column, subrip};
+use super::library::{H264, Library, PICTURE, TONE, attribute, column, subrip};
 
 /// Where `tests/fixtures/make-old-tracks.sh` has run its node.
 const FIXTURE_ADDR: &str = "127.94.17.9:17941";
@@ -41,6 +41,8 @@ fn videos_of_an_earlier_release_get_their_details_and_playable_audio() {
     let _ = run(bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
     let mut node = Node::at(stored.path().join("home"), FIXTURE_ADDR);
     fs::rename(stored.path().join("n1"), node.data_dir()).expect("the folder is renamed");
+    let ffmpeg = HeldFfmpeg::new();
+    node.add_setting(&ffmpeg.setting());
     node.restart();
     let library = Library { node };
     let tools = library.tools();
@@ -52,8 +54,19 @@ fn videos_of_an_earlier_release_get_their_details_and_playable_audio() {
         json!([]),
         "nothing is stored that the earlier release cannot read"
     );
+
+    // A probe whose ffmpeg is killed fails, and is repeated later.
+    let await_probes = |state: &str, count: usize| {
+        poll_slowly("probes to end", || {
+            let probes = jobs(tools, "probe")?;
+            (probes.iter().filter(|job| job["state"] == state).count() >= count).then_some(())
+        });
+    };
+    ffmpeg.set_dying(true);
     must(tools, "cluster upgrade finish --yes");
-    await_done(tools, "probe", 3);
+    await_probes("failed", 1);
+    ffmpeg.set_dying(false);
+    await_probes("done", 3);
 
     let after = tools.show("Disc");
     assert_eq!(after["id"], before["id"]);
@@ -216,4 +229,40 @@ fn reprocessing_keeps_an_added_file_as_it_is_and_refuses_shorter_tracks() {
     ffmpeg.end_early();
     vsctl(tools, "video reprocess Heat").fails(6, "VS-E0601").says(&["keeps its old tracks"]);
     assert_eq!(tools.show("Heat")["tracks"], before);
+}
+
+#[test]
+fn another_release_of_ffmpeg_keeps_the_renditions_of_copied_tracks() {
+    let ffmpeg = HeldFfmpeg::new();
+    let library = Library { node: Node::start(&[&ffmpeg.setting()]) };
+    let tools = library.tools();
+    library.ffmpeg(&format!("{PICTURE} {TONE} {H264} -c:a ac3"), "Heat.mkv");
+    let _ = library.upload(&["Heat.mkv"]);
+    await_done(tools, "encode", 1);
+    let before = tools.show("Heat");
+
+    ffmpeg.become_other_release();
+    must(tools, "video reprocess Heat");
+
+    let after = tools.show("Heat");
+    assert_ne!(hash_of(&after, "a0"), hash_of(&before, "a0"));
+    assert_eq!(hash_of(&after, "a0-aac"), hash_of(&before, "a0-aac"));
+}
+
+#[test]
+fn reprocessing_never_leaves_an_original_with_fewer_replicas() {
+    let ffmpeg = HeldFfmpeg::new();
+    let mut cluster = Cluster::start(3, &[&ffmpeg.setting()]);
+    let tools = cluster.tools(0).clone();
+    let video = Video::store(&tools, &Clip::Standard.path(), &[]);
+    let before = tools.show(&video.id);
+    assert!(is_derived(&before));
+
+    cluster.kill(2);
+    let _ = cluster.await_leader_among(&[0, 1]);
+    ffmpeg.become_other_release();
+    vsctl(&tools, &format!("video reprocess {}", video.id))
+        .fails(6, "VS-E0601")
+        .says(&["fewer replicas"]);
+    assert_eq!(tools.show(&video.id)["tracks"], before["tracks"]);
 }

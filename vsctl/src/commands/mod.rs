@@ -2,7 +2,6 @@
 
 pub(crate) mod about;
 pub(crate) mod access;
-mod added_tracks;
 pub(crate) mod backup;
 pub(crate) mod chunk;
 pub(crate) mod cluster;

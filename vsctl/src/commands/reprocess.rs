@@ -94,8 +94,8 @@ async fn reprocess(typed: &str, waits: bool, app: &App) -> Result<ReprocessRow, 
             let ended = job::wait_for_job(job, app).await?;
             if ended.status() != JobStatus::Done {
                 let what = format!("{named} keeps its old tracks: {job} is {}", ended.state);
-                let hint = format!("see why: `vsctl job logs {job}`");
-                return Err(Failure::new(ErrorCode::Conflict, what).hint(hint));
+                let hint = format!("see its steps: `vsctl job logs {job}`");
+                return Err(Failure::new(ErrorCode::Conflict, what).because(ended.what).hint(hint));
             }
             app.print_message(&format!("✓ made the tracks of {named} anew"));
         }

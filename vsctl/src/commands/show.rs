@@ -252,7 +252,7 @@ mod tests {
             tags,
             ..v1::Video::default()
         };
-        let sound = v1::TrackInfo {
+        let audio = v1::TrackInfo {
             name: "a0-eng".to_owned(),
             kind: "audio".to_owned(),
             codec: "aac".to_owned(),
@@ -265,12 +265,12 @@ mod tests {
         };
         let redundancy =
             Some(v1::Redundancy { healthy: 3, degraded: 1, owed: 2, ..v1::Redundancy::default() });
-        let detail = v1::VideoDetail { tracks: vec![sound], redundancy, ..Default::default() };
+        let detail = v1::VideoDetail { tracks: vec![audio], redundancy, ..Default::default() };
         let row = VideoDetailRow::new(&detail, video);
         let keys = "id title status duration_ms views scheme logical_bytes physical_bytes \
                     created_at tracks description tags file_name revision note purge_at asset \
                     sha256 source redundancy width height missing_ms file_modified_at \
-                    last_viewed_at owner viewers hidden_tracks";
+                    last_viewed_at owner viewers hidden_tracks recorded_at chapters warnings";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

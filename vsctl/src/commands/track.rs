@@ -17,7 +17,7 @@ use vs_wire::v1;
 
 use super::{
     job,
-    upload::sidecars::{parse_encoding, read::read_sidecar},
+    upload::sidecars::{find::is_text_subtitles, parse_encoding, read::read_sidecar},
 };
 use crate::{
     app::App,
@@ -177,11 +177,16 @@ async fn add(
     let sidecar = sidecar.transpose().map_err(|why| {
         Failure::new(ErrorCode::LocalFile, format!("cannot add {what}"))
             .because(why)
-            .hint("give subtitles (.srt, .vtt, .ass) or a poster")
+            .hint("give subtitles (.srt, .vtt, .ass) or a poster, and a language such as `de`")
     })?;
     if let Some(notice) = sidecar.as_ref().and_then(|read| read.notice.as_ref()) {
         app.print_message(&sanitize(&format!("note: {what}: {notice}")));
     }
+    let has_no_language = sidecar.as_ref().is_some_and(|read| read.message.language.is_empty());
+    if has_no_language && is_text_subtitles(Path::new(&what)) {
+        app.print_message(&sanitize(&format!("note: {what} names no language; see --language")));
+    }
+
     let nothing = if sidecar.is_some() {
         "has this file"
     } else {

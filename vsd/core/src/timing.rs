@@ -39,6 +39,8 @@ pub struct Timing {
     pub spool_scan: Duration,
     /// The pause after an encoding has failed.
     pub encode_retry: Duration,
+    /// The first pause before a video is probed again whose probe has failed.
+    pub probe_retry: Duration,
 }
 
 impl Timing {
@@ -54,6 +56,7 @@ impl Timing {
         scheme_bytes_ttl: Duration::from_secs(60),
         spool_scan: Duration::from_secs(30),
         encode_retry: Duration::from_secs(5),
+        probe_retry: Duration::from_secs(3_600),
     };
 
     /// `down_after` stays well above the time after which a node is suspect: a busy machine must
@@ -70,5 +73,6 @@ impl Timing {
         scheme_bytes_ttl: Duration::from_secs(6),
         spool_scan: Duration::from_secs(3),
         encode_retry: Duration::from_millis(500),
+        probe_retry: Duration::from_secs(3),
     };
 }

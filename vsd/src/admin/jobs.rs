@@ -9,6 +9,7 @@ use vs_core::{
 use vs_wire::{WorkStatus, v1};
 use vsd_core::{
     access::{caller::Caller, routes::Need},
+    encode::worker::{DISK_PERCENT_MAX, node_short_of_space},
     meta::{
         Command, JobAction, View,
         table::{JobKind, JobNote, JobRecord, JobState, Response, Scope},
@@ -76,12 +77,15 @@ impl Services {
         })
     }
 
-    /// What a job that moves data waits for. `lines` are what all moves wait for.
+    /// What a job waits for. `lines` are what all moves wait for.
     async fn holdups_of(
         &self,
         job: &JobRecord,
         mut lines: Vec<String>,
     ) -> Result<Vec<String>, Failure> {
+        if job.kind.is_for_workers() && job.state == JobState::Waiting {
+            return Ok(Vec::from_iter(self.holdup_of_workers()?));
+        }
         if job.state.is_over()
             || !matches!(job.kind, JobKind::Move | JobKind::Drain | JobKind::Remove)
         {
@@ -94,6 +98,16 @@ impl Services {
             lines.extend(own);
         }
         Ok(lines)
+    }
+
+    /// Why no worker takes any job, if a full disk is the reason.
+    fn holdup_of_workers(&self) -> Result<Option<String>, Failure> {
+        let layout = self.meta.layouts().current(&self.meta.local().view())?;
+        let full =
+            layout.and_then(|layout| node_short_of_space(&self.meta.cluster_view(), &layout));
+        Ok(full.map(|node| {
+            format!("{node} is at least {DISK_PERCENT_MAX} % full, so workers wait: `vsctl df`")
+        }))
     }
 
     /// Pauses, resumes, cancels or retries a job. If that opens a new job, the new one is returned.

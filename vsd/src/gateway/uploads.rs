@@ -18,10 +18,13 @@ pub(super) fn begin_request(fields: &HashMap<String, String>) -> v1::BeginReques
     let field = |name| fields.get(name).cloned().unwrap_or_default();
     let tags = field("tags");
     let tags = tags.split(',').map(str::trim).filter(|tag| !tag.is_empty());
+    // A mistyped value must not publish the video.
+    let is_public =
+        ["", "false", "0", "no", "off"].contains(&field("private").to_lowercase().as_str());
 
     v1::BeginRequest {
         upload: UploadId::from_random(rand::random()).to_string(),
-        private: !matches!(field("private").as_str(), "" | "false" | "0"),
+        private: !is_public,
         file_name: field("filename"),
         title: field("title"),
         description: field("description"),

@@ -17,7 +17,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_core::meta::{
-    AccountChanges, RestoreCommand, RestoredVideo, View,
+    AccountChanges, RestoreCommand, RestoredMedia, RestoredVideo, View,
     table::{AccountRecord, Grant, Reason, Rejection, TokenRecord},
 };
 
@@ -205,6 +205,7 @@ impl BackupService {
             viewed_ms: Some(request.viewed_at_ms).filter(|ms| *ms > 0),
             owner: ids.get(&request.owner).copied().or(removed_owner),
             viewers: request.private.then_some(viewers),
+            media: request.media.map(restored_media),
         };
         call.audit(format!("{} {}", video.id, request.owner));
         self.meta.change(&call.repeatable(), RestoreCommand::Video(restored), false).await?;
@@ -212,6 +213,14 @@ impl BackupService {
             missing_accounts: missing_accounts.into_iter().collect(),
         })
     }
+}
+
+fn restored_media(saved: v1::SavedMedia) -> Box<RestoredMedia> {
+    Box::new(RestoredMedia {
+        chapters: saved.chapters.iter().map(Into::into).collect(),
+        recorded_ms: Some(saved.recorded_at_ms).filter(|ms| *ms > 0),
+        audio: saved.audio.into_iter().map(Into::into).collect(),
+    })
 }
 
 fn account_ids(view: &View<'_>) -> Result<BTreeMap<String, AccountId>, Failure> {

@@ -162,8 +162,8 @@ fn snapshot(health: &Health) -> Check {
         health.shrunk_ms.map_or("no original has shrunk since the last one".to_owned(), |at_ms| {
             let ago = human_ago(Duration::from_millis(wall_ms().saturating_sub(at_ms)));
             format!(
-                "an original has shrunk or was derived again {ago}, and earlier snapshots name \
-             chunks that are gone"
+                "an original has shrunk or tracks were replaced {ago}, and earlier snapshots name \
+                 chunks that are gone"
             )
         });
     Check::new("snapshot", detail)

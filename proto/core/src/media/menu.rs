@@ -32,7 +32,9 @@ fn label(track: &Track) -> String {
     let title = track.details.title.as_deref().unwrap_or_default();
     let is_new = |word: &str| !fold(title).contains(&fold(word));
 
-    let language = track.language_tag().map(|tag| tag.name()).or_else(|| track.language.clone());
+    // A code that is not known is shown as it is, unless it is no code at all.
+    let code = track.language.clone().filter(|code| code.chars().all(|c| c.is_ascii_alphabetic()));
+    let language = track.language_tag().map(|tag| tag.name()).or(code);
     let unnamed = if track.kind == TrackKind::Audio { "Audio" } else { "Subtitles" };
     let mut parts = match language {
         Some(language) if is_new(&language) => vec![language, title.to_owned()],

@@ -28,7 +28,14 @@ pub(super) fn cues(text: &str) -> Vec<Cue> {
 }
 
 fn times(line: &str) -> Option<(u64, u64)> {
-    let (start, end) = line.split_once("-->")?;
+    // People type the arrow with too few or too many hyphens, and editors turn those into a dash.
+    // That counts only after a complete time, because a cue may say `10:00 -> 12:00`.
+    let mistyped = line.split_once('>').and_then(|(start, end)| {
+        let start = start.trim_end_matches(['-', '–', '—', ' ']);
+        (start.matches([':', ',', '.']).count() == 3).then_some((start, end))
+    });
+
+    let (start, end) = mistyped.or_else(|| line.split_once("-->"))?;
     Some((time_ms(start)?, time_ms(end.split_whitespace().next()?)?))
 }
 

@@ -8213,7 +8213,7 @@ pub struct RestoreAccessResponse {
     #[prost(uint64, tag = "4")]
     pub links_added: u64,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RestoreVideoDetailsRequest {
     #[prost(string, tag = "1")]
     pub video: ::prost::alloc::string::String,
@@ -8237,6 +8237,20 @@ pub struct RestoreVideoDetailsRequest {
     /// Accounts that were removed and have been restored. Any other with the name of a removed one is somebody else.
     #[prost(string, repeated, tag = "9")]
     pub restored_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only for a video without an original. Any other gets all of this from its file.
+    #[prost(message, optional, tag = "10")]
+    pub media: ::core::option::Option<SavedMedia>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SavedMedia {
+    #[prost(message, repeated, tag = "1")]
+    pub chapters: ::prost::alloc::vec::Vec<Chapter>,
+    /// 0 if unknown.
+    #[prost(uint64, tag = "2")]
+    pub recorded_at_ms: u64,
+    /// In the order of the audio tracks.
+    #[prost(message, repeated, tag = "3")]
+    pub audio: ::prost::alloc::vec::Vec<TrackDetails>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RestoreVideoDetailsResponse {

@@ -42,17 +42,17 @@ pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
     let audience = if args.everyone {
         "every account".to_owned()
     } else if args.nobody {
-        "its owner".to_owned()
+        "its owner only".to_owned()
     } else {
-        args.names.join(", ")
+        format!("its owner and {}", args.names.join(", "))
     };
 
     let video = app.resolve_video(&args.id).await?;
     let names = if args.everyone { None } else { Some(args.names) };
     let title = set_viewers(video, names, app).await?;
 
-    let what = sanitize(&format!("{title} for {audience}"));
-    app.print_change(&format!("keep {what}"), &format!("keeping {what}"));
+    let what = sanitize(&format!("{title} visible to {audience}"));
+    app.print_change(&format!("make {what}"), &format!("made {what}"));
     Ok(Exit::Ok)
 }
 

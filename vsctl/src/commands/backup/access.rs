@@ -104,7 +104,7 @@ pub(super) fn shortfall(backup: &Backup, saved: Option<&SavedAccess>, app: &App)
     }
 }
 
-/// Saves accounts, links and the audit log, if the caller may. Removed accounts stay in the file.
+/// Saves accounts and links, if the caller may. Removed accounts stay in the file.
 pub(super) async fn save(backup: &Backup, app: &App) -> Result<AccessOutcome, Failure> {
     if identity(app).await?.authority.is_empty() {
         return Ok(AccessOutcome::NotNeeded);
@@ -127,7 +127,6 @@ pub(super) async fn save(backup: &Backup, app: &App) -> Result<AccessOutcome, Fa
     if !app.dry_run {
         let path = SavedAccess::path(backup);
         write_checked(&path, KEY, &saved, FileMode::OwnerOnly)?;
-        save_audit_log(backup, app).await?;
 
         let is_open_to_others =
             fs::metadata(&path).is_ok_and(|file| file.permissions().mode() & 0o077 != 0);
@@ -192,7 +191,7 @@ async fn is_admin(app: &App) -> Result<bool, Failure> {
 
 /// Saves the audit log for people to read; it is never restored. Each library has its own file, so
 /// a new library does not replace the log of the old one.
-async fn save_audit_log(backup: &Backup, app: &App) -> Result<(), Failure> {
+pub(super) async fn save_audit_log(backup: &Backup, app: &App) -> Result<(), Failure> {
     let mut lines = String::new();
     let mut page_token = String::new();
     loop {
@@ -262,8 +261,17 @@ pub(super) async fn restore(backup: &Backup, wanted: &[String], app: &App) -> Re
         .extract_if(.., |account| account.is_removed && !wanted.contains(&account.name));
     let left_out: Vec<_> = removed.map(|account| account.name).collect();
 
+    let saved_at = human::when(&app.style, saved.saved_at_ms);
     let restored = send(saved, wanted, app.dry_run, app).await?;
+    let has_links = restored.links_added > 0;
+
     print_restored(restored, left_out, app);
+    if has_links {
+        app.print_message(&format!(
+            "! the links were saved {saved_at}; if you revoked one after that, revoke it again: \
+             `vsctl share ls`"
+        ));
+    }
     Ok(())
 }
 

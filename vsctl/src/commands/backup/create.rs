@@ -24,24 +24,23 @@ use vs_wire::v1;
 
 use super::{
     access,
-    folder::{Backup, Record, TrackFile},
+    added_tracks::AddedTracks,
+    folder::{Backup, Record, SavedSource, TrackFile},
     last_run::{AccessOutcome, LastRun, MissingVideo},
     report::{Outcome, Report, Status},
 };
-use crate::commands::{added_tracks::AddedTracks, upload::sidecars::name::ending_for};
 use crate::{
     app::App,
     commands::{
         download::{
             file::{WriteMode, file_error, to_file},
-            names::paths_by_title,
+            names::{paths_beside, paths_by_title},
         },
         ls::all_videos,
         settings::fetch_settings,
         upload::{find_cluster, naming::FOLDER_TAG},
     },
 };
-use vs_core::media::details::TrackDetails;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -295,6 +294,20 @@ fn is_needed(track: &Track, has_original: bool) -> bool {
     }
 }
 
+/// The paths that a track may get with `--as-files`. Subtitles and posters are named after the first
+/// file of their video, so that players find them.
+fn names_by_title(
+    manifest: &VideoManifest,
+    track: &Track,
+    record: &Record,
+) -> Box<dyn Iterator<Item = PathBuf> + Send> {
+    let is_beside = matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster);
+    match record.files.first().filter(|first| is_beside && first.is_named_by_title()) {
+        Some(first) => Box::new(paths_beside(&first.path, track)),
+        None => Box::new(paths_by_title(Path::new(""), FOLDER_TAG, &manifest.video, track)),
+    }
+}
+
 fn lower_case(path: &Path) -> String {
     path.to_string_lossy().to_lowercase()
 }
@@ -348,9 +361,10 @@ impl<'a> Copier<'a> {
         }
 
         // A full disk ends the run. After any other failure it goes on with the next video.
+        let removed_accounts = access::removed_accounts(&self.backup);
         let mut failed = Vec::new();
         for video in wanted {
-            let outcome = match self.copy_video(&video.id.to_string()).await {
+            let outcome = match self.copy_video(&video.id.to_string(), &removed_accounts).await {
                 Err(failure) if failure.code == ErrorCode::NoSpace => return Err(failure),
                 outcome => outcome,
             };
@@ -358,6 +372,11 @@ impl<'a> Copier<'a> {
                 failed.push(video.clone());
             }
             report.add(video.id, &video.title, outcome);
+        }
+
+        // The audit log is never restored, so it must not take the room of a video.
+        if run.access == AccessOutcome::Saved && !self.app.dry_run {
+            access::save_audit_log(&self.backup, self.app).await?;
         }
 
         self.note_run(&LastRun { has_ended: true, missing: failed, ..run })
@@ -370,7 +389,11 @@ impl<'a> Copier<'a> {
     }
 
     /// Copies the files of a video that the backup does not have, and then writes its record.
-    async fn copy_video(&mut self, id: &str) -> Result<Outcome, Failure> {
+    async fn copy_video(
+        &mut self,
+        id: &str,
+        removed_accounts: &[String],
+    ) -> Result<Outcome, Failure> {
         let reader = Arc::new(VideoReader::new(
             self.app.load_manifest(id).await?,
             self.app.connection.stale.value,
@@ -381,6 +404,10 @@ impl<'a> Copier<'a> {
         let added = AddedTracks::of(&manifest, self.app).await?;
 
         let known = self.backup.records.get(&record.id).cloned();
+        if let Some(known) = &known {
+            record.keep_removed_accounts(known, removed_accounts);
+        }
+
         let known_files: &[TrackFile] = match &known {
             Some(known) => &known.files,
             None => &[],
@@ -391,7 +418,7 @@ impl<'a> Copier<'a> {
 
         let mut copied_bytes = 0;
         for track in manifest.tracks.iter().filter(|track| is_needed(track, has_original)) {
-            let file = self.file_for(&manifest, track, known_files, &added).await;
+            let file = self.file_for(&manifest, track, &record, known_files, &added).await;
             copied_bytes += self.copy_track(&reader, track, &file).await?;
             record.files.push(file);
         }
@@ -435,6 +462,7 @@ impl<'a> Copier<'a> {
         &mut self,
         manifest: &VideoManifest,
         track: &Track,
+        record: &Record,
         known_files: &[TrackFile],
         added: &AddedTracks,
     ) -> TrackFile {
@@ -442,11 +470,7 @@ impl<'a> Copier<'a> {
             track: track.name.clone(),
             kind: track.kind.as_str().to_owned(),
             language: track.language.clone().unwrap_or_default(),
-            details: if track.kind == TrackKind::Subtitle {
-                track.details.clone()
-            } else {
-                TrackDetails::default()
-            },
+            details: track.details.clone(),
             is_sidecar: added.contains(track),
             bytes: track.bytes,
             sha256: track.sha256.to_string(),
@@ -457,7 +481,7 @@ impl<'a> Copier<'a> {
         if let Some(old) = known {
             file.path.clone_from(&old.path);
         } else if self.backup.header.as_files {
-            self.name_by_title(&mut file, manifest, track).await;
+            self.take_free_name(&mut file, names_by_title(manifest, track, record)).await;
         }
         file
     }
@@ -471,6 +495,11 @@ impl<'a> Copier<'a> {
             .map(|track| track.name.clone())
             .filter(|name| Rendition::from_name(name).is_some())
             .collect();
+
+        let source = manifest.track(ORIGINAL_TRACK).is_none().then(|| SavedSource {
+            chapters: manifest.chapters.iter().map(Into::into).collect(),
+            recorded_at_ms: manifest.video.recorded_at_ms,
+        });
 
         let video = manifest.video.clone();
         Ok(Record {
@@ -490,6 +519,7 @@ impl<'a> Copier<'a> {
             views: video.views,
             viewed_at_ms: video.viewed_at_ms,
             file_modified_ms: video.file_modified_ms,
+            source,
         })
     }
 
@@ -507,20 +537,10 @@ impl<'a> Copier<'a> {
         Ok(answer.items.pop().map_or_else(|| "auto".to_owned(), |info| info.chosen))
     }
 
-    /// Gives the file the first name by title that no record has, and that is either free on the
+    /// Gives the file the first of these paths that no record has, and that is either free on the
     /// disk or holds these bytes already.
-    async fn name_by_title(
-        &mut self,
-        file: &mut TrackFile,
-        manifest: &VideoManifest,
-        track: &Track,
-    ) {
-        // Players find subtitles by the language and the flags in their name.
-        let ending = Some(ending_for(track)).filter(|_| track.kind == TrackKind::Subtitle);
-        let name = ending.as_deref().and_then(|ending| ending.strip_prefix('.'));
-        let shown = Track { name: name.unwrap_or(&track.name).to_owned(), ..track.clone() };
-
-        for path in paths_by_title(Path::new(""), FOLDER_TAG, &manifest.video, &shown) {
+    async fn take_free_name(&mut self, file: &mut TrackFile, paths: impl Iterator<Item = PathBuf>) {
+        for path in paths {
             file.path = path;
             if self.taken.contains(&lower_case(&file.path)) {
                 continue;

@@ -21,7 +21,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::VideoId,
-    media::details::TrackDetails,
+    media::details::{Chapter, TrackDetails},
     text::shell_quote_path,
 };
 
@@ -85,6 +85,30 @@ pub(super) struct Record {
     /// 0 if unknown.
     #[serde(default)]
     pub(super) file_modified_ms: u64,
+    /// Only for a video without an original.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) source: Option<SavedSource>,
+}
+
+impl Record {
+    /// The library no longer names an owner or a viewer whose account was removed. The backup does,
+    /// for as long as it can restore that account.
+    pub(super) fn keep_removed_accounts(&mut self, earlier: &Self, removed_accounts: &[String]) {
+        if self.owner.is_empty() && removed_accounts.contains(&earlier.owner) {
+            self.owner.clone_from(&earlier.owner);
+        }
+        if let (Some(viewers), Some(earlier)) = (&mut self.viewers, &earlier.viewers) {
+            viewers.extend(earlier.iter().filter(|name| removed_accounts.contains(name)).cloned());
+        }
+    }
+}
+
+/// What the uploaded file said, and its tracks do not.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct SavedSource {
+    pub(super) chapters: Vec<Chapter>,
+    /// 0 if unknown.
+    pub(super) recorded_at_ms: u64,
 }
 
 /// The file that holds one track of a video.
@@ -93,7 +117,6 @@ pub(super) struct TrackFile {
     pub(super) track: String,
     pub(super) kind: String,
     pub(super) language: String,
-    /// Of subtitles.
     #[serde(default, skip_serializing_if = "TrackDetails::is_empty")]
     pub(super) details: TrackDetails,
     /// Whether it is a subtitle or a poster that an upload of the other files would not bring back.
@@ -102,6 +125,12 @@ pub(super) struct TrackFile {
     pub(super) sha256: String,
     /// Relative to the root of the backup.
     pub(super) path: PathBuf,
+}
+
+impl TrackFile {
+    pub(super) fn is_named_by_title(&self) -> bool {
+        !self.path.starts_with(OWN)
+    }
 }
 
 /// The folder of a backup, with its header and its records in memory.
@@ -159,7 +188,7 @@ impl Backup {
         // If the header was lost, the records still show how the files are named.
         backup.has_header = backup.own_path(HEADER_FILE).exists();
         let mut files = backup.records.values().flat_map(|record| &record.files);
-        backup.header.as_files |= files.any(|file| !file.path.starts_with(OWN));
+        backup.header.as_files |= files.any(TrackFile::is_named_by_title);
         Ok(backup)
     }
 
@@ -242,6 +271,19 @@ impl Backup {
     /// Fails if the last run did not end, or could not copy a video. Warns if the backup does not
     /// say.
     pub(super) fn check_complete(&self, app: &App) -> Result<(), Failure> {
+        let hint = format!(
+            "if the library that it was made of still runs, finish it there: `vsctl backup create \
+             {}`",
+            shell_quote_path(&self.root)
+        );
+
+        // On a disk that was full from the start, a run cannot even note that it has begun.
+        if temporary_path(&self.own_path(HEADER_FILE)).exists() {
+            return Err(Failure::new(ErrorCode::Integrity, "the backup is not complete")
+                .because("its last run could not write backup.json, so newer videos may be missing")
+                .hint(hint));
+        }
+
         let Some(run) = &self.header.last_run else {
             app.print_message(
                 "! the backup does not say whether its last run ended; the next `vsctl backup \
@@ -251,11 +293,6 @@ impl Backup {
         };
 
         let began = human::when(&app.style, run.began_at_ms);
-        let hint = format!(
-            "if the library that it was made of still runs, finish it there: `vsctl backup create \
-             {}`",
-            shell_quote_path(&self.root)
-        );
         run.incompleteness(|id| self.records.contains_key(&id), &began)
             .map_or(Ok(()), |failure| Err(failure.hint(hint)))
     }
@@ -482,9 +519,14 @@ pub(super) fn write_file(path: &Path, text: &str, mode: FileMode) -> Result<(), 
     write_and_rename(path, text, mode).map_err(|error| file_error(path, "write", &error))
 }
 
+/// Where a file is written before it gets its name.
+fn temporary_path(path: &Path) -> PathBuf {
+    path.with_extension("new")
+}
+
 fn write_and_rename(path: &Path, text: &str, mode: FileMode) -> io::Result<()> {
     // A file that an interrupted run has left is not reused, because it would keep its mode.
-    let new = path.with_extension("new");
+    let new = temporary_path(path);
     if new.symlink_metadata().is_ok() {
         fs::remove_file(&new)?;
     }

@@ -8,6 +8,7 @@
 //! - Only `--prune` deletes a video from a backup.
 
 mod access;
+mod added_tracks;
 mod create;
 mod folder;
 mod last_run;

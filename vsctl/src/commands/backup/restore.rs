@@ -54,7 +54,7 @@ Videos that the library has stay as they are, unless they are damaged. The same
 command resumes. An admin also restores accounts and links; none is replaced.
 Exits 8 if the backup is not complete, after it has restored all that is there.";
 
-/// Upload the videos of a backup that the library lacks
+/// Upload the videos of a backup that the library does not have
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct RestoreArgs {
@@ -258,6 +258,9 @@ impl Restorer<'_> {
             Some(video) if video.damaged => false,
             Some(video) => {
                 let has_added = self.finish_earlier_restore(record, &video).await?;
+                if !has_added {
+                    self.warn_if_unowned(record, &video);
+                }
                 let status = if has_added { Status::Completed } else { Status::Present };
                 return Ok(Outcome::without_bytes(status));
             }
@@ -314,6 +317,18 @@ impl Restorer<'_> {
             self.assign_accounts(record, video).await
         } else {
             Ok(false)
+        }
+    }
+
+    /// A video that was edited, or whose owner was removed, does not get its owner from a restore.
+    fn warn_if_unowned(&self, record: &Record, video: &v1::Video) {
+        let has_account = self.accounts.as_ref().is_some_and(|all| all.contains(&record.owner));
+        if video.owner.is_empty() && has_account && !self.app.dry_run {
+            let Record { id, title, owner, .. } = record;
+            self.app.print_message(&sanitize(&format!(
+                "! {title} has no owner; if {owner} is who owned it: `vsctl video owner {} {owner}`",
+                id.short()
+            )));
         }
     }
 
@@ -551,6 +566,7 @@ impl Restorer<'_> {
             private: record.viewers.is_some(),
             viewers: record.viewers.clone().unwrap_or_default(),
             restored_accounts: self.restored_accounts.to_vec(),
+            media: saved_media(record),
         };
         let restore = rpc!(backup.restore_video_details);
         let answer = self.app.query("RestoreVideoDetails", request, restore).await?;
@@ -561,6 +577,17 @@ impl Restorer<'_> {
         }
         Ok(())
     }
+}
+
+/// What a video without an original gets back beside its joined tracks.
+fn saved_media(record: &Record) -> Option<v1::SavedMedia> {
+    let source = record.source.as_ref()?;
+    let audio = record.files.iter().filter(|file| file.kind == TrackKind::Audio.as_str());
+    Some(v1::SavedMedia {
+        chapters: source.chapters.iter().map(Into::into).collect(),
+        recorded_at_ms: source.recorded_at_ms,
+        audio: audio.map(|file| (&file.details).into()).collect(),
+    })
 }
 
 /// Joins the tracks into one file in `scratch`, for a video whose original was not kept. Nothing is

@@ -4,7 +4,7 @@ pub(crate) mod file;
 pub(crate) mod names;
 
 use std::{
-    collections::HashSet,
+    collections::{HashMap, HashSet},
     fs,
     io::{self, IsTerminal},
     path::{Path, PathBuf},
@@ -25,7 +25,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{added_tracks::AddedTracks, ls::all_videos, upload::naming::FOLDER_TAG};
+use super::{ls::all_videos, upload::naming::FOLDER_TAG};
 use crate::{
     app::{App, command_line_without, exit_for_batch},
     completion,
@@ -247,6 +247,22 @@ fn destination(
     }
 }
 
+/// The names that a download into a folder has used so far.
+#[derive(Debug, Default)]
+struct TakenNames {
+    paths: HashSet<PathBuf>,
+    /// The paths of videos without their extensions, and whether sidecars are named after each.
+    stems: HashMap<PathBuf, bool>,
+}
+
+impl TakenNames {
+    /// Whether `Heat.en.vtt` would belong to both `Heat.mkv` and a new `Heat.mp4`.
+    fn would_share_sidecars(&self, video_file: &Path, has_sidecars: bool) -> bool {
+        let other = self.stems.get(&video_file.with_extension(""));
+        other.is_some_and(|other_has_sidecars| *other_has_sidecars || has_sidecars)
+    }
+}
+
 /// Downloads each video into the folder. Continues after one that fails, unless the disk is full.
 async fn download_into_folder(
     ids: &[String],
@@ -266,7 +282,7 @@ async fn download_into_folder(
 
     let mut rows = Vec::new();
     let mut failures = Vec::new();
-    let mut taken = HashSet::new();
+    let mut taken = TakenNames::default();
     for id in ids {
         match download_by_title(id, args, &mut taken, app).await {
             Ok(row) => rows.push(row),
@@ -293,7 +309,7 @@ async fn download_into_folder(
 async fn download_by_title(
     id: &str,
     args: &DownloadArgs,
-    taken: &mut HashSet<PathBuf>,
+    taken: &mut TakenNames,
     app: &App,
 ) -> anyhow::Result<FileRow> {
     let reader = open_video(id, app).await?;
@@ -301,8 +317,13 @@ async fn download_by_title(
     let track = find_track(&manifest, &args.track)?;
     let root = args.to.as_deref().unwrap_or(Path::new("."));
 
-    let paths = names::paths_by_title(root, &args.folder_tag, &manifest.video, track);
-    let (dest, is_complete) = write_under_free_name(&reader, track, paths, taken, app).await?;
+    // A file that an earlier run has written keeps its name.
+    let has_sidecars = manifest.tracks.iter().any(Track::may_be_added);
+    let paths = names::paths_by_title(root, &args.folder_tag, &manifest.video, track)
+        .filter(|path| path.exists() || !taken.would_share_sidecars(path, has_sidecars));
+    let dest = free_name(track, paths, taken).await;
+    taken.stems.insert(dest.with_extension(""), has_sidecars);
+    let is_complete = write_unless_there(&reader, track, &dest, taken, app).await?;
 
     let mut row = FileRow::new(&dest, &manifest, track);
     if track.name == ORIGINAL_TRACK {
@@ -324,44 +345,45 @@ async fn download_by_title(
 async fn download_sidecars(
     reader: &Arc<VideoReader>,
     video_file: &Path,
-    taken: &mut HashSet<PathBuf>,
+    taken: &mut TakenNames,
     app: &App,
 ) -> anyhow::Result<Vec<String>> {
     let manifest = reader.manifest();
-    let added = AddedTracks::of(&manifest, app).await?;
 
     let mut written = Vec::new();
-    for track in manifest.tracks.iter().filter(|track| added.contains(track)) {
-        let (dest, _) = write_under_free_name(
-            reader,
-            track,
-            names::paths_beside(video_file, track),
-            taken,
-            app,
-        )
-        .await?;
+    for track in manifest.tracks.iter().filter(|track| track.may_be_added()) {
+        let dest = free_name(track, names::paths_beside(video_file, track), taken).await;
+        write_unless_there(reader, track, &dest, taken, app).await?;
         written.push(dest.display().to_string());
     }
     Ok(written)
 }
 
-/// Writes a track to the first of `paths` that is free or has its bytes already, and adds that to
-/// `taken`. Returns the path, and whether the file was there.
-async fn write_under_free_name(
-    reader: &Arc<VideoReader>,
+/// The first of `paths` that is free, or has the bytes of the track already.
+async fn free_name(
     track: &Track,
     paths: impl Iterator<Item = PathBuf>,
-    taken: &mut HashSet<PathBuf>,
-    app: &App,
-) -> anyhow::Result<(PathBuf, bool)> {
+    taken: &TakenNames,
+) -> PathBuf {
     let mut dest = PathBuf::new();
-    for path in paths.filter(|path| !taken.contains(path)) {
+    for path in paths.filter(|path| !taken.paths.contains(path)) {
         dest = path;
         if dest.symlink_metadata().is_err() || is_already_downloaded(&dest, track).await {
             break;
         }
     }
-    taken.insert(dest.clone());
+    dest
+}
+
+/// Writes a track, and notes that its path is taken. Returns whether the file was there.
+async fn write_unless_there(
+    reader: &Arc<VideoReader>,
+    track: &Track,
+    dest: &Path,
+    taken: &mut TakenNames,
+    app: &App,
+) -> anyhow::Result<bool> {
+    taken.paths.insert(dest.to_owned());
 
     let is_complete = dest.exists();
     if !is_complete {
@@ -371,9 +393,9 @@ async fn write_under_free_name(
         // A plain NAME.part may be the file of another program.
         let part_suffix = &format!(".{}.part", short_id(&reader.manifest().video.id));
         let mode = WriteMode { resume: true, force: false, part_suffix };
-        write_file(reader, track, &dest, mode, app).await?;
+        write_file(reader, track, dest, mode, app).await?;
     }
-    Ok((dest, is_complete))
+    Ok(is_complete)
 }
 
 /// Writes the file, or with `--dry-run` says that it would.

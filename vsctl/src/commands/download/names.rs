@@ -80,7 +80,7 @@ pub(crate) fn paths_by_title(
 }
 
 /// `Heat.en.forced.vtt`, `Heat.en.forced.2.vtt`, … or `Heat-poster.jpg`, … beside `Heat.mkv`.
-pub(super) fn paths_beside(
+pub(crate) fn paths_beside(
     video_file: &Path,
     track: &Track,
 ) -> impl Iterator<Item = PathBuf> + use<> {

@@ -220,14 +220,16 @@ impl Batch {
                 text += &format!(", {count} {what}");
             }
         }
-        if self.other_files > 0 {
-            text += &format!(", {} skipped", counted(self.other_files, "other file"));
-        }
 
         let sidecars =
             result.rows.iter().flat_map(|row| &row.sidecars).collect::<HashSet<_>>().len();
         if sidecars > 0 {
-            text += &format!(" ({sidecars} kept as subtitles or posters)");
+            text += &format!(", {sidecars} kept as subtitles or posters");
+        }
+
+        let skipped = self.other_files.saturating_sub(sidecars);
+        if skipped > 0 {
+            text += &format!(", {} skipped", counted(skipped, "other file"));
         }
         text + &result.notes
     }

@@ -17,7 +17,7 @@ use vs_core::{
 };
 
 use super::{
-    content::{is_media, lowercase_extension},
+    content::{is_media, is_media_extension, lowercase_extension},
     dvd,
     sidecars::find::{SidecarFile, SidecarFinder, is_text_subtitles},
 };
@@ -111,6 +111,8 @@ pub(crate) struct FoundFiles {
     pub(crate) warnings: Vec<String>,
     /// The text subtitles among the other files.
     subtitles: Vec<PathBuf>,
+    /// Files with the name of a video that `--include` or `--exclude` leaves out.
+    unselected: Vec<PathBuf>,
 }
 
 /// All inputs in the order of the command line; those in folders are sorted by name.
@@ -157,6 +159,9 @@ pub(crate) fn collect_inputs(
             taken.extend(sidecars.iter().map(|sidecar| sidecar.path.clone()));
             sidecars.retain(|sidecar| !matches_any(&options.exclude, root, &sidecar.path));
         }
+    }
+    for video in &found.unselected {
+        taken.extend(finder.find(video).into_iter().map(|sidecar| sidecar.path));
     }
     found.warnings.extend(finder.warnings);
 
@@ -298,8 +303,11 @@ impl FoundFiles {
                 }
             };
             let is_dvd = self.add_dvd(&folder, is_selected);
-            for file in entries.files.into_iter().filter(is_selected) {
-                if !(is_dvd && dvd::is_disc_file(&file)) {
+            for file in entries.files {
+                if !is_selected(&file) {
+                    let is_video = is_media_extension(&lowercase_extension(&file));
+                    self.unselected.extend(is_video.then_some(file));
+                } else if !(is_dvd && dvd::is_disc_file(&file)) {
                     self.add_found(file, &mut visited);
                 }
             }

@@ -107,9 +107,6 @@ pub(crate) struct UploadArgs {
     /// If the library has the same bytes
     #[arg(long, value_name = "WHAT", value_enum, default_value_t = OnDuplicate::Skip)]
     on_duplicate: OnDuplicate,
-    /// Of subtitles not in Unicode [default: detected]
-    #[arg(long, value_name = "NAME", value_parser = sidecars::parse_encoding)]
-    encoding: Option<&'static encoding_rs::Encoding>,
     /// Go on with other files when one fails
     #[arg(long)]
     continue_on_error: bool,
@@ -179,7 +176,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         cluster,
         roots: args.paths,
         session: None,
-        encoding: args.encoding,
+        encoding: args.transfer.encoding,
     };
     let batch = Batch {
         transfer,

@@ -119,6 +119,14 @@ pub(crate) async fn upload_file(
     outcome
         .notices
         .extend(session.notices.iter().map(|notice| format!("{}: {notice}", input.name())));
+    if session.deduplicated && transfer.options.private && !is_new_video {
+        outcome.notices.push(format!(
+            "{}: the video that the library had is private now; to change that: `vsctl video \
+             viewers {} --everyone`",
+            input.name(),
+            short_id(&session.video)
+        ));
+    }
 
     // An upload that failed without making a video needs no warning about its sidecars.
     if !session.video.is_empty() || outcome.failure.is_none() {
@@ -243,7 +251,8 @@ async fn upload_input(
     };
 
     if is_alone {
-        app.set_interrupt_message(Some(interrupt_message(input, resume_file.is_some(), upload)));
+        let message = interrupt_message(input, transfer, resume_file.is_some(), upload);
+        app.set_interrupt_message(Some(message));
     }
     let task: ProgressTask = reporter.task(&outcome.path);
     let mut uploader = Uploader {
@@ -309,7 +318,12 @@ fn open_resume_file(
     ResumeFile::open(&state_dir, &key)
 }
 
-fn interrupt_message(input: &Input, is_resumable: bool, upload: UploadId) -> String {
+fn interrupt_message(
+    input: &Input,
+    transfer: &TransferOptions,
+    is_resumable: bool,
+    upload: UploadId,
+) -> String {
     let Input::File(path, _) = input else {
         return "interrupted; an upload from standard input cannot be resumed".to_owned();
     };
@@ -320,7 +334,9 @@ fn interrupt_message(input: &Input, is_resumable: bool, upload: UploadId) -> Str
             command_line_without("--no-resume")
         )
     } else {
-        format!("interrupted; resume with: vsctl session resume {upload} {path}")
+        let flag = transfer.encoding.map(|encoding| format!(" --encoding {}", encoding.name()));
+        let flag = flag.unwrap_or_default();
+        format!("interrupted; resume with: vsctl session resume {upload} {path}{flag}")
     }
 }
 
@@ -486,7 +502,7 @@ mod tests {
     fn an_object_a_file() {
         let row = |state| UploadOutcomeRow::new(&outcome(state));
         let keys = "path status video_id bytes sha256 deduplicated code error title restored \
-                    missing_ms sidecars warnings";
+                    missing_ms sidecars warnings notices";
         assert_keys(&UPLOAD_OUTCOMES, &row(SessionState::Ready), keys);
         for (state, status, code) in [
             (SessionState::Ready, Some("ready"), None),

@@ -172,7 +172,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
     }
 
     let transfer = TransferOptions {
-        encoding: None,
+        encoding: args.transfer.encoding,
         options,
         wait: args.transfer.wait,
         limiter: RateLimiter::new(args.transfer.bwlimit),

@@ -4,7 +4,10 @@
 //! Every worker does this; the log takes one such job for an asset. Few are open at a time, so the
 //! library is the queue.
 
-use std::{collections::VecDeque, time::Duration};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::Duration,
+};
 
 use vs_core::{id::AssetId, limit::PAGE_ITEMS_MAX, media::rendition::Rendition};
 
@@ -40,6 +43,14 @@ pub enum Planned {
     Probes,
 }
 
+/// When a probe is opened again, if its job has failed by then.
+#[derive(Clone, Copy, Debug)]
+struct ProbeRetry {
+    at: Duration,
+    /// It doubles each time.
+    delay: Duration,
+}
+
 /// Looks at each asset once, and again later if it could not be planned. Never returns.
 pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
     let work = match planned {
@@ -49,6 +60,7 @@ pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
 
     let mut last_seen = None;
     let mut later = VecDeque::new();
+    let mut opened_probes = BTreeMap::new();
     loop {
         // After an error of the database the same page is read again in the next round.
         let new = node.local_state().view().assets(last_seen, SCAN_ASSETS);
@@ -63,7 +75,7 @@ pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
             // After an error, too, the asset is tried again later.
             let is_planned = match planned {
                 Planned::Renditions => plan_renditions(node, asset).await,
-                Planned::Probes => plan_probe(node, asset).await,
+                Planned::Probes => plan_probe(node, asset, &mut opened_probes).await,
             };
             let is_planned = is_planned.unwrap_or_else(|error| {
                 work.report(node, error);
@@ -112,7 +124,12 @@ async fn plan_renditions(node: &impl NodeHost, id: AssetId) -> Result<bool, Unav
 }
 
 /// Returns whether nothing is left to plan for the asset.
-async fn plan_probe(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
+async fn plan_probe(
+    node: &impl NodeHost,
+    id: AssetId,
+    opened: &mut BTreeMap<AssetId, ProbeRetry>,
+) -> Result<bool, Unavailable> {
+    let retry = opened.get(&id).copied();
     loop {
         // The asset is read again after each pause, because another worker may have probed it.
         {
@@ -121,15 +138,22 @@ async fn plan_probe(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailab
             let asset = view.asset(id)?.filter(|asset| asset.state != AssetState::Dead);
             let Some(asset) = asset.filter(|asset| !asset.is_finished() || asset.needs_probe())
             else {
+                opened.remove(&id);
                 return Ok(true);
             };
+            if retry.is_some_and(|retry| node.now() < retry.at) {
+                return Ok(false);
+            }
             if !is_in_use(&view, &asset)? || asset.damaged || !view.upgrade()?.has_track_details() {
                 return Ok(false);
             }
 
-            let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
-            let open = jobs.iter().filter(|job| job.kind == JobKind::Probe && !job.state.is_over());
-            if open.count() < OPEN_PROBES_MAX {
+            let mut probes = view.jobs(None, PAGE_ITEMS_MAX)?;
+            probes.retain(|job| job.kind == JobKind::Probe);
+            if probes.iter().any(|job| job.asset == Some(id) && job.state == JobState::Cancelled) {
+                return Ok(true);
+            }
+            if probes.iter().filter(|job| !job.state.is_over()).count() < OPEN_PROBES_MAX {
                 break;
             }
         }
@@ -138,7 +162,11 @@ async fn plan_probe(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailab
 
     let response =
         node.propose(Command::ReprocessRequest { asset: id, is_automatic: true }).await?;
-    Ok(response.into_result().is_ok())
+    if response.into_result().is_ok() {
+        let delay = retry.map_or(node.timing().probe_retry, |retry| 2 * retry.delay);
+        opened.insert(id, ProbeRetry { at: node.now() + delay, delay });
+    }
+    Ok(false)
 }
 
 /// Whether the asset is finished, and one of its videos is not in the trash.

@@ -63,12 +63,20 @@ pub trait StoredOriginal: MediaHost {
     fn read_failure(&self) -> Option<Failure>;
 }
 
+/// What a worker remembers of a job that it has not finished.
+#[derive(Debug, Default)]
+pub(super) struct Attempts {
+    pub(super) failed: u32,
+    /// The clock of the recording jumps. A pass may find that out only after it has stored a part.
+    cuts_gaps: bool,
+}
+
 /// Does a reprocess or probe job, and commits its result.
 pub(super) async fn reprocess<N: NodeHost>(
     new: &NewTrack<'_, N>,
     kind: JobKind,
     originals: &impl Originals,
-    is_retry: bool,
+    attempts: &mut Attempts,
 ) -> Result<(), Failure> {
     let no_original = || Failure::new(ErrorCode::MediaRejected, "the video has no original");
     let original = new.asset.original().ok_or_else(no_original)?;
@@ -88,7 +96,7 @@ pub(super) async fn reprocess<N: NodeHost>(
 
     let scope = if kind == JobKind::Probe { Scope::Faulty } else { Scope::All };
     let revision = Revision { asset: &new.asset, scope };
-    let made = new.while_leased(make_tracks(&writer, &revision, original, is_retry).boxed()).await;
+    let made = new.while_leased(make_tracks(&writer, &revision, original, attempts).boxed()).await;
     if let Some(failure) = host.read_failure() {
         return Err(failure);
     }
@@ -104,18 +112,27 @@ async fn make_tracks<W: MediaHost>(
     writer: &TrackWriter<'_, W>,
     revision: &Revision<'_>,
     original: &Track,
-    is_retry: bool,
+    attempts: &mut Attempts,
 ) -> Result<Vec<Command>, Failure> {
     let mut plan = writer.host.probe().await?;
     check_end(writer.host, &mut plan, original.bytes).await?;
 
-    let mut conversion = Conversion::of_some(revision.tracks_to_make(&plan, is_retry), plan);
-    conversion.run(writer, original.bytes, Until::End).await.map_err(|stopped| match stopped {
+    plan.keeps_gaps &= !attempts.cuts_gaps;
+    let wanted = revision.tracks_to_make(&plan, attempts.failed > 0);
+    let mut conversion = Conversion::of_some(wanted, plan);
+    let ended = conversion.run(writer, original.bytes, Until::End).await;
+    attempts.cuts_gaps = !conversion.media.keeps_gaps;
+
+    ended.map_err(|stopped| match stopped {
         Interruption::Failed(failure) => failure,
         Interruption::NewBallot => {
             Failure::new(ErrorCode::Busy, "a track has failed after a part of it was stored")
         }
     })?;
+    // That says nothing about the file, so it must not count as probed.
+    if conversion.was_stopped && !conversion.lost.is_empty() {
+        return Err(Failure::new(ErrorCode::Busy, conversion.why_lost()));
+    }
     if revision.scope == Scope::All
         && let Some(why) = revision.why_worse(&conversion)
     {
@@ -129,6 +146,7 @@ async fn make_tracks<W: MediaHost>(
         tracks.retain(|track| track.name != REST_TRACK);
         tracks[0] = original;
         tracks.extend(rest);
+        check_all_replicas(writer, &tracks).await?;
     }
 
     let mut commands = index_commands(writer.asset, &conversion.made);
@@ -147,6 +165,28 @@ fn has_all_sources(original: &Track, tracks: &[Track]) -> bool {
     original.sources.iter().all(|source| {
         tracks.iter().any(|track| track.name == source.name && track.sha256 == source.sha256)
     })
+}
+
+/// A quorum is enough for an upload, but here the old replicas of an original are given up.
+async fn check_all_replicas<W: MediaHost>(
+    writer: &TrackWriter<'_, W>,
+    tracks: &[Track],
+) -> Result<(), Failure> {
+    let state = writer.host.node().linearizable_state().await?;
+    let view = state.view();
+
+    for track in tracks.iter().filter(|track| writer.has_committed(&track.name)) {
+        for no in 0..track.parts.len() {
+            let part = view.verified_part(writer.asset, writer.version, track, no);
+            let part = part.map_err(Unavailable::from)?;
+            let mut misplaced = part.iter().flat_map(|part| &part.misplaced);
+            if misplaced.any(|replica| replica.handoff.is_none()) {
+                let what = "the original would have fewer replicas while a node is down or full";
+                return Err(Failure::new(ErrorCode::Busy, what));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// An original that does not depend on the old tracks, and its recipes if it is derived.

@@ -25,6 +25,8 @@ use crate::{
 
 /// A track that is made again is as long as before, within this.
 const LENGTH_TOLERANCE_US: u64 = 2_000_000;
+/// A copy that ends this much earlier or later is still in sync with the renditions of the old one.
+const SYNC_TOLERANCE_US: u64 = 40_000;
 /// ffmpeg cuts out only gaps that are longer than this.
 const GAP_US_MIN: u64 = 10_000_000;
 
@@ -51,7 +53,7 @@ impl Revision<'_> {
             let old = self.asset.track(&planned.track.name);
             let is_wanted = match (old, self.scope) {
                 // Only its bytes can tell whether such a track is the file's own.
-                (Some(old), _) if may_be_added(old) => {
+                (Some(old), _) if old.may_be_added() => {
                     planned.codec == "webvtt" && old.details != planned.track.details
                 }
                 (_, Scope::All) => true,
@@ -82,7 +84,7 @@ impl Revision<'_> {
 
     /// Why the result of making all tracks is worse than what the video has, if it is.
     pub(super) fn why_worse(&self, conversion: &Conversion) -> Option<String> {
-        let replaceable = |name: &str| self.asset.track(name).filter(|old| !may_be_added(old));
+        let replaceable = |name: &str| self.asset.track(name).filter(|old| !old.may_be_added());
         let has_lost_one =
             conversion.lost.iter().any(|(plan, _)| replaceable(&plan.track.name).is_some());
         if has_lost_one || !conversion.has_main_track() {
@@ -102,7 +104,7 @@ impl Revision<'_> {
     pub(super) fn accepts(&self, made: &Track) -> bool {
         let longest_us = self.asset.tracks.iter().map(|track| track.duration_us).max();
         match (self.asset.track(&made.name), self.scope) {
-            (Some(old), _) if may_be_added(old) => old.sha256 == made.sha256,
+            (Some(old), _) if old.may_be_added() => old.sha256 == made.sha256,
             (_, Scope::All) => true,
             (Some(old), Scope::Faulty) => {
                 old.duration_us.abs_diff(made.duration_us) < LENGTH_TOLERANCE_US
@@ -119,7 +121,7 @@ impl Revision<'_> {
             let made = conversion.made.iter().find(|made| made.track.name == *name);
             match (made, self.asset.track(name)) {
                 (Some(made), _) => tracks.push(made.track.clone()),
-                (None, Some(old)) if may_be_added(old) => tracks.push(old.clone()),
+                (None, Some(old)) if old.may_be_added() => tracks.push(old.clone()),
                 (None, Some(old)) => {
                     tracks.push(Track { details: planned.track.details.clone(), ..old.clone() })
                 }
@@ -147,7 +149,7 @@ impl Revision<'_> {
             Some(Rendition::H264 { .. }) => self.has_same_picture(tracks).then(|| old.clone()),
             Some(Rendition::Aac { source }) => match self.asset.track(&source) {
                 Some(before) => {
-                    let now = tracks.iter().find(|track| is_same_track(track, before))?;
+                    let now = tracks.iter().find(|track| has_same_frames(track, before))?;
                     Some(Track { details: now.details.clone(), ..old.clone() })
                 }
                 None if tracks.iter().any(|track| track.name == source) => None,
@@ -163,7 +165,10 @@ impl Revision<'_> {
     fn has_same_picture(&self, tracks: &[Track]) -> bool {
         let is_video = |track: &&Track| track.kind == TrackKind::Video;
         let before = self.asset.tracks.iter().find(is_video);
-        before.map(|track| track.sha256) == tracks.iter().find(is_video).map(|track| track.sha256)
+        match (before, tracks.iter().find(is_video)) {
+            (Some(before), Some(now)) => has_same_frames(before, now),
+            (before, now) => before.is_none() && now.is_none(),
+        }
     }
 
     /// The description of the file. Streams that were not read again keep their notes.
@@ -220,13 +225,6 @@ impl Revision<'_> {
     }
 }
 
-/// Whether a user may have added the track. Subtitles from the file name their source codec, unless
-/// that is WebVTT.
-fn may_be_added(track: &Track) -> bool {
-    track.kind == TrackKind::Poster
-        || (track.kind == TrackKind::Subtitle && track.transcoded_from.is_none())
-}
-
 /// Whether an earlier release has made a track of this stream that is wrong.
 fn is_made_better_now(old: &Track, planned: &TrackPlan) -> bool {
     let is_refused = || Codec::of(old).is_none_or(|codec| !codec.is_in_browsers);
@@ -248,11 +246,15 @@ fn made_plans(conversion: &Conversion) -> impl Iterator<Item = &TrackPlan> {
 /// The streams that went into the new tracks.
 fn made_streams(conversion: &Conversion) -> impl Iterator<Item = usize> {
     made_plans(conversion).flat_map(|plan| match plan.mix {
-        AudioMix::Pair { right_stream } => vec![plan.stream, right_stream],
+        AudioMix::Pair { right_stream, .. } => vec![plan.stream, right_stream],
         _ => vec![plan.stream],
     })
 }
 
-fn is_same_track(a: &Track, b: &Track) -> bool {
-    a.name == b.name && a.sha256 == b.sha256
+/// Whether a rendition of one track is also one of the other. Another release of ffmpeg copies the
+/// same frames into other bytes, because it writes its version into the header.
+fn has_same_frames(a: &Track, b: &Track) -> bool {
+    let are_copies = a.transcoded_from.is_none() && b.transcoded_from.is_none();
+    let is_same_copy = are_copies && a.duration_us.abs_diff(b.duration_us) <= SYNC_TOLERANCE_US;
+    a.name == b.name && (a.sha256 == b.sha256 || is_same_copy)
 }

@@ -16,7 +16,8 @@ use futures::{
 };
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{AssetId, JobId},
+    id::{AssetId, JobId, NodeId},
+    layout::Layout,
     limit::PAGE_ITEMS_MAX,
     manifest::{Segment, Track},
     media::{
@@ -29,10 +30,13 @@ use vs_core::{
 use super::{
     ladder::{plan, source_of},
     new_track::{NewTrack, OneTrack},
-    reprocess::{Originals, reprocess},
+    reprocess::{Attempts, Originals, reprocess},
 };
 use crate::{
-    cluster::io::{BackgroundWork, MetaState, NodeHost, Unavailable},
+    cluster::{
+        io::{BackgroundWork, MetaState, NodeHost, Unavailable},
+        view::ClusterView,
+    },
     meta::{
         apply::would_accept,
         command::Command,
@@ -53,7 +57,7 @@ use crate::{
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// No rendition begins while a disk is this full: the rest is for repairs.
-const DISK_PERCENT_MAX: u64 = 85;
+pub const DISK_PERCENT_MAX: u64 = 85;
 /// A job fails after this many failures in a row on one worker.
 const ATTEMPTS_MAX: u32 = 3;
 
@@ -119,11 +123,11 @@ pub async fn keep_encoding(
             }
         };
 
-        let attempts = failures.remove(&job.id).unwrap_or(0) + 1;
+        let mut attempts: Attempts = failures.remove(&job.id).unwrap_or_default();
         let done = if job.kind == JobKind::Encode {
             new.commit(Box::pin(encode(&new, &job, encoder, version))).await
         } else {
-            Box::pin(reprocess(&new, job.kind, originals, attempts > 1)).await
+            Box::pin(reprocess(&new, job.kind, originals, &mut attempts)).await
         };
         let Err(failure) = done else { continue };
 
@@ -134,7 +138,8 @@ pub async fn keep_encoding(
         }
 
         on_failure(job.id, &failure);
-        if attempts >= ATTEMPTS_MAX || failure.code == ErrorCode::MediaRejected {
+        attempts.failed += 1;
+        if attempts.failed >= ATTEMPTS_MAX || failure.code == ErrorCode::MediaRejected {
             new.abort(Some(failure.to_string())).await;
         } else {
             failures.insert(job.id, attempts);
@@ -144,14 +149,19 @@ pub async fn keep_encoding(
     }
 }
 
+/// A node that is so full that workers begin no job.
+#[must_use]
+pub fn node_short_of_space(cluster: &ClusterView, layout: &Layout) -> Option<NodeId> {
+    let mut storing =
+        cluster.nodes.iter().filter(|node| layout.contains(node.id) && node.state.is_up());
+    storing.find(|node| node.used_percent() >= DISK_PERCENT_MAX).map(|node| node.id)
+}
+
 /// The oldest job that this node could begin. None also while a disk is too full.
 fn next_job(node: &impl NodeHost) -> Result<Option<(AssetId, JobRecord)>, TableError> {
     let state = node.local_state();
     let Some(layout) = node.layouts().current(&state.view())? else { return Ok(None) };
-    let is_short_of_space = node.cluster_view().nodes.iter().any(|other| {
-        layout.contains(other.id) && other.state.is_up() && other.used_percent() >= DISK_PERCENT_MAX
-    });
-    if is_short_of_space {
+    if node_short_of_space(&node.cluster_view(), &layout).is_some() {
         return Ok(None);
     }
 

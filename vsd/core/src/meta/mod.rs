@@ -84,5 +84,5 @@ pub use fsck::{MetadataIssue, check_metadata};
 pub use incarnation::{begin_incarnation, global_log_index};
 pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use layout_cache::LayoutCache;
-pub use restore_command::{RestoreCommand, RestoredVideo};
+pub use restore_command::{RestoreCommand, RestoredMedia, RestoredVideo};
 pub use view::{SettingValue, VideoMatch, View};

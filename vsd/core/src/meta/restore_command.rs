@@ -4,7 +4,10 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
-use vs_core::id::{AccountId, ClusterId, VideoId};
+use vs_core::{
+    id::{AccountId, ClusterId, VideoId},
+    media::details::{Chapter, TrackDetails},
+};
 
 use super::{access_command::AccountChanges, table::tokens::TokenRecord};
 
@@ -36,4 +39,16 @@ pub struct RestoredVideo {
     pub owner: Option<AccountId>,
     /// `None` means every account.
     pub viewers: Option<BTreeSet<AccountId>>,
+    /// Ignored for a video with an original.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub media: Option<Box<RestoredMedia>>,
+}
+
+/// What the uploaded file said of a video whose original was not kept.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RestoredMedia {
+    pub chapters: Vec<Chapter>,
+    pub recorded_ms: Option<u64>,
+    /// In the order of the audio tracks.
+    pub audio: Vec<TrackDetails>,
 }

@@ -198,7 +198,7 @@ proptest! {
         assert_eq!(texts(&languages).map(structure), texts(&[]).map(structure));
         let [master, _] = texts(&languages);
         let names: BTreeSet<_> = master.lines().filter_map(|line| Some(line.split_once(",LANGUAGE=")?.0)).collect();
-        assert_eq!((names.len(), master.matches("DEFAULT=YES").count()), (4, 2), "{master}");
+        assert_eq!((names.len(), master.matches("DEFAULT=YES").count()), (4, 1), "{master}");
     }
 
     #[test]

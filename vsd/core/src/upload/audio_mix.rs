@@ -13,7 +13,7 @@ pub(crate) enum AudioMix {
     /// It does not, so this many are mixed by their position.
     ByPosition { channels: u32 },
     /// The stream is the left channel, and another one is the right.
-    Pair { right_stream: usize },
+    Pair { right_stream: usize, is_right_longer: bool },
 }
 
 impl AudioMix {

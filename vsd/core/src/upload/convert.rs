@@ -53,6 +53,8 @@ pub(crate) struct Conversion {
     /// Streams that did not become a track, and why.
     pub(crate) lost: Vec<(TrackPlan, String)>,
     pub(crate) had_read_errors: bool,
+    /// ffmpeg was killed, or took too long, in some pass.
+    pub(crate) was_stopped: bool,
 }
 
 impl Conversion {
@@ -69,6 +71,7 @@ impl Conversion {
             made: Vec::new(),
             lost: Vec::new(),
             had_read_errors: false,
+            was_stopped: false,
         }
     }
 
@@ -108,6 +111,7 @@ impl Conversion {
                     if self.restarts < RESTARTS_MAX =>
                 {
                     self.restarts += 1;
+                    self.was_stopped = true;
                     host.on_event(UploadEvent::ProcessKilled { why: &why });
                     unless_cancelled(host, host.node().sleep(RESTART_DELAY))
                         .await
@@ -115,6 +119,8 @@ impl Conversion {
                     continue;
                 }
                 Err(PassError::Process(ProcessError::TimedOut(why))) => {
+                    self.was_stopped = true;
+
                     // Only transcoding video takes that long, so the last such track is given up.
                     // Without one, all tracks of the pass are.
                     let slowest = tracks

@@ -123,10 +123,15 @@ fn map_args(TrackPlan { stream, mode, track, mix, .. }: &TrackPlan) -> String {
         _ if track.kind != TrackKind::Audio || *mode != ConversionMode::Transcode => {
             format!("-map 0:{stream}")
         }
-        AudioMix::Pair { right_stream } => format!(
-            "-filter_complex [0:{stream}][0:{right_stream}]{}[pair{stream}] -map [pair{stream}]",
-            mix.filter()
-        ),
+        AudioMix::Pair { right_stream, is_right_longer } => {
+            // The filter ends with the first input that does, so silence follows the shorter one.
+            let inputs = if *is_right_longer {
+                format!("[0:{stream}]apad[left];[left][0:{right_stream}]")
+            } else {
+                format!("[0:{right_stream}]apad[right];[0:{stream}][right]")
+            };
+            format!("-filter_complex {inputs}{}[pair{stream}] -map [pair{stream}]", mix.filter())
+        }
         _ => format!("-map 0:{stream} -af {}", mix.filter()),
     }
 }

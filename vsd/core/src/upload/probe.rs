@@ -19,7 +19,9 @@ const DURATION_S_MAX: f64 = 7.0 * 86_400.0;
 /// The codecs of still pictures.
 pub(super) const IMAGE_CODECS: &[&str] = &["mjpeg", "png"];
 /// Tags with the time of the recording. Apple's is first, because it outlasts editing and export.
-const DATE_TAGS: [&str; 2] = ["com.apple.quicktime.creationdate", "creation_time"];
+/// The last two are those of MXF and AVI.
+const DATE_TAGS: [&str; 4] =
+    ["com.apple.quicktime.creationdate", "creation_time", "modification_date", "date"];
 
 #[derive(Debug, Deserialize)]
 pub(super) struct Probe {
@@ -52,6 +54,7 @@ pub(super) struct Stream {
     pub(super) avg_frame_rate: String,
     pub(super) color_transfer: String,
     start_time: Option<String>,
+    pub(super) duration: Option<String>,
     nb_frames: String,
     pub(super) has_b_frames: u32,
     time_base: String,

@@ -43,8 +43,9 @@ const RIGHT_ONLY: &str = "1 channels (FR)";
 const VIDEO_COPIED: &[&str] = &["h264", "hevc", "av1", "vp9"];
 const AUDIO_COPIED: &[&str] = &["aac", "opus", "mp3", "ac3", "eac3", "flac"];
 
-pub(super) const SUBTITLES_TEXT: &[&str] =
-    &["subrip", "srt", "ass", "ssa", "mov_text", "webvtt", "text"];
+const SUBTITLES_TEXT: &[&str] = &["subrip", "srt", "ass", "ssa", "mov_text", "webvtt", "text"];
+pub(super) const BITMAP_SUBTITLE_CODECS: &[&str] =
+    &["hdmv_pgs_subtitle", "dvd_subtitle", "dvb_subtitle", "xsub"];
 
 /// How a stream becomes a track.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -295,7 +296,9 @@ fn join_mono_pairs(probe: &Probe, tracks: &mut Vec<TrackPlan>, source: &mut Sour
             continue;
         };
 
-        let mix = AudioMix::Pair { right_stream: right.index };
+        let length_us = |stream: &Stream| duration_us(stream.duration.as_deref());
+        let is_right_longer = length_us(right) > length_us(left);
+        let mix = AudioMix::Pair { right_stream: right.index, is_right_longer };
         let absorbs = Some(tracks[right_at].track.name.clone());
         tracks[left_at] = TrackPlan { mix, absorbs, ..tracks[left_at].clone() }.transcoded();
         let name = tracks[left_at].track.name.clone();
@@ -340,7 +343,8 @@ impl Stream {
             "subtitle" if SUBTITLES_TEXT.contains(&codec) => {
                 Ok((TrackKind::Subtitle, mode(&["ass"])))
             }
-            "subtitle" => Err("bitmap subtitles"),
+            "subtitle" if BITMAP_SUBTITLE_CODECS.contains(&codec) => Err("bitmap subtitles"),
+            "subtitle" => Err("subtitles in a format that is not supported"),
             _ => Err("not a video, audio or subtitle stream"),
         }
     }

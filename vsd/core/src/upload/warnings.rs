@@ -1,15 +1,15 @@
 //! What somebody who uploads or watches a video has to know about the streams of its file.
 
-use vs_core::{manifest::LEFT_OUT, media::language::LanguageTag};
+use vs_core::{
+    manifest::{LEFT_OUT, TrackKind},
+    media::language::LanguageTag,
+};
 
 use super::{
     probe::IMAGE_CODECS,
-    track_plan::{DAMAGED, SUBTITLES_TEXT},
+    track_plan::{BITMAP_SUBTITLE_CODECS, DAMAGED},
 };
 use crate::meta::table::assets::{AssetRecord, SourceStream};
-
-const BITMAP_SUBTITLE_CODECS: &[&str] =
-    &["hdmv_pgs_subtitle", "dvd_subtitle", "dvb_subtitle", "xsub"];
 
 /// A sentence for each audio, video or text stream that is damaged or has no track, and one for all
 /// bitmap subtitles.
@@ -24,9 +24,11 @@ pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
 fn stream_warning(
     (at, SourceStream { kind, codec, note, .. }): (usize, &SourceStream),
 ) -> Option<String> {
-    let is_played = kind == "audio"
-        || SUBTITLES_TEXT.contains(&codec.as_str())
-        || (kind == "video" && !IMAGE_CODECS.contains(&codec.as_str()));
+    let is_played = match TrackKind::from_name(kind)? {
+        TrackKind::Video => !IMAGE_CODECS.contains(&codec.as_str()),
+        TrackKind::Subtitle => !BITMAP_SUBTITLE_CODECS.contains(&codec.as_str()),
+        _ => true,
+    };
     match note.as_deref()? {
         DAMAGED => Some(DAMAGED.to_owned()),
         note => (is_played && note.starts_with(LEFT_OUT))

@@ -123,7 +123,7 @@ fn player(
         p #trouble.note role="alert" hidden {}
         @if !presentation.plays_in_browsers() {
             p.note {
-                "Most browsers lack the format of this video. It plays once a worker has "
+                "Most browsers cannot play the format of this video. It plays once a worker has "
                 a href="/status" { "converted it" }
                 ". If no job is listed: " code { "vsctl track add " (id) " none" }
                 ". mpv and VLC play it now."

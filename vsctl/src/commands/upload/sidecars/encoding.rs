@@ -41,6 +41,9 @@ const COUNTRIES: &[(&str, &str)] = &[
 ];
 /// The hint for any other language.
 const WESTERN_COUNTRY: &str = "fr";
+/// With this many multibyte characters for each invalid byte, a file is UTF-8 whatever `--encoding`
+/// says. A short text in another encoding may have a few by chance.
+const CERTAIN_CHARS_PER_STRAY: usize = 20;
 
 /// The text of a file.
 #[derive(Debug)]
@@ -71,7 +74,9 @@ pub(super) fn decode(
     if let Some(encoding) = utf16.or(str::from_utf8(bytes).is_ok().then_some(UTF_8)) {
         return Decoded { text: encoding.decode(bytes).0.into_owned(), notice: None };
     }
-    if let Some(decoded) = decode_mostly_utf8(bytes) {
+
+    let chars_per_stray_min = if given.is_some() { CERTAIN_CHARS_PER_STRAY } else { 1 };
+    if let Some(decoded) = decode_mostly_utf8(bytes, chars_per_stray_min) {
         return decoded;
     }
 
@@ -91,7 +96,7 @@ pub(super) fn decode(
 }
 
 /// Decodes UTF-8 into which another program has put a few bytes of Windows-1252.
-fn decode_mostly_utf8(bytes: &[u8]) -> Option<Decoded> {
+fn decode_mostly_utf8(bytes: &[u8], chars_per_stray_min: usize) -> Option<Decoded> {
     let mut text = String::new();
     let mut multibyte_chars = 0;
     let mut stray_bytes = 0;
@@ -103,7 +108,8 @@ fn decode_mostly_utf8(bytes: &[u8]) -> Option<Decoded> {
     }
 
     // Text in other encodings has valid sequences by chance, but far more invalid ones.
-    let is_utf8 = bytes.starts_with(b"\xef\xbb\xbf") || multibyte_chars >= stray_bytes;
+    let is_utf8 =
+        bytes.starts_with(b"\xef\xbb\xbf") || multibyte_chars >= chars_per_stray_min * stray_bytes;
     let notice = format!(
         "read as UTF-8, with {} of windows-1252",
         vs_core::text::counted(stray_bytes, "stray byte")
@@ -126,7 +132,7 @@ fn detect(bytes: &[u8], language: Option<&LanguageTag>) -> &'static Encoding {
 
 #[cfg(test)]
 mod tests {
-    use encoding_rs::{BIG5, EUC_KR, WINDOWS_1251, WINDOWS_1253, WINDOWS_1255, WINDOWS_1256};
+    use encoding_rs::{BIG5, EUC_KR, GBK, WINDOWS_1251, WINDOWS_1253, WINDOWS_1255, WINDOWS_1256};
 
     use super::*;
 
@@ -143,8 +149,18 @@ mod tests {
             let decoded =
                 decode(&encoding.encode(text).0, LanguageTag::parse(language).as_ref(), None);
             assert_eq!(decoded.text, text);
-            assert!(decoded.notice.is_some_and(|notice| notice.contains(encoding.name())));
+
+            // Two encodings may have these letters in the same places, so either may be named.
+            let notice = decoded.notice.expect("it was guessed");
+            let named = notice.split([' ', ';']).nth(2).and_then(|name| parse_encoding(name).ok());
+            assert_eq!(named.expect(&notice).encode(text).0, encoding.encode(text).0);
         }
+    }
+
+    #[test]
+    fn the_given_encoding_counts_for_a_text_that_is_nearly_utf8_by_chance() {
+        let text = "没什么，谢谢";
+        assert_eq!(decode(&GBK.encode(text).0, None, Some(GBK)).text, text);
     }
 
     #[test]

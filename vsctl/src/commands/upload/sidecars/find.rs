@@ -19,6 +19,8 @@ const SUBTITLE_FOLDERS: [&str; 2] = ["subs", "subtitles"];
 const FOLDER_POSTER_VIDEOS_MAX: usize = 3;
 /// Short videos beside the main one have one of these words in their names.
 const EXTRA_WORDS: [&str; 2] = ["sample", "trailer"];
+/// The music that media centres play in their menus has this name.
+const THEME_PREFIX: &str = "theme.";
 
 /// The entries of a folder by their folded names.
 type Listing = BTreeMap<String, PathBuf>;
@@ -34,6 +36,12 @@ pub(crate) struct SidecarFile {
 /// Whether a file has the extension of text subtitles.
 pub(crate) fn is_text_subtitles(path: &Path) -> bool {
     SUBTITLE_EXTENSIONS.contains(&lowercase_extension(path).as_str())
+}
+
+/// Whether a file lies in a folder such as `Subs`, or in a subfolder of that.
+pub(super) fn is_in_subtitle_folder(path: &Path) -> bool {
+    let mut folders = path.ancestors().skip(1).take(2).filter_map(Path::file_name);
+    folders.any(|folder| SUBTITLE_FOLDERS.iter().any(|name| folder.eq_ignore_ascii_case(name)))
 }
 
 /// Finds the files of videos, and lists each folder only once.
@@ -78,7 +86,8 @@ impl SidecarFinder {
         let mut found = named_after(stem, &listing);
 
         let own_folder = listing.get(stem).map(|own| self.list(own)).unwrap_or_default();
-        let shared = listing.iter().filter(|_| is_only_video);
+        let fits = |name: &str| episode_in(name).is_none_or(|its| episode_in(stem) == Some(its));
+        let shared = listing.iter().filter(|(name, _)| is_only_video && fits(name));
         for (name, path) in own_folder.iter().chain(shared) {
             let is_new = is_text_subtitles(path) && found.iter().all(|file| file.path != *path);
             if let Some((words, _)) =
@@ -131,7 +140,7 @@ fn named_after(stem: &str, listing: &Listing) -> Vec<SidecarFile> {
 
     // The shorter name comes first, `en` before `en.forced`, because other players take the first
     // track of a language.
-    alike.sort_by_key(|(ending, path)| (ending.len(), *path));
+    alike.sort_by_key(|(ending, _)| (ending.len(), *ending));
     let read = |(ending, path): (&str, &PathBuf)| {
         let words = ending.rsplit_once('.').map_or("", |(words, _)| words);
         Some(SidecarFile { path: path.clone(), name: SubtitleName::parse_ending(words)? })
@@ -154,11 +163,27 @@ fn poster(stem: &str, listing: &Listing) -> Option<SidecarFile> {
 
 /// Whether the folder has no other video than this one, apart from samples and trailers.
 fn is_only_video(video: &Path, listing: &Listing) -> bool {
+    // A word that the video's own name has is part of a title, as in `Trailer Park`.
+    let own_name = fold(&video.file_name().unwrap_or_default().to_string_lossy());
+    let marks_extra =
+        |word: &str| EXTRA_WORDS.contains(&word) && words(&own_name).all(|own| own != word);
     let is_extra = |name: &str| {
-        name.starts_with('.')
-            || name.split(|c: char| !c.is_alphanumeric()).any(|word| EXTRA_WORDS.contains(&word))
+        name.starts_with('.') || name.starts_with(THEME_PREFIX) || words(name).any(marks_extra)
     };
-    videos(listing).all(|(name, path)| path.file_name() == video.file_name() || is_extra(name))
+
+    videos(listing).all(|(name, _)| *name == own_name || is_extra(name))
+}
+
+/// The season and the episode in a folded name with a word such as `s01e02`.
+fn episode_in(name: &str) -> Option<(u32, u32)> {
+    words(name).find_map(|word| {
+        let (season, episode) = word.strip_prefix('s')?.split_once('e')?;
+        Some((season.parse().ok()?, episode.parse().ok()?))
+    })
+}
+
+fn words(name: &str) -> impl Iterator<Item = &str> {
+    name.split(|c: char| !c.is_alphanumeric())
 }
 
 fn videos(listing: &Listing) -> impl Iterator<Item = (&String, &PathBuf)> {
@@ -201,8 +226,8 @@ mod tests {
             ("alien.EN.SRT", "eng", "en"),
             ("Alien.hi.srt", "hin", "hi"),
             ("Alien.ger.ass", "ger", "de"),
-            ("Alien.Greek.srt", "ell", "el"),
             ("Alien.en.hi.srt", "eng", "en hearing_impaired"),
+            ("Alien.Greek.srt", "ell", "el"),
             ("Alien.pt-BR.vtt", "por", "pt-BR"),
             ("Alien.und.2.vtt", "", ""),
             ("Alien.en.forced.srt", "eng", "en forced"),
@@ -229,6 +254,14 @@ mod tests {
             ("Subtitles/2_English.srt", "eng", "en"),
             ("Subtitles/It.(2017)_SDH.srt", "", "hearing_impaired"),
         ];
-        assert_finds("It.(2017).mkv", &own, &["It-sample.mkv", "Subtitles/notes.txt"]);
+        assert_finds("It.(2017).mkv", &own, &["It-sample.mkv", "theme.mp3", "Subtitles/notes.txt"]);
+    }
+
+    #[test]
+    fn an_episode_gets_no_subtitles_of_another() {
+        assert_finds("Trailer.Park.1.mkv", &[], &["Trailer.Park.2.mkv", "Subs/English.srt"]);
+
+        let own = [("Subs/s1e1.en.srt", "eng", "en")];
+        assert_finds("Coast.S01E01.mkv", &own, &["Subs/s1e2.en.srt"]);
     }
 }

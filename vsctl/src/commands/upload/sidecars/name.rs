@@ -23,6 +23,10 @@ const FLAG_WORDS: [(&str, TrackFlag); 6] = [
 pub(crate) const UNKNOWN_LANGUAGE: &str = "und";
 /// After a language it stands for hearing impaired, and alone for Hindi.
 const HEARING_IMPAIRED_OR_HINDI: &str = "hi";
+/// Subtitles that are not forced. It sets no flag.
+const FULL: &str = "full";
+/// Cancels the flag after it, as in `non-forced`.
+const NEGATION: &str = "non";
 
 /// What a name says of its subtitles.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,7 +44,7 @@ impl SubtitleName {
     pub(crate) fn parse_ending(ending: &str) -> Option<Self> {
         let mut name = Self::default();
         let mut has_language_word = false;
-        for word in ending.split('.').filter(|word| !word.is_empty() && *word != "full") {
+        for word in meaningful_words(ending.split('.')) {
             if name.take_flag(word) || (has_language_word && word.parse::<u8>().is_ok()) {
                 continue;
             }
@@ -54,9 +58,20 @@ impl SubtitleName {
 
     /// Reads any name in lower case, such as `2_english`. The last language in it counts.
     pub(crate) fn parse_any(stem: &str) -> Self {
+        let stem = with_hyphens_in_tags(stem);
+        let words = meaningful_words(stem.split(['.', '_', ' ', '(', ')', '[', ']']));
+
+        // Titles have words such as `no` and `foreign`, so those count only at the end.
+        let is_known = |word: &&str| {
+            is_flag(word) || LanguageTag::parse_common(word).is_some() || word.parse::<u8>().is_ok()
+        };
+        let title_words = words.iter().rposition(|word| !is_known(word)).map_or(0, |at| at + 1);
+        let is_ambiguous = |word: &str| (word.len() <= 3 && word != "sdh") || word == "foreign";
+
         let mut name = Self::default();
-        for word in stem.split(['.', '_', ' ', '(', ')', '[', ']']) {
-            if !name.take_flag(word) {
+        for (at, word) in words.into_iter().enumerate() {
+            let is_of_title = at < title_words && is_ambiguous(word);
+            if !is_of_title && !name.take_flag(word) {
                 name.take_language(word);
             }
         }
@@ -96,10 +111,91 @@ impl SubtitleName {
     }
 }
 
+fn is_flag(word: &str) -> bool {
+    word == HEARING_IMPAIRED_OR_HINDI || FLAG_WORDS.iter().any(|(known, _)| *known == word)
+}
+
+/// Makes a word of each flag that is joined to another, as in `en-forced`, and drops the words that
+/// say nothing.
+fn meaningful_words<'a>(joined_words: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
+    let mut words = Vec::new();
+    for mut joined in joined_words {
+        let start = words.len();
+        while let Some((head, last)) = joined.rsplit_once(['-', '_'])
+            && (is_flag(last) || last == NEGATION)
+        {
+            words.insert(start, last);
+            joined = head;
+        }
+        words.insert(start, joined);
+    }
+
+    while let Some(at) = words.windows(2).position(|pair| pair[0] == NEGATION && is_flag(pair[1])) {
+        words.drain(at..at + 2);
+    }
+    words.retain(|word| !word.is_empty() && *word != FULL);
+    words
+}
+
+/// Turns `2_pt_br` into `2_pt-br`, so that the region is not taken for a language of its own.
+fn with_hyphens_in_tags(stem: &str) -> String {
+    let is_separator = |c: char| !c.is_alphanumeric();
+
+    let mut text = stem.to_owned();
+    for (at, _) in stem.match_indices('_') {
+        let before = stem[..at].rsplit(is_separator).next().unwrap_or_default();
+        let after = stem[at + 1..].split(is_separator).next().unwrap_or_default();
+        let tag = LanguageTag::parse_common(&format!("{before}-{after}"));
+        if before.len() == 2 && tag.is_some_and(|tag| tag.has_subtags()) {
+            text.replace_range(at..=at, "-");
+        }
+    }
+    text
+}
+
 /// The ending that [`SubtitleName::parse_ending`] reads as this track, such as `.pt-BR.forced`.
 pub(crate) fn ending_for(track: &Track) -> String {
     let word_for = |flag: &TrackFlag| FLAG_WORDS.iter().find(|(_, known)| known == flag);
     let flags = track.details.flags.iter().filter_map(word_for).map(|(word, _)| (*word).to_owned());
     let language = track.language_tag().map(|tag| tag.to_string());
     language.into_iter().chain(flags).map(|word| format!(".{word}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn words(name: &SubtitleName) -> String {
+        let tag = name.language.iter().map(ToString::to_string);
+        let flags = name.flags.iter().map(|flag| flag.as_str().to_owned());
+        tag.chain(flags).collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn flags_may_be_joined_to_the_language() {
+        for (ending, expected) in [
+            ("en-forced", "en forced"),
+            ("eng_sdh", "en hearing_impaired"),
+            ("en-hi", "en hearing_impaired"),
+            ("pt_br-cc-forced", "pt-BR forced hearing_impaired"),
+            ("en.non-forced", "en"),
+        ] {
+            assert_eq!(words(&SubtitleName::parse_ending(ending).expect(ending)), expected);
+            assert_eq!(words(&SubtitleName::parse_any(ending)), expected);
+        }
+    }
+
+    #[test]
+    fn words_of_a_title_and_regions_are_no_languages() {
+        for (stem, expected) in [
+            ("dr.no.1962", ""),
+            ("foreign.correspondent.en", "en"),
+            ("english (non forced)", "en"),
+            ("spanish (latin america).spa", "es"),
+            ("english forced (by somebody)", "en forced"),
+            ("3_zh_tw", "zh-TW"),
+        ] {
+            assert_eq!(words(&SubtitleName::parse_any(stem)), expected, "{stem}");
+        }
+    }
 }

@@ -13,7 +13,7 @@ use vs_wire::v1;
 
 use super::{
     encoding::{Decoded, decode},
-    find::{SidecarFile, is_text_subtitles},
+    find::{SidecarFile, is_in_subtitle_folder, is_text_subtitles},
     name::SubtitleName,
 };
 
@@ -34,7 +34,15 @@ pub(crate) fn read_sidecar(
 ) -> Result<ReadSidecar, String> {
     let stem = fold(&path.file_stem().unwrap_or_default().to_string_lossy());
     let mut endings = stem.match_indices('.').map(|(at, _)| &stem[at + 1..]);
-    let mut name = endings.find_map(SubtitleName::parse_ending).unwrap_or_default();
+    let by_ending = endings.find_map(SubtitleName::parse_ending);
+    let mut name = by_ending.unwrap_or_else(|| {
+        // Elsewhere, a name such as `It.srt` is that of the video.
+        if is_in_subtitle_folder(path) {
+            SubtitleName::parse_any(&stem)
+        } else {
+            SubtitleName::default()
+        }
+    });
 
     if let Some(given) = language {
         let given_name = SubtitleName::parse_ending(&fold(given))

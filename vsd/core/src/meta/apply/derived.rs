@@ -64,7 +64,7 @@ impl ApplyContext<'_, '_> {
         Ok(self.event(EventKind::OriginalDerived { asset })?)
     }
 
-    /// Records that earlier snapshots rebuild an original from chunks that will be deleted.
+    /// Records that earlier snapshots name chunks of a video that will be deleted.
     pub(super) fn note_snapshots_outdated(&mut self) -> Result<(), ApplyError> {
         let notes = OperatorNotes { shrunk_ms: Some(self.wall_ms), ..self.view().notes()? };
         self.txn.put::<Notes>(&(), &notes);

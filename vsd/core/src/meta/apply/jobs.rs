@@ -258,7 +258,9 @@ impl ApplyContext<'_, '_> {
         let job =
             JobRecord { updated_ms: self.wall_ms, ended_ms, log: newest_lines(job.log), ..job };
 
-        if self.view().job(job.id)?.is_none_or(|known| known.state != job.state) {
+        // A library has a probe for each video, and their events would push out all others.
+        let is_routine = job.kind == JobKind::Probe && job.state != JobState::Failed;
+        if !is_routine && self.view().job(job.id)?.is_none_or(|known| known.state != job.state) {
             self.event(EventKind::JobChanged { job: job.id, state: job.state })?;
         }
         self.txn.put::<Jobs>(&job.id, &job);

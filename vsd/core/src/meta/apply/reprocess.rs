@@ -110,9 +110,7 @@ impl ApplyContext<'_, '_> {
             |old: &Track| tracks.iter().any(|new| new.name == old.name && new.sha256 == old.sha256);
         for gone in old.tracks.iter().filter(|track| !is_there(track)) {
             self.forget_aac_rendition(old.id, &gone.name)?;
-            if old.is_source(&gone.name) {
-                self.note_snapshots_outdated()?;
-            }
+            self.note_snapshots_outdated()?;
         }
 
         if old.status != IngestStatus::Ready {

@@ -1,13 +1,21 @@
 //! Applies a [`RestoreCommand`].
 
-use vs_core::id::{AccountId, ClusterId};
+use vs_core::{
+    id::{AccountId, AssetId, ClusterId},
+    manifest::TrackKind,
+};
 
-use super::context::{ApplyContext, ApplyError, ApplyResult, check_text, reject};
+use super::{
+    context::{ApplyContext, ApplyError, ApplyResult, check_text, reject},
+    parts::check_details,
+    publish::check_source,
+};
 use crate::meta::{
     access_command::AccountChanges,
-    restore_command::{RestoreCommand, RestoredVideo},
+    restore_command::{RestoreCommand, RestoredMedia, RestoredVideo},
     table::{
         accounts::{AccountRecord, Accounts},
+        assets::Assets,
         events::EventKind,
         notes::Notes,
         rejection::{Reason, Subject},
@@ -81,6 +89,10 @@ impl ApplyContext<'_, '_> {
             });
         }
 
+        if let Some(media) = &restored.media {
+            self.restore_media(video.asset, media)?;
+        }
+
         self.change_owner(&mut video, restored.owner)?;
         video.access.viewers.clone_from(&restored.viewers);
         video.created_ms = restored.created_ms;
@@ -90,5 +102,29 @@ impl ApplyContext<'_, '_> {
 
         videos::put(self.txn, &video)?;
         Ok(self.event(EventKind::VideoEdited { video: video.id })?)
+    }
+
+    /// The asset keeps its version, since a worker may be making a rendition of it by now.
+    fn restore_media(&mut self, id: AssetId, media: &RestoredMedia) -> Result<(), ApplyError> {
+        let mut asset = self.require_live_asset(id)?;
+        if asset.original().is_some() {
+            return Ok(());
+        }
+
+        if let Some(source) = &mut asset.source {
+            source.chapters.clone_from(&media.chapters);
+            source.chapters.sort_by_key(|chapter| chapter.start_us);
+            source.recorded_ms = media.recorded_ms;
+            check_source(source)?;
+        }
+
+        let audio = asset.tracks.iter_mut().filter(|track| track.kind == TrackKind::Audio);
+        for (track, details) in audio.zip(&media.audio) {
+            check_details(details)?;
+            track.details.clone_from(details);
+        }
+
+        self.txn.put::<Assets>(&id, &asset);
+        Ok(())
     }
 }

@@ -36,6 +36,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         viewed_ms: Some(4),
         owner: Some(account(2)),
         viewers: Some([account(3)].into()),
+        media: None,
     };
     let changes =
         AccountChanges { password_hash: Some("hash".to_owned()), ..AccountChanges::default() };
