@@ -23,8 +23,8 @@ complete -c vsplay -l status-json -d 'Write the state as a JSON object every sec
 complete -c vsplay -l serve -d 'Dashboard as a web page [default: 127.0.0.1:8888]' -r
 complete -c vsplay -l concurrency -d 'Chunks fetched at a time' -r
 complete -c vsplay -l target-buffer -d 'Seconds to fetch ahead' -r
-complete -c vsplay -l low-water -d 'Leave slow nodes sooner below this' -r
-complete -c vsplay -l start-buffer -d 'Buffer that always starts playback' -r
+complete -c vsplay -l low-water -d 'Leave slow nodes sooner below this [default: 15]' -r
+complete -c vsplay -l start-buffer -d 'Buffer that always starts playback [default: 10]' -r
 complete -c vsplay -l mem -d 'Memory for chunks; up to 2 GiB more go to TMPDIR or /var/tmp' -r
 complete -c vsplay -l ping-interval -d 'How often nodes are pinged' -r
 complete -c vsplay -l scheduler -d 'How nodes are chosen' -r -f -a "smart\t''

@@ -137,14 +137,14 @@ pub(crate) struct Args {
     #[arg(long, value_name = "TIME", default_value = "30", value_parser = seconds)]
     #[arg(help_heading = BUFFER)]
     target_buffer: Duration,
-    /// Leave slow nodes sooner below this
-    #[arg(long, value_name = "TIME", default_value = "15", value_parser = seconds)]
+    /// Leave slow nodes sooner below this [default: 15]
+    #[arg(long, value_name = "TIME", value_parser = seconds)]
     #[arg(help_heading = BUFFER)]
-    low_water: Duration,
-    /// Buffer that always starts playback
-    #[arg(long, value_name = "TIME", default_value = "10", value_parser = seconds)]
+    low_water: Option<Duration>,
+    /// Buffer that always starts playback [default: 10]
+    #[arg(long, value_name = "TIME", value_parser = seconds)]
     #[arg(help_heading = BUFFER)]
-    start_buffer: Duration,
+    start_buffer: Option<Duration>,
     /// Memory for chunks; up to 2 GiB more go to TMPDIR or /var/tmp
     #[arg(long, value_name = "SIZE", default_value = "500MiB", value_parser = memory)]
     #[arg(help_heading = BUFFER)]
@@ -214,11 +214,18 @@ impl Args {
         self.check_ranges()?;
         self.check_stdout()?;
 
+        // A default that is above the target shrinks as the target did.
+        let defaults = PlayerSettings::default();
+        let share = self.target_buffer.div_duration_f64(defaults.target_buffer);
+        let fitted = |default: Duration| {
+            if default > self.target_buffer { default.mul_f64(share) } else { default }
+        };
+
         let settings = PlayerSettings {
             concurrency: self.concurrency,
             target_buffer: self.target_buffer,
-            low_water: self.low_water,
-            start_buffer: self.start_buffer,
+            low_water: self.low_water.unwrap_or(fitted(defaults.low_water)),
+            start_buffer: self.start_buffer.unwrap_or(fitted(defaults.start_buffer)),
             memory_bytes_max: self.mem,
             ping_interval: self.ping_interval,
             progress_timeout: timeout,
@@ -300,7 +307,7 @@ impl Args {
         for (name, value) in
             [("--low-water", self.low_water), ("--start-buffer", self.start_buffer)]
         {
-            if value > self.target_buffer {
+            if let Some(value) = value.filter(|value| *value > self.target_buffer) {
                 let target = self.target_buffer.as_secs_f64();
                 return invalid(format!(
                     "{name} {} is above --target-buffer {target}",
@@ -467,11 +474,23 @@ mod tests {
     }
 
     #[test]
+    fn defaults_follow_a_short_target_buffer() {
+        for (target_s, expected_s) in [(6, [3, 2]), (12, [6, 10]), (60, [15, 10])] {
+            let settings =
+                parse(&format!("vsplay x --target-buffer {target_s}")).expect("valid").settings;
+            assert_eq!(
+                [settings.low_water, settings.start_buffer],
+                expected_s.map(Duration::from_secs)
+            );
+        }
+    }
+
+    #[test]
     fn conflicting_flags_are_rejected() {
         for (line, code) in [
             ("vsplay x --start 10s --end 10s", ErrorCode::Invalid),
             ("vsplay x --low-water 40", ErrorCode::Invalid),
-            ("vsplay x --target-buffer 5", ErrorCode::Invalid),
+            ("vsplay x --target-buffer 5 --start-buffer 6", ErrorCode::Invalid),
             ("vsplay x -O -", ErrorCode::Invalid),
             ("vsplay x --headless -O - --status-json -", ErrorCode::Invalid),
             ("vsplay x y -O file", ErrorCode::Invalid),
