@@ -17,6 +17,7 @@ pub mod limit;
 pub mod manifest;
 pub mod media;
 pub mod mutant;
+pub mod natural;
 pub mod placement;
 pub mod random;
 pub mod read;

@@ -8,6 +8,7 @@ use std::cmp::{Ordering, Reverse};
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    natural::NaturalKey,
     text::{fold, is_same_text},
     unit::{parse_bytes, parse_duration},
 };
@@ -290,6 +291,7 @@ impl Sort {
     fn rank(&self, video: &v1::Video) -> Option<Rank> {
         Some(match VideoRow::new(video).get(&self.key)? {
             Cell::Number(number) => Rank::Number(number?),
+            Cell::Text(text) if self.key == "title" => Rank::Title(NaturalKey::of(text?)),
             Cell::Text(text) => Rank::Text(fold(text?)),
             Cell::Time(time) => Rank::Time(time?),
         })
@@ -300,6 +302,7 @@ impl Sort {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Number(u64),
+    Title(NaturalKey),
     Text(String),
     Time(Timestamp),
 }
@@ -396,6 +399,28 @@ mod tests {
         let mut videos = [640, 0, 320].map(|width| v1::Video { width, ..v1::Video::default() });
         Sort::parse("width").expect("valid").apply(&mut videos);
         assert_eq!(videos.map(|video| video.width), [0, 320, 640]);
+    }
+
+    #[test]
+    fn titles_are_sorted_by_their_numbers_and_without_accents() {
+        let titles = [
+            "9 Songs",
+            "12 Monkeys",
+            "Éclair",
+            "Eden",
+            "Łódź",
+            "Unit",
+            "unit 2",
+            "Unit 03",
+            "Unit 10",
+            "Unit 100000000000000000000000",
+            "Unit A",
+        ];
+        let mut videos = titles.map(|title| video(title, VideoStatus::Ready, 0, 0));
+        videos.reverse();
+
+        Sort::parse("title").expect("valid").apply(&mut videos);
+        assert_eq!(videos.map(|video| video.title), titles);
     }
 
     #[test]

@@ -11,6 +11,7 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     limit::PAGE_ITEMS_MAX,
+    natural::NaturalKey,
     text::fold,
 };
 use vs_wire::v1;
@@ -151,14 +152,6 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
         )
         .hint("see the tag `folder`: `vsctl ls --columns title,tags`"));
     }
-    found.sort_by_cached_key(|(path, _)| with_padded_numbers(path));
+    found.sort_by_cached_key(|(path, _)| NaturalKey::of(path));
     Ok(found.into_iter().map(|(_, id)| id).collect())
-}
-
-/// A sort key in which numbers are padded with zeros, so that episode 2 comes before episode 10.
-fn with_padded_numbers(path: &str) -> Vec<u8> {
-    let runs = path.as_bytes().chunk_by(|a, b| a.is_ascii_digit() && b.is_ascii_digit());
-    let zeros =
-        |run: &[u8]| if run[0].is_ascii_digit() { 20_usize.saturating_sub(run.len()) } else { 0 };
-    runs.flat_map(|run| std::iter::repeat_n(b'0', zeros(run)).chain(run.iter().copied())).collect()
 }

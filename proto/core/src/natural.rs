@@ -1,0 +1,45 @@
+//! The order in which people expect names: 2 before 10, whatever their case and accents.
+
+use unicode_normalization::UnicodeNormalization;
+
+use crate::text::fold;
+
+/// The block of Unicode with the accents of Latin, Greek and Cyrillic letters. The marks of other
+/// scripts are vowels, or make another letter.
+const ACCENTS: std::ops::RangeInclusive<char> = '\u{300}'..='\u{36f}';
+
+/// What a name is sorted by.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct NaturalKey(Vec<u8>);
+
+impl NaturalKey {
+    #[must_use]
+    pub fn of(name: &str) -> Self {
+        let plain: String =
+            fold(name).nfd().filter(|c| !ACCENTS.contains(c)).map(without_stroke).collect();
+
+        let mut key = Vec::new();
+        for run in plain.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()) {
+            if run[0].is_ascii_digit() {
+                // A number sorts where digits do, then by its length, and then by its digits.
+                let zeros = run.iter().take_while(|digit| **digit == b'0').count();
+                key.push(b'0');
+                key.extend((run.len() - zeros).to_be_bytes());
+                key.extend(&run[zeros..]);
+            } else {
+                key.extend(run);
+            }
+        }
+        Self(key)
+    }
+}
+
+/// Unicode does not decompose these letters.
+fn without_stroke(letter: char) -> char {
+    match letter {
+        'đ' => 'd',
+        'ł' => 'l',
+        'ø' => 'o',
+        other => other,
+    }
+}
