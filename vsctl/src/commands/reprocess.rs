@@ -95,7 +95,9 @@ async fn reprocess(typed: &str, waits: bool, app: &App) -> Result<ReprocessRow, 
             if ended.status() != JobStatus::Done {
                 let what = format!("{named} keeps its old tracks: {job} is {}", ended.state);
                 let hint = format!("see its steps: `vsctl job logs {job}`");
-                return Err(Failure::new(ErrorCode::Conflict, what).because(ended.what).hint(hint));
+                let mut failure = Failure::new(ErrorCode::Conflict, what).hint(hint);
+                failure.why.extend(ended.log.last().map(|line| line.text.clone()));
+                return Err(failure);
             }
             app.print_message(&format!("✓ made the tracks of {named} anew"));
         }
