@@ -33,9 +33,9 @@ pub struct PooledBuffer {
 impl BufferPool {
     /// A buffer of `length` bytes. It may still hold the bytes of its last use.
     pub fn take(self: &Arc<Self>, length: usize) -> PooledBuffer {
-        // There are only a few sizes, so that buffers can be reused. Pages past the length are
-        // never touched.
-        let size = (length + PAGE_BYTES).next_power_of_two();
+        // There are only a few sizes, so that buffers can be reused. Each has a page for alignment
+        // and one for a header, or a whole chunk would take a buffer of twice its size.
+        let size = length.saturating_sub(PAGE_BYTES).next_power_of_two() + 2 * PAGE_BYTES;
 
         let mut idle = lock(&self.0);
         let fitting =

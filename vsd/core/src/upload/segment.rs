@@ -5,6 +5,8 @@
 //! also ends at the first keyframe past [`SEGMENT_BYTES_SOFT`]. A stream with too few keyframes
 //! must be transcoded.
 
+use std::collections::VecDeque;
+
 use bytes::{Bytes, BytesMut};
 use vs_core::{
     limit::{KEYFRAME_GAP_SECONDS_MAX, SEGMENT_SECONDS},
@@ -69,6 +71,38 @@ pub struct MediaSegment {
 #[derive(Debug, Default)]
 pub struct Segmenter {
     open: Option<OpenSegment>,
+    buffers: SegmentBuffers,
+}
+
+/// Uses the memory of stored segments again. New buffers of this size cost a page fault for every
+/// 4 KiB, and leave the allocator with much that it cannot return.
+#[derive(Debug, Default)]
+struct SegmentBuffers {
+    /// Each shares its memory with an earlier segment, until that is dropped.
+    lent: VecDeque<BytesMut>,
+    last_bytes: usize,
+}
+
+impl SegmentBuffers {
+    /// About as many segments of a track are being stored at a time.
+    const LENT_MAX: usize = 4;
+
+    /// An empty buffer with room for a segment like the last one.
+    fn take(&mut self) -> BytesMut {
+        let free = self.lent.iter_mut().position(|buffer| buffer.try_reclaim(self.last_bytes));
+        let generous_bytes = (self.last_bytes + self.last_bytes / 4).min(SEGMENT_BYTES_MAX);
+        free.and_then(|at| self.lent.remove(at))
+            .unwrap_or_else(|| BytesMut::with_capacity(generous_bytes))
+    }
+
+    fn lend(&mut self, mut buffer: BytesMut) -> Bytes {
+        let bytes = buffer.split().freeze();
+        self.last_bytes = bytes.len();
+
+        self.lent.push_front(buffer);
+        self.lent.truncate(Self::LENT_MAX);
+        bytes
+    }
 }
 
 #[derive(Debug, Default)]
@@ -82,11 +116,11 @@ struct OpenSegment {
 }
 
 impl OpenSegment {
-    fn close(self) -> MediaSegment {
+    fn close(self, buffers: &mut SegmentBuffers) -> MediaSegment {
         MediaSegment {
             start_us: self.start_us,
             duration_us: self.end_us.saturating_sub(self.start_us),
-            bytes: self.bytes.freeze(),
+            bytes: buffers.lend(self.bytes),
             fragments: self.fragments,
         }
     }
@@ -107,16 +141,15 @@ impl Segmenter {
     pub fn push(&mut self, fragment: &Fragment) -> Result<Option<MediaSegment>, SegmentError> {
         let is_keyframe = fragment.start != FragmentStart::Dependent;
         let ended = self.open.take_if(|open| is_keyframe && open.wants_to_end(fragment.start_us));
-        let done = ended.map(|open| OpenSegment { end_us: fragment.start_us, ..open }.close());
+        let done = ended
+            .map(|open| OpenSegment { end_us: fragment.start_us, ..open }.close(&mut self.buffers));
         if self.open.is_none() && !is_keyframe {
             return Err(SegmentError::StartsInside);
         }
 
-        // A buffer that grows from nothing would take several times its final size on the way.
-        let last_bytes = done.as_ref().map_or(0, |done| done.bytes.len());
         let fresh = || OpenSegment {
             start_us: fragment.start_us,
-            bytes: BytesMut::with_capacity((last_bytes + last_bytes / 4).min(SEGMENT_BYTES_MAX)),
+            bytes: self.buffers.take(),
             ..OpenSegment::default()
         };
         let open = self.open.get_or_insert_with(fresh);
@@ -144,7 +177,7 @@ impl Segmenter {
 
     /// The stream has ended. Returns its last segment.
     pub fn finish(&mut self) -> Option<MediaSegment> {
-        self.open.take().map(OpenSegment::close)
+        self.open.take().map(|open| open.close(&mut self.buffers))
     }
 }
 
