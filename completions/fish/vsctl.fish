@@ -121,7 +121,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l on-duplicate -d '
 new\t'Create another video'
 error\t'Refuse'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l wait -d 'Wait for stored, ready or none' -r -f -a "stored\t'The uploaded file is stored on a quorum'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l wait -d 'The state to wait for' -r -f -a "stored\t'The uploaded file is stored on a quorum'
 ready\t'The video can be played'
 none\t'All bytes are sent'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r
@@ -1997,7 +1997,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l wait -d 'Wait for stored, ready or none' -r -f -a "stored\t'The uploaded file is stored on a quorum'
+complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l wait -d 'The state to wait for' -r -f -a "stored\t'The uploaded file is stored on a quorum'
 ready\t'The video can be played'
 none\t'All bytes are sent'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r

@@ -187,7 +187,11 @@ pub fn command() -> Command {
     flags::with_env_vars(Args::command(), Program::Vsplay)
         .mut_args(|arg| arg.hide_env(true))
         .mut_args(|arg| {
-            if arg.get_help_heading() == Some(BUFFER) { arg.hide_short_help(true) } else { arg }
+            // The man page describes an option that `-h` hides only if it has a long help.
+            match arg.get_help().cloned().filter(|_| arg.get_help_heading() == Some(BUFFER)) {
+                Some(help) => arg.long_help(help).hide_short_help(true),
+                None => arg,
+            }
         })
         .mut_arg("stale", |arg| arg.help("Do not ask other nodes for the latest state"))
         .mut_arg("verbose", |arg| arg.help("Log to stderr; -vv and -vvv log more"))

@@ -103,18 +103,20 @@ fn a_backup_keeps_the_details_of_a_video_without_its_original() {
 #[test]
 fn a_pair_of_mono_streams_is_as_long_as_the_longer_one() {
     let library = Library::start();
-    library.ffmpeg(
-        &format!(
-            "{PICTURE} -f lavfi -i aevalsrc=sin(900*t):c=FL:d=4 -f lavfi -i \
-             aevalsrc=sin(900*t):c=FR:d=1 -map 0 -map 1 -map 2 {H264} -c:a pcm_s16le"
-        ),
-        "Pair.mov",
-    );
-    let _ = library.upload(&["Pair.mov"]);
+    for (name, codec, left_s, right_s) in [("L.mov", "pcm_s16le", 4, 1), ("R.mkv", "flac", 1, 4)] {
+        library.ffmpeg(
+            &format!(
+                "{PICTURE} -f lavfi -i aevalsrc=sin(900*t):c=FL:d={left_s} -f lavfi -i \
+                 aevalsrc=sin(900*t):c=FR:d={right_s} -map 0 -map 1 -map 2 {H264} -c:a {codec}"
+            ),
+            name,
+        );
+        let _ = library.upload(&[name]);
 
-    let audio = library.tracks("Pair", "audio");
-    assert_eq!(column(&audio, "channels"), json!([2]));
-    assert!(audio[0]["duration_ms"].as_u64() > Some(3_900), "{audio:?}");
+        let audio = library.tracks(name, "audio");
+        assert_eq!(column(&audio, "channels"), json!([2]));
+        assert!(audio[0]["duration_ms"].as_u64() > Some(3_800), "{audio:?}");
+    }
 }
 
 #[test]

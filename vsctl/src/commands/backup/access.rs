@@ -209,13 +209,16 @@ pub(super) async fn save_audit_log(backup: &Backup, app: &App) -> Result<(), Fai
     }
 }
 
-/// The names of the accounts that have left the library and are still in the backup.
+/// The accounts that `--prune` deletes. There are none unless the last run has saved the accounts.
 pub(super) fn removed_accounts(backup: &Backup) -> Vec<String> {
-    // Nothing is pruned from a file that cannot be read, or that the last run has not saved.
+    let is_current = backup.access_outcome() == Some(AccessOutcome::Saved);
+    if is_current { marked_as_removed(backup) } else { Vec::new() }
+}
+
+/// The names of the accounts that have left the library and are still in the backup, as far as its
+/// file can be read.
+pub(super) fn marked_as_removed(backup: &Backup) -> Vec<String> {
     let Ok(Some(saved)) = SavedAccess::read(backup) else { return Vec::new() };
-    if backup.access_outcome() != Some(AccessOutcome::Saved) {
-        return Vec::new();
-    }
 
     let removed = saved.accounts.into_iter().filter(|account| account.is_removed);
     removed.map(|account| account.name).collect()

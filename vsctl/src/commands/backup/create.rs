@@ -361,7 +361,7 @@ impl<'a> Copier<'a> {
         }
 
         // A full disk ends the run. After any other failure it goes on with the next video.
-        let removed_accounts = access::removed_accounts(&self.backup);
+        let removed_accounts = access::marked_as_removed(&self.backup);
         let mut failed = Vec::new();
         for video in wanted {
             let outcome = match self.copy_video(&video.id.to_string(), &removed_accounts).await {
@@ -374,12 +374,16 @@ impl<'a> Copier<'a> {
             report.add(video.id, &video.title, outcome);
         }
 
-        // The audit log is never restored, so it must not take the room of a video.
-        if run.access == AccessOutcome::Saved && !self.app.dry_run {
-            access::save_audit_log(&self.backup, self.app).await?;
-        }
+        let has_saved_access = run.access == AccessOutcome::Saved && !self.app.dry_run;
+        self.note_run(&LastRun { has_ended: true, missing: failed, ..run })?;
 
-        self.note_run(&LastRun { has_ended: true, missing: failed, ..run })
+        // The audit log is never restored, so the backup is complete without it.
+        if has_saved_access
+            && let Err(failure) = access::save_audit_log(&self.backup, self.app).await
+        {
+            self.app.print_message(&format!("! the audit log is not saved: {failure}"));
+        }
+        Ok(())
     }
 
     /// Writes the state of this run into the header.

@@ -44,7 +44,6 @@ const AFTER_HELP: &str = "\
 Examples:
   vsctl upload bunny.mp4 --title \"Big Buck Bunny\" --tag genre=short
   vsctl upload -r videos/ --include '*.mkv' -j 4 --continue-on-error -o jsonl
-  ffmpeg -i in.avi -f matroska - | vsctl upload - --title Holiday
 
 Subtitles and a poster beside a video are stored with it. The same command
 resumes an interrupted upload. Exits 9 when only some files were uploaded.";

@@ -120,11 +120,10 @@ pub(crate) async fn upload_file(
         .notices
         .extend(session.notices.iter().map(|notice| format!("{}: {notice}", input.name())));
     if session.deduplicated && transfer.options.private && !is_new_video {
+        let id = short_id(&session.video);
         outcome.notices.push(format!(
-            "{}: the video that the library had is private now; to change that: `vsctl video \
-             viewers {} --everyone`",
-            input.name(),
-            short_id(&session.video)
+            "{}: video {id} is private now; to change that: `vsctl video viewers {id} --everyone`",
+            input.name()
         ));
     }
 

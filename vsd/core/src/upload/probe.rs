@@ -54,7 +54,7 @@ pub(super) struct Stream {
     pub(super) avg_frame_rate: String,
     pub(super) color_transfer: String,
     start_time: Option<String>,
-    pub(super) duration: Option<String>,
+    duration: Option<String>,
     nb_frames: String,
     pub(super) has_b_frames: u32,
     time_base: String,
@@ -155,6 +155,13 @@ impl Stream {
         let us = frames.checked_mul(seconds)?.checked_mul(1_000_000)?.checked_div(ticks)?;
         // A file that was written to a pipe has a placeholder for the number of frames.
         (us as f64 <= DURATION_S_MAX * 1e6).then_some(us)
+    }
+
+    /// How long the header says that the stream is, or 0.
+    pub(super) fn length_us(&self) -> u64 {
+        // Matroska has only a tag, such as `01:30:00.040000000`.
+        let clock = self.duration.as_deref().or(self.tags.get("DURATION")).unwrap_or_default();
+        clock.splitn(3, ':').fold(0, |sum, part| sum * 60 + duration_us(Some(part)))
     }
 
     /// Whether a video stream is a single picture, such as cover art.

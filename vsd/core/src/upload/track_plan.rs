@@ -296,8 +296,7 @@ fn join_mono_pairs(probe: &Probe, tracks: &mut Vec<TrackPlan>, source: &mut Sour
             continue;
         };
 
-        let length_us = |stream: &Stream| duration_us(stream.duration.as_deref());
-        let is_right_longer = length_us(right) > length_us(left);
+        let is_right_longer = right.length_us() > left.length_us();
         let mix = AudioMix::Pair { right_stream: right.index, is_right_longer };
         let absorbs = Some(tracks[right_at].track.name.clone());
         tracks[left_at] = TrackPlan { mix, absorbs, ..tracks[left_at].clone() }.transcoded();

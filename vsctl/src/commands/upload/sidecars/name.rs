@@ -68,7 +68,13 @@ impl SubtitleName {
         let title_words = words.iter().rposition(|word| !is_known(word)).map_or(0, |at| at + 1);
         let is_ambiguous = |word: &str| (word.len() <= 3 && word != "sdh") || word == "foreign";
 
+        // A code of three letters that comes first counts too, as in `2_eng_signs`.
         let mut name = Self::default();
+        let first = words.iter().find(|word| word.parse::<u8>().is_err());
+        if let Some(code) = first.filter(|word| word.len() == 3) {
+            name.take_language(code);
+        }
+
         for (at, word) in words.into_iter().enumerate() {
             let is_of_title = at < title_words && is_ambiguous(word);
             if !is_of_title && !name.take_flag(word) {
@@ -138,6 +144,7 @@ fn meaningful_words<'a>(joined_words: impl Iterator<Item = &'a str>) -> Vec<&'a 
 }
 
 /// Turns `2_pt_br` into `2_pt-br`, so that the region is not taken for a language of its own.
+/// There is no region `EN`.
 fn with_hyphens_in_tags(stem: &str) -> String {
     let is_separator = |c: char| !c.is_alphanumeric();
 
@@ -146,7 +153,7 @@ fn with_hyphens_in_tags(stem: &str) -> String {
         let before = stem[..at].rsplit(is_separator).next().unwrap_or_default();
         let after = stem[at + 1..].split(is_separator).next().unwrap_or_default();
         let tag = LanguageTag::parse_common(&format!("{before}-{after}"));
-        if before.len() == 2 && tag.is_some_and(|tag| tag.has_subtags()) {
+        if before.len() == 2 && after != "en" && tag.is_some_and(|tag| tag.has_subtags()) {
             text.replace_range(at..=at, "-");
         }
     }
@@ -193,6 +200,8 @@ mod tests {
             ("english (non forced)", "en"),
             ("spanish (latin america).spa", "es"),
             ("english forced (by somebody)", "en forced"),
+            ("2_eng_signs", "en"),
+            ("dr_no_en", "en"),
             ("3_zh_tw", "zh-TW"),
         ] {
             assert_eq!(words(&SubtitleName::parse_any(stem)), expected, "{stem}");

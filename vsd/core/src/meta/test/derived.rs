@@ -227,13 +227,20 @@ pub(super) fn reprocess_entries() -> Vec<CommandEntry> {
     let flags = ["default", "forced", "hearing_impaired", "commentary", "audio_description"];
     let flags = flags.into_iter().filter_map(TrackFlag::from_name).collect();
     let details = TrackDetails::new("Cast", language.as_ref(), flags);
+    let media = RestoredMedia {
+        chapters: vec![Chapter { title: "Sea".to_owned(), start_us: 1 }],
+        recorded_ms: Some(2),
+        audio: vec![details.clone()],
+    };
+    let restored = RestoredVideo { media: Some(Box::new(media)), ..restore::restored_video() };
 
     let commands = [
         Command::TrackDescribe { asset, track: "s0".to_owned(), details },
         Command::ReprocessRequest { asset, is_automatic: true },
         replace(asset, derived_original()),
+        RestoreCommand::Video(restored).into(),
     ];
-    assert_eq!(commands.each_ref().map(Command::version), [9; 3]);
+    assert_eq!(commands.each_ref().map(Command::version), [9; 4]);
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).into()
 }
 

@@ -26,9 +26,8 @@ fn amendment() -> UploadAmendment {
     }
 }
 
-/// What `golden/commands-v11.bin` holds.
-pub(super) fn entries() -> Vec<CommandEntry> {
-    let video = RestoredVideo {
+pub(super) fn restored_video() -> RestoredVideo {
+    RestoredVideo {
         video: video_id(1),
         created_ms: 2,
         file_modified_ms: Some(1),
@@ -37,7 +36,12 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         owner: Some(account(2)),
         viewers: Some([account(3)].into()),
         media: None,
-    };
+    }
+}
+
+/// What `golden/commands-v11.bin` holds.
+pub(super) fn entries() -> Vec<CommandEntry> {
+    let video = restored_video();
     let changes =
         AccountChanges { password_hash: Some("hash".to_owned()), ..AccountChanges::default() };
 
