@@ -10,11 +10,11 @@ use std::{
 
 use serde_json::{Value, json};
 use vs_tests::{
-    Cluster, Node, Tools,
+    Cluster, Node, Output, Tools,
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
     program, sha256,
-    storage::{Video, await_healthy, flip_bit, generate, is_derived},
+    storage::{Video, await_healthy, flip_bit, generate, is_derived, jobs},
     wait::poll_slowly,
 };
 
@@ -180,22 +180,24 @@ fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
     })
 }
 
-/// Requires that the release before does not start on a node, and that this build then still does.
+/// Returns how the release before refuses to start on a node. This build then still has to.
 #[track_caller]
-fn assert_no_way_back(cluster: &mut Cluster, at: usize, old: &Path) {
+fn try_to_go_back(cluster: &mut Cluster, at: usize, old: &Path) -> Output {
     poll_slowly("the node to know the version", || {
         (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&9.0)).then_some(())
     });
     cluster.terminate(at);
     cluster.node_mut(at).set_program(old.to_owned());
-    cluster.node(at).vsd(&["serve"]).fails(13, "VS-E1301").says(&["the cluster needs 9"]);
+    let refusal = cluster.node(at).vsd(&["serve"]);
+
     cluster.node_mut(at).set_program(program::path("vsd"));
     cluster.restart(at);
+    refusal
 }
 
 #[test]
 #[ignore = "needs earlier builds; run by `make mixed`"]
-fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished() {
+fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished() {
     let old = previous_vsd();
     let new = program::path("vsd");
     let mut cluster = Cluster::start_with(3, &[], |_, node| node.set_program(old.clone()));
@@ -250,7 +252,12 @@ fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished()
         await_versions(&upgraded, 8, &[9, 9, 9]);
         let _ = tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
         assert_eq!(await_versions(&upgraded, 9, &[9, 9, 9])["can_go_back"], false);
-        assert_no_way_back(&mut cluster, 1, &old);
+
+        // Once the log has a new command, the release before takes that for damage.
+        poll_slowly("a probe", || jobs(cluster.tools(1), "probe")?.pop());
+        let refusal = try_to_go_back(&mut cluster, 1, &old);
+        assert_eq!(refusal.code, 3, "{refusal}");
+        refusal.says(&["unknown variant"]);
         await_progress(&[&reads], &reader);
     });
     await_healthy(&tools, &videos.iter().collect::<Vec<_>>());
@@ -262,7 +269,9 @@ fn an_upgrade_rolls_through_and_back_while_a_film_is_read_until_it_is_finished()
 #[ignore = "needs earlier builds; run by `make mixed`"]
 fn the_way_back_ends_after_the_delay() {
     let old = previous_vsd();
-    let mut cluster = Cluster::start_with(1, &[], |_, node| node.set_program(old.clone()));
+    // Without a worker, no probe writes a new command to the log.
+    let settings = ["node.roles=metadata,storage,uploader,gateway"];
+    let mut cluster = Cluster::start_with(1, &settings, |_, node| node.set_program(old.clone()));
     let video = Video::store(cluster.tools(0), &numbered(Clip::Short, 1, &cluster.work_dir()), &[]);
     cluster.terminate(0);
     // for this build only: the release before refuses a key that it does not know
@@ -279,6 +288,6 @@ fn the_way_back_ends_after_the_delay() {
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
     assert_eq!(await_versions(cluster.tools(0), 9, &[9])["can_go_back"], false);
-    assert_no_way_back(&mut cluster, 0, &old);
+    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 9"]);
     video.assert_reads(cluster.tools(0));
 }

@@ -19,7 +19,7 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_core::{
     cluster::FullNodeReport,
-    meta::{Command, LayoutCache},
+    meta::{Command, LayoutCache, table::COMMAND_VERSION},
     timing::Timing,
 };
 
@@ -121,6 +121,14 @@ pub(crate) struct MetaNode {
 pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, OpenError> {
     rebuild_state_if_damaged(&options.dir)?;
     let state = StateStore::open(&options.dir.join("state"))?;
+
+    // This comes before the log, in which the commands of a newer release would look like damage.
+    let upgrade = state.read().view().upgrade();
+    let needed = upgrade.map_err(|error| OpenError::damaged(&options.dir, error))?.version;
+    if needed > COMMAND_VERSION {
+        return Err(OpenError::BuildTooOld { has: COMMAND_VERSION, needed });
+    }
+
     let log = RaftLog::open(&options.dir.join("raft"), state.clone())?;
     check_consistency(&options.dir, &log, &state)?;
     log.claim(options.node)?;

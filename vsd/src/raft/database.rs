@@ -28,6 +28,8 @@ pub(crate) enum OpenError {
     /// Acknowledged entries are missing: the node may only come back as a new one.
     #[error("the metadata in {path} has lost what it acknowledged: {why}")]
     Lost { path: PathBuf, why: String },
+    #[error("this vsd has command version {has}, and the cluster needs {needed}")]
+    BuildTooOld { has: u32, needed: u32 },
     #[error("there is no cluster in {path} yet")]
     NotBootstrapped { path: PathBuf },
     #[error("{path}: {source}")]
@@ -49,11 +51,13 @@ impl OpenError {
 
 impl From<OpenError> for Failure {
     fn from(error: OpenError) -> Self {
-        let is_full = matches!(
-            &error,
-            OpenError::Io { source, .. } if source.kind() == ErrorKind::StorageFull
-        );
-        let code = if is_full { ErrorCode::NoSpace } else { ErrorCode::DataDir };
+        let code = match &error {
+            OpenError::Io { source, .. } if source.kind() == ErrorKind::StorageFull => {
+                ErrorCode::NoSpace
+            }
+            OpenError::BuildTooOld { .. } => ErrorCode::NotSupported,
+            _ => ErrorCode::DataDir,
+        };
         let failure = Self::new(code, error.to_string());
 
         match error {
@@ -63,6 +67,7 @@ impl From<OpenError> for Failure {
                 "if the cluster has other nodes, `vsd rejoin` takes their metadata and keeps this \
                  node's chunks",
             ),
+            OpenError::BuildTooOld { .. } => failure.hint("install the newer release again"),
             _ => failure,
         }
     }

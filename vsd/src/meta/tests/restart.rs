@@ -1,6 +1,7 @@
 //! Acknowledged writes survive restarts, snapshots and log purges.
 
 use openraft::ServerState;
+use vsd_core::meta::table::COMMAND_VERSION;
 
 use super::*;
 use crate::raft::{generation::StateRead, propose, types::MetaError};
@@ -30,6 +31,22 @@ async fn bootstrap_happens_once() {
     assert_eq!(propose_accepted(&meta, upload_begin(1)).await, first);
     assert!(meta.stale().state.view().cluster().expect("readable").is_some());
     close(meta).await;
+}
+
+#[tokio::test]
+async fn the_metadata_of_a_newer_release_is_refused_as_such() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let meta = open(dir.path()).await;
+    let newer = COMMAND_VERSION + 1;
+
+    let node = meta.local().view().node(meta.node()).expect("readable").expect("registered");
+    let spec = NodeSpec { version: format!("0.1.0+commands.{newer}"), ..node.spec };
+    propose_accepted(&meta, Command::NodeUpdate { node: node.id, spec, dirs: vec![] }).await;
+    propose_accepted(&meta, Command::Upgrade { version: newer }).await;
+    close(meta).await;
+
+    let refused = reopen(options(dir.path())).await;
+    assert!(matches!(refused, Err(OpenError::BuildTooOld { .. })), "{refused:?}");
 }
 
 #[tokio::test]
