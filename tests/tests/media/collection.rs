@@ -187,7 +187,12 @@ fn compare(
     }
 
     if kind == "subtitle" {
-        if fs::read_to_string(out).ok().as_deref() != Some(subtitle(file, stream).as_str()) {
+        let mut text = fs::read_to_string(out).unwrap_or_default();
+        if track["transcoded_from"] == "ass" {
+            // Our converter writes the hour of every time, and ffmpeg leaves out an hour of 0.
+            text = text.replace("\n\n00:", "\n\n").replace("--> 00:", "--> ");
+        }
+        if text != subtitle(file, stream) {
             problems.push(format!("{name}: the text differs"));
         }
         return problems;

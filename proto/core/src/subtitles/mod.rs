@@ -23,9 +23,27 @@ pub fn to_webvtt(text: &str) -> Option<String> {
     (!cues.is_empty()).then(|| cue::write(cues))
 }
 
+/// Converts SubStation Alpha that ffmpeg has taken out of a video. A container stores the usual
+/// fields of each dialogue, whichever its header names.
+#[must_use]
+pub fn extracted_to_webvtt(text: &str) -> Option<String> {
+    let names_dialogue_fields =
+        |line: &str| line.starts_with("Format:") && line.trim_end().ends_with("Text");
+    let lines: Vec<_> = text.lines().filter(|line| !names_dialogue_fields(line)).collect();
+    to_webvtt(&lines.join("\n"))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn dialogues_from_a_container_have_the_usual_fields() {
+        let text = "[Events]\r\nFormat: Layer, Start, End, Style, Name, Text\r\n\
+                    Dialogue: 0,0:00:00.00,0:00:00.50,Default,,,,,,Yes, here\r\n";
+        let webvtt = "WEBVTT\n\n00:00:00.000 --> 00:00:00.500\nYes, here\n";
+        assert_eq!(extracted_to_webvtt(text).as_deref(), Some(webvtt));
+    }
 
     #[test]
     fn every_format_gives_the_same_cues() {

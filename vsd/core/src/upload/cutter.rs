@@ -128,7 +128,7 @@ impl<'a> Cutter<'a> {
     /// Returns the last segment.
     pub(crate) fn finish(&mut self) -> Result<MediaSegment, TrackError> {
         if self.plan.is_substation() {
-            let webvtt = subtitles::to_webvtt(&String::from_utf8_lossy(&self.whole));
+            let webvtt = subtitles::extracted_to_webvtt(&String::from_utf8_lossy(&self.whole));
             self.whole = webvtt.as_deref().unwrap_or(subtitles::EMPTY_WEBVTT).into();
         }
         if !self.whole.is_empty() {
