@@ -703,7 +703,8 @@ fn assert_escaped(node: &Node, method: &str, path: &str, headers: Headers<'_>, b
         }
     } else {
         assert!(!["<zq", "\"zq", "&zq"].iter().any(|raw| text.contains(raw)), "{path}: {text}");
-        assert!(kind.starts_with("text/html") || !text.contains("#EXT-ZQ"), "{path}: {text}");
+        let is_markup = kind.starts_with("text/html") || kind.starts_with("application/dash+xml");
+        assert!(is_markup || !text.contains("#EXT-ZQ"), "{path}: {text}");
     }
 }
 

@@ -28,7 +28,30 @@ use super::{
 };
 use crate::raft::{database::OpenError, leadership};
 
+/// Waits at the end of a test for Raft's threads, which close their databases in the background.
+/// RocksDB aborts if the process exits meanwhile.
+struct RaftThreadsEnd;
+
+impl Drop for RaftThreadsEnd {
+    fn drop(&mut self) {
+        let is_of_raft = |thread: std::fs::DirEntry| {
+            let name = std::fs::read_to_string(thread.path().join("comm"));
+            name.is_ok_and(|name| ["raft", "raft-sync"].contains(&name.trim_end()))
+        };
+        let threads = || std::fs::read_dir("/proc/self/task").into_iter().flatten().flatten();
+
+        // Under `cargo test`, the threads may be those of another test.
+        let until = std::time::Instant::now() + Duration::from_secs(5);
+        while threads().any(is_of_raft) && std::time::Instant::now() < until {
+            std::thread::sleep(Duration::from_millis(10));
+        }
+    }
+}
+
 fn options(dir: &Path) -> MetaOptions {
+    thread_local!(static AT_END: RaftThreadsEnd = const { RaftThreadsEnd });
+    AT_END.with(|_| ());
+
     let spec = NodeSpec {
         addr: "127.0.0.1:7400".to_owned(),
         zone: "default".to_owned(),
