@@ -77,6 +77,7 @@ install: release
 	$(SUDO) install -D -m 755 -t "$(PREFIX)/bin" "$${CARGO_TARGET_DIR:-target}"/release/{vsd,vsctl,vsplay}
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man1" man/*.1
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
+	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service
 
 # The lints come first, so that the last line counts the tests. tests/runner/README.md has the flags for ARGS.
 test: need-tests $(if $(ONLY),,lint)
@@ -122,9 +123,9 @@ nightly: need
 fuzz: need
 	@VS_FUZZ_MINUTES=$(or $(MINUTES),10) && export VS_FUZZ_MINUTES && $(CARGO) $(BLACK_BOX) --nocapture formats::fuzz::
 
-# redundancy, gateway and player are measured with the programs that people use
+# all but the store are measured with the programs that people use
 bench: need
-	@$(if $(filter redundancy gateway player,$(or $(BENCH),redundancy)),$(RELEASE_CARGO) build --release --package vsctl --package vsplay --bins)
+	@$(if $(filter cluster redundancy gateway player,$(or $(BENCH),redundancy)),$(RELEASE_CARGO) build --release --package vsctl --package vsplay --bins)
 	@for bench in $(or $(BENCH),store cluster redundancy gateway player); do \
 	  $(RELEASE_CARGO) bench --package vsd --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
 	    $(if $(JSON),--json "$(abspath $(basename $(JSON)))-$$bench$(suffix $(JSON))") || exit 1; \

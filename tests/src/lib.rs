@@ -33,6 +33,7 @@ mod proxy;
 pub mod raft_trace;
 pub mod random;
 pub mod repo;
+pub mod screen;
 pub mod secured;
 pub mod storage;
 mod tools;

@@ -10,9 +10,9 @@ use crate::{
     commands::{
         about,
         access::{audit, login, share, token, user},
-        backup, chunk, cluster, config, context, doctor, download, job, layout, logs, ls,
-        maintenance, node, rebalance, redundancy, repair, settings, shortcuts, show, space, status,
-        top, track,
+        backup, chunk, cluster, config, context, doctor, download, folder, job, layout, logs, ls,
+        maintenance, node, rebalance, redundancy, repair, series, settings, shortcuts, show, space,
+        status, top, track,
         upload::{self, session},
         video,
     },
@@ -62,6 +62,12 @@ pub(crate) enum Commands {
     Show(show::ShowArgs),
     #[command(aliases = ["delete", "remove"])]
     Rm(video::RmArgs),
+    #[command(alias = "move")]
+    Mv(folder::MvArgs),
+    #[command(subcommand)]
+    Folder(folder::FolderCommand),
+    #[command(subcommand)]
+    Series(series::SeriesCommand),
     #[command(flatten)]
     Short(shortcuts::Shortcut),
     Download(download::DownloadArgs),
@@ -139,6 +145,7 @@ impl Commands {
             | Self::Session(session::SessionCommand::Resume(_)) => true,
             Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
             // These may wait for a person.
+            Self::Mv(_) | Self::Folder(folder::FolderCommand::Rename { .. }) => true,
             Self::Login(_) | Self::User(_) | Self::Cluster(cluster::ClusterCommand::Secure(_)) => {
                 true
             }
@@ -188,6 +195,9 @@ impl Commands {
             Self::Df(space::DfArgs {}) => space::run(app).await,
             Self::Show(args) => show::run(args, app).await,
             Self::Rm(args) => video::rm(args, app).await,
+            Self::Mv(args) => folder::mv(args, app).await,
+            Self::Folder(command) => folder::run(command, app).await,
+            Self::Series(command) => series::run(command, app).await,
             Self::Download(args) => download::run(args, app).await,
             Self::Status(status::StatusArgs {}) => status::run(app).await,
             Self::Top(args) => top::run(args, app).await,

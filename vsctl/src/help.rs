@@ -9,34 +9,20 @@ const GROUPS: &[(&str, &[&str])] = &[
     (
         "Library",
         &[
-            "upload", "ls", "find", "show", "download", "rename", "tag", "rm", "trash", "restore",
-            "purge",
+            "upload", "ls", "find", "show", "download", "rename", "tag", "mv", "folder", "rm",
+            "trash", "restore", "purge",
         ],
     ),
     ("Accounts", &["login", "user", "share"]),
-    (
-        "Cluster",
-        &[
-            "status",
-            "top",
-            "doctor",
-            "df",
-            "backup",
-            "node",
-            "cluster",
-            "repair",
-            "redundancy",
-            "job",
-        ],
-    ),
+    ("Cluster", &["status", "top", "doctor", "df", "backup", "node", "cluster", "job"]),
 ];
 /// Commands that the overview only names, by line.
 const MORE: &[&[&str]] = &[
     &[
-        "edit", "video", "track", "session", "logout", "token", "audit", "logs", "events",
-        "settings",
+        "edit", "video", "series", "track", "session", "logout", "token", "audit", "logs",
+        "events", "settings",
     ],
-    &["scrub", "rebalance", "compact", "chunk", "layout", "bench", "lab"],
+    &["repair", "redundancy", "scrub", "rebalance", "compact", "chunk", "layout", "bench", "lab"],
     &["context", "config", "completions", "man", "version", "help"],
 ];
 /// Words of other tools, and what does the same here.
@@ -44,7 +30,7 @@ const SYNONYMS: &[(&[&str], &str)] = &[
     (&["play", "watch", "open", "view", "stream"], "vsplay ID"),
     (&["add", "put", "import", "push", "cp", "copy", "send", "sync"], "vsctl upload FILE"),
     (&["export", "fetch", "pull", "save", "cat"], "vsctl download ID"),
-    (&["mv", "move", "title"], "vsctl rename ID TITLE"),
+    (&["title"], "vsctl rename ID TITLE"),
     (&["info", "stat", "inspect"], "vsctl show ID"),
     (&["undo", "undelete", "untrash", "recover"], "vsctl restore ID"),
     (&["du", "space", "usage", "free", "disk"], "vsctl df"),

@@ -17,6 +17,7 @@ mod help;
 mod lab;
 mod output;
 mod tables;
+mod vsplay;
 
 use std::{process::ExitCode, time::Duration};
 

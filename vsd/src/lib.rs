@@ -30,7 +30,6 @@ mod metrics;
 mod operations;
 mod port;
 mod raft;
-mod recorded;
 mod repair;
 mod rpc;
 mod steps;

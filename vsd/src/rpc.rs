@@ -12,7 +12,7 @@ use vs_wire::v1;
 use vs_wire::{CallId, status_from_failure};
 use vsd_core::meta::{
     View,
-    table::{self, AccountRecord, AssetRecord, ClientId, ClusterTime},
+    table::{self, AccountRecord, ClientId, ClusterTime},
 };
 use vsd_core::upload::sidecar::Sidecar;
 
@@ -99,14 +99,6 @@ pub(crate) fn page_start<T: FromStr>(token: &str) -> Result<Option<T>, Failure> 
         .parse()
         .map(Some)
         .map_err(|_| Failure::new(ErrorCode::Invalid, "the page token is not valid"))
-}
-
-/// How long a video is: as long as its longest video or audio track, or as its source says while
-/// there are none.
-pub(crate) fn duration_ms(asset: &AssetRecord) -> u64 {
-    let played = asset.tracks.iter().filter(|track| track.kind.is_audio_or_video());
-    let longest = played.map(|track| track.duration_us).max();
-    longest.or(asset.source.as_ref().map(|source| source.duration_us)).unwrap_or(0) / 1000
 }
 
 /// Subtitles or a poster from a client.

@@ -26,17 +26,18 @@ const HELP_ROWS: usize = 40;
 
 /// `--help` fits one screen of 80x40. `--help-all` and the man page have more.
 const HELP: &str = "\
-{about}. VIDEO-ID is an id, a unique prefix or a title.
+{about}. Without an id or words, it opens the library.
 
 {usage-heading} {usage}
-  vsplay @last --start 1:30 --audio deu
+  vsplay bunny tales --audio deu
   vsplay --headless --no-clock -O video.mp4 8f3c2a1e
 
 {all-args}";
 
 const AFTER_LONG_HELP: &str = "\
 Examples:
-  vsplay @last
+  vsplay
+  vsplay bunny tales
   vsplay 8f3c2a1e --start 1:30 --audio deu
   vsplay --headless --no-clock -O video.mp4 --report report.json 8f3c2a1e
 
@@ -49,14 +50,10 @@ Exit codes: 0 ended or quit, 2 usage, 5 unknown video or track, 7 unreachable,
 #[derive(Debug, Parser)]
 #[command(name = "vsplay", version = flags::version(), max_term_width = HELP_COLUMNS)]
 #[command(help_template = HELP, after_long_help = AFTER_LONG_HELP, disable_help_flag = true)]
-#[command(arg_required_else_help = true)]
 pub(crate) struct Args {
-    /// Id, unique prefix of it, exact title, or @last; several play in turn
-    #[arg(
-        value_name = "VIDEO-ID|@last",
-        hide_short_help = true,
-        required_unless_present = "folder"
-    )]
+    /// Id, unique prefix of it, exact title, or @last; several play in turn. On a terminal, other
+    /// words are searched for
+    #[arg(value_name = "VIDEO-ID|@last|WORD", hide_short_help = true)]
     id: Vec<String>,
     /// Play the videos of an uploaded folder, by file name
     #[arg(long, value_name = "NAME", conflicts_with = "id")]
@@ -212,6 +209,7 @@ impl Args {
         let shows_forced = self.output.is_none() && !self.no_clock && player != PlayerKind::Ffplay;
         let is_fixed = self.output.is_some() || self.no_clock || player.program().is_some();
         let is_watched_in_terminal = !self.headless && self.output.is_none();
+        let is_interactive = is_watched_in_terminal && self.end.is_none();
         let saves_position = self.resume || is_watched_in_terminal;
 
         self.check_combinations(player)?;
@@ -252,6 +250,7 @@ impl Args {
             player,
             resumes: saves_position && !self.no_resume && self.start.is_none(),
             saves_position,
+            is_interactive,
             serve: self.serve,
             netem: self.netem.map(|scenario| scenario.links(0)),
             tracks: TrackSelection {
@@ -275,6 +274,12 @@ impl Args {
         let prefers_nodes = self.zone.is_some() || !self.cost.is_empty();
 
         let conflicts = [
+            (
+                self.id.is_empty()
+                    && !is_list
+                    && (self.headless || self.output.is_some() || self.end.is_some()),
+                "--headless, --output and --end need the id or the title of a video",
+            ),
             (is_list && self.output.is_some(), "--output takes one video"),
             (
                 prefers_nodes && self.scheduler != Scheduler::Smart,

@@ -11,6 +11,7 @@
 
 pub mod args;
 mod audio;
+mod browser;
 mod chunk_store;
 mod decode;
 mod external;
@@ -39,7 +40,9 @@ const WORKERS: usize = 2;
 pub fn main() -> ExitCode {
     let began = Instant::now();
     clap_complete::CompleteEnv::with_factory(command).complete();
-    let matches = match cli::parse(command()) {
+    // Without a terminal there is no library to show, so a bare `vsplay` prints its help.
+    let command = command().arg_required_else_help(!session::has_terminal());
+    let matches = match cli::parse(command) {
         Ok(matches) => matches,
         Err(status) => return status,
     };

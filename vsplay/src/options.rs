@@ -66,6 +66,8 @@ pub(crate) struct Options {
     /// Start at the saved position, if there is one.
     pub(crate) resumes: bool,
     pub(crate) saves_position: bool,
+    /// Words are searched for, and the next episode follows.
+    pub(crate) is_interactive: bool,
     pub(crate) serve: Option<SocketAddr>,
     pub(crate) netem: Option<Vec<Link>>,
     pub(crate) tracks: TrackSelection,

@@ -2,6 +2,7 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    library::watching::{Languages, SUBTITLES_OFF},
     manifest::{Track, TrackKind},
     media::{
         language::LanguageTag,
@@ -62,6 +63,20 @@ pub(crate) fn select_tracks(
             .because("both video and audio are off"));
     }
     Ok(Tracks { selected, alternatives })
+}
+
+/// Asks for the preferred languages where the command line names none, and the video has them.
+pub(crate) fn prefer(selection: &mut TrackSelection, tracks: &[Track], languages: Languages) {
+    let available = |kind, name: Option<String>| {
+        name.filter(|name| name != SUBTITLES_OFF && find_track(tracks, kind, name).is_ok())
+    };
+
+    if selection.audio.is_none() {
+        selection.audio = available(TrackKind::Audio, languages.audio);
+    }
+    if selection.subs.is_none() && selection.shows_forced {
+        selection.subs = available(TrackKind::Subtitle, languages.subtitles);
+    }
 }
 
 /// The track of a kind that plays unless the user names one. `selected` has the audio by then.

@@ -9,14 +9,13 @@ use crate::text::fold;
 const ACCENTS: std::ops::RangeInclusive<char> = '\u{300}'..='\u{36f}';
 
 /// What a name is sorted by.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct NaturalKey(Vec<u8>);
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct NaturalKey(Box<[u8]>);
 
 impl NaturalKey {
     #[must_use]
     pub fn of(name: &str) -> Self {
-        let plain: String =
-            fold(name).nfd().filter(|c| !ACCENTS.contains(c)).map(without_stroke).collect();
+        let plain = without_case_and_accents(name);
 
         let mut key = Vec::new();
         for run in plain.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()) {
@@ -24,14 +23,23 @@ impl NaturalKey {
                 // A number sorts where digits do, then by its length, and then by its digits.
                 let zeros = run.iter().take_while(|digit| **digit == b'0').count();
                 key.push(b'0');
-                key.extend((run.len() - zeros).to_be_bytes());
+                key.extend(u16::try_from(run.len() - zeros).unwrap_or(u16::MAX).to_be_bytes());
                 key.extend(&run[zeros..]);
             } else {
                 key.extend(run);
             }
         }
-        Self(key)
+        Self(key.into())
     }
+}
+
+/// `amelie` for `Amélie`.
+#[must_use]
+pub fn without_case_and_accents(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_ascii_lowercase();
+    }
+    fold(text).nfd().filter(|c| !ACCENTS.contains(c)).map(without_stroke).collect()
 }
 
 /// Unicode does not decompose these letters.

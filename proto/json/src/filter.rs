@@ -8,6 +8,7 @@ use std::cmp::{Ordering, Reverse};
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    library::folder::FolderPath,
     natural::NaturalKey,
     text::{fold, is_same_text},
     unit::{parse_bytes, parse_duration},
@@ -63,6 +64,8 @@ pub struct Filter {
     tags: Vec<(String, Option<String>)>,
     /// Folded.
     words: Vec<String>,
+    /// Folded. The top has all videos below it.
+    folder: FolderPath,
 }
 
 impl Filter {
@@ -153,7 +156,8 @@ impl Filter {
             .tags
             .iter()
             .map(|(key, value)| tag_text(key, value.as_deref().unwrap_or_default()));
-        self.words.iter().cloned().chain(of_title).chain(of_tags).collect()
+        let of_folder = self.folder.names().map(str::to_owned);
+        self.words.iter().cloned().chain(of_title).chain(of_tags).chain(of_folder).collect()
     }
 
     /// Whether to list a video.
@@ -161,6 +165,7 @@ impl Filter {
         let row = VideoRow::new(video);
         let holds = |condition: &Condition| {
             row.get(&condition.key).is_some_and(|cell| condition.holds(cell))
+                || condition.names_stored_title(video)
         };
         let tagged = |(key, value): &(String, Option<String>)| {
             video.tags.iter().any(|tag| {
@@ -168,7 +173,20 @@ impl Filter {
                     && value.as_ref().is_none_or(|value| is_same_text(&tag.value, value))
             })
         };
-        self.conditions.iter().all(holds) && self.tags.iter().all(tagged) && self.has_words(video)
+        self.conditions.iter().all(holds)
+            && self.tags.iter().all(tagged)
+            && self.has_words(video)
+            && self.has_folder(video)
+    }
+
+    /// Also requires that a video is in this folder or below it, in any case.
+    pub fn in_folder(self, path: &str) -> Self {
+        Self { folder: FolderPath::of_tag(&fold(path)), ..self }
+    }
+
+    fn has_folder(&self, video: &v1::Video) -> bool {
+        self.folder.is_top()
+            || self.folder.contains(&FolderPath::of_tag(&fold(video.folder().as_str())))
     }
 
     /// Also requires each of these words, in any case, in the title, the description, a tag or the
@@ -183,13 +201,24 @@ impl Filter {
     fn has_words(&self, video: &v1::Video) -> bool {
         self.words.iter().all(|word| {
             let has = |text: &String| fold(text).contains(word);
-            [&video.title, &video.description, &video.file_name].into_iter().any(has)
+            [&video.title, &video.stored_title, &video.description, &video.file_name]
+                .into_iter()
+                .any(has)
                 || video.tags.iter().any(|tag| has(&tag_text(&tag.key, &tag.value)))
         })
     }
 }
 
 impl Condition {
+    /// The title that an episode was uploaded with still finds it.
+    fn names_stored_title(&self, video: &v1::Video) -> bool {
+        let is_search =
+            self.key == "title" && matches!(self.op, CompareOp::Is | CompareOp::Contains);
+        is_search
+            && !video.stored_title.is_empty()
+            && self.holds(Cell::Text(Some(&video.stored_title)))
+    }
+
     fn holds(&self, cell: Cell<'_>) -> bool {
         let order = match (cell, &self.operand) {
             (Cell::Number(number), Operand::Number(operand)) => number.unwrap_or(0).cmp(operand),
@@ -253,6 +282,15 @@ fn parse_time(value: &str) -> Result<Timestamp, String> {
     })
 }
 
+/// The same in milliseconds since 1970, for a date of recording.
+pub fn parse_time_ms(text: &str) -> Result<u64, Failure> {
+    let time = parse_time(text).map_err(|why| Failure::new(ErrorCode::Invalid, why))?;
+    u64::try_from(time.0.as_millisecond()).ok().filter(|ms| *ms > 0).ok_or_else(|| {
+        Failure::new(ErrorCode::Invalid, "a date of recording must be later than 1970-01-01")
+            .hint("set the year of an older video instead")
+    })
+}
+
 fn invalid(part: &str, why: &str) -> Failure {
     Failure::new(ErrorCode::Invalid, format!("`{part}` is not a filter"))
         .because(why)
@@ -291,7 +329,9 @@ impl Sort {
     fn rank(&self, video: &v1::Video) -> Option<Rank> {
         Some(match VideoRow::new(video).get(&self.key)? {
             Cell::Number(number) => Rank::Number(number?),
-            Cell::Text(text) if self.key == "title" => Rank::Title(NaturalKey::of(text?)),
+            Cell::Text(text) if ["title", "series", "folder"].contains(&self.key.as_str()) => {
+                Rank::Title(NaturalKey::of(text?))
+            }
             Cell::Text(text) => Rank::Text(fold(text?)),
             Cell::Time(time) => Rank::Time(time?),
         })

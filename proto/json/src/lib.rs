@@ -4,6 +4,7 @@
 pub mod cell;
 pub mod cluster;
 pub mod filter;
+pub mod library;
 pub mod query;
 pub mod values;
 pub mod video;

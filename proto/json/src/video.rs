@@ -54,6 +54,26 @@ keyed_row! {
         media: MediaSummary = MediaSummary::new(video),
         last_viewed_at: Option<Timestamp> = timestamp(video.viewed_at_ms),
         recorded_at: Option<Timestamp> = timestamp(video.recorded_at_ms),
+        #[serde(flatten)]
+        place: PlaceInLibrary = PlaceInLibrary::new(video),
+    }
+}
+
+keyed_row! {
+    /// Where a video belongs, and how far the caller has watched it.
+    #[derive(PartialEq, JsonSchema)]
+    pub struct PlaceInLibrary(video: &v1::Video) {
+        folder: Option<String> = non_empty(video.folder().as_str()),
+        series: Option<String> = non_empty(&video.series),
+        /// The year, for an episode that has a date.
+        season: Option<u32> = video.season,
+        /// For an episode that has a date, 314 is the 14th of March.
+        episode: Option<u32> = video.episode,
+        year: Option<u32> = video.year,
+        /// It, or one of its folders, is limited to some accounts.
+        private: bool = video.private,
+        position_ms: u64 = video.position_ms,
+        watched: bool = video.watched,
     }
 }
 
@@ -157,6 +177,8 @@ row! {
         chapters: Vec<ChapterRow> = detail.chapters.iter().map(ChapterRow::new).collect(),
         /// What is damaged, or is in the original only.
         warnings: Vec<String> = detail.warnings.clone(),
+        #[serde(flatten)]
+        place: PlaceInLibrary = PlaceInLibrary::new(&video),
     }
 }
 

@@ -21,6 +21,7 @@ pub mod v1 {
 }
 
 mod convert;
+mod library;
 mod session;
 mod states;
 mod status;

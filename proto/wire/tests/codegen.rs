@@ -6,9 +6,19 @@ use std::{fs, path::Path};
 #[test]
 fn generated_code_is_current() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let protos =
-        ["access", "admin", "backup", "common", "fault", "meta", "operations", "peer", "upload"]
-            .map(|name| format!("vs/v1/{name}.proto"));
+    let protos = [
+        "access",
+        "admin",
+        "backup",
+        "common",
+        "fault",
+        "library",
+        "meta",
+        "operations",
+        "peer",
+        "upload",
+    ]
+    .map(|name| format!("vs/v1/{name}.proto"));
     let descriptors =
         protox::compile(&protos, [root.join("..")]).expect("the .proto files compile");
     let fresh = tempfile::tempdir().expect("a scratch folder");

@@ -260,6 +260,7 @@ impl Client {
         };
 
         let begin = UploadBegin {
+            facts: Default::default(),
             upload,
             video: VideoId::from_random(rng.bytes()),
             node: holder,

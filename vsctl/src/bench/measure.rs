@@ -82,7 +82,7 @@ pub(super) async fn measure_all(
             .await;
     }
 
-    bench.step("purging the test videos", bench.purge()).await;
+    bench.step("purging the test videos", Box::pin(bench.purge())).await;
     bench.step("failover", bench.failover()).await;
     Ok(bench.figures.into_inner())
 }

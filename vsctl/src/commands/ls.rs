@@ -9,20 +9,22 @@ use std::{
 use clap::Args;
 use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
-    error::{Exit, Failure},
+    error::{ErrorCode, Exit, Failure},
     limit::PAGE_ITEMS_MAX,
 };
 use vs_json::{
     filter::{Filter, Sort},
+    library::VideoList,
     query::{PageToken, Query},
     video::VideoRow,
 };
 use vs_wire::v1;
 
+use super::shelf::browse;
 use crate::{
     app::App,
     output::{self, style::CLEAR},
-    tables::video::VIDEOS,
+    tables::{library::EPISODES, video::VIDEOS},
 };
 
 const AFTER_HELP: &str = "\
@@ -31,7 +33,8 @@ Examples:
   vsctl ls -q --filter tag=genre=short | xargs -n1 vsctl download
 
 Keys: id title status duration_ms views scheme logical_bytes physical_bytes
-created_at last_viewed_at tracks width height missing_ms, and tag=K or tag=K=V.
+created_at last_viewed_at tracks width height missing_ms series season episode
+year private watched position_ms, and tag=K or tag=K=V.
 Operators: = != > >= < <= and ~ for contains. The trash is listed with
 status=trashed only.";
 
@@ -53,6 +56,13 @@ pub(crate) struct LsArgs {
     /// List only videos for which all of these hold
     #[arg(long, value_name = "KEY OP VALUE,…", default_value = "", hide_default_value = true)]
     filter: String,
+    /// Only videos in this folder or below it
+    #[arg(long, value_name = "PATH", default_value = "", hide_default_value = true)]
+    folder: String,
+    /// continue, next, recent or recorded
+    #[arg(long, value_name = "NAME")]
+    #[arg(conflicts_with_all = ["words", "filter", "folder", "sort", "watch", "posters"])]
+    list: Option<VideoList>,
     /// Sort by this key; -KEY for the greatest first
     #[arg(long, value_name = "[-]KEY", allow_hyphen_values = true)]
     sort: Option<String>,
@@ -79,9 +89,13 @@ impl LsArgs {
 
 /// Runs `vsctl ls` and `vsctl find`.
 pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
+    if let Some(list) = args.list {
+        return print_list(list, &args, app).await;
+    }
+
     VIDEOS.check(&app.style)?;
     let query = Query {
-        filter: Filter::parse(&args.filter)?.with_words(&args.words),
+        filter: Filter::parse(&args.filter)?.with_words(&args.words).in_folder(&args.folder),
         sort: args.sort.as_deref().map(Sort::parse).transpose()?,
         limit: usize::try_from(app.list_limit(args.limit)).unwrap_or(usize::MAX),
         from: args.page_token.as_deref().map(PageToken::parse).transpose()?.unwrap_or_default(),
@@ -103,12 +117,29 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
 
     if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty()
     {
-        if args.words.is_empty() {
+        if args.words.is_empty() && !args.folder.is_empty() {
+            app.print_message("no video is in this folder; see `vsctl folder ls`");
+        } else if args.words.is_empty() {
             app.print_message("no videos yet; upload one: `vsctl upload FILE`");
         } else {
             app.print_message("no video has all these words");
         }
     }
+    Ok(Exit::Ok)
+}
+
+/// Prints one of the lists that the library keeps for each account.
+async fn print_list(VideoList(shelf): VideoList, args: &LsArgs, app: &App) -> anyhow::Result<Exit> {
+    EPISODES.check(&app.style)?;
+    let offset = args.page_token.as_deref().unwrap_or("0").parse();
+    let offset = offset
+        .map_err(|_| Failure::new(ErrorCode::Invalid, "the page token is not one of this list"))?;
+
+    let listed = browse(shelf, "", offset, app.list_limit(args.limit), app).await?;
+    let next = listed.next_offset(offset).map(|next| next.to_string());
+    let rows: Vec<_> = listed.videos().map(VideoRow::new).collect();
+    output::list(&app.style, &EPISODES, &rows, next.as_deref())?;
+    app.print_next_page(next.as_deref());
     Ok(Exit::Ok)
 }
 

@@ -20,7 +20,10 @@ use crate::{
         schema::{Schema, keys},
         style::Style,
     },
-    tables::video::{VIDEOS, show_tags, track_details, truncation_note},
+    tables::{
+        library::show_progress,
+        video::{VIDEOS, show_tags, track_details, truncation_note},
+    },
 };
 
 const AFTER_HELP: &str = "\
@@ -80,6 +83,16 @@ fn render_text(video: &Value, style: &Style) -> String {
 
     if human::time_ms(video, "recorded_at").is_some() {
         lines.push(format!("  recorded    {}", text(video, "recorded_at")));
+    }
+    for key in ["series", "season", "episode", "year"] {
+        match &video[key] {
+            Value::Number(number) => lines.push(format!("  {key:<11} {number}")),
+            Value::String(_) => lines.push(format!("  {key:<11} {}", text(video, key))),
+            _ => {}
+        }
+    }
+    if video["watched"] == true || number(video, "position_ms") > 0 {
+        lines.push(format!("  watched     {}", show_progress(video, style)));
     }
     let truncation = truncation_note(number(video, "duration_ms"), number(video, "missing_ms"));
     lines.extend(truncation.map(|note| format!("  incomplete  {note}")));

@@ -3,6 +3,7 @@
 
 use std::{
     io::{self, IsTerminal},
+    process::Stdio,
     time::Duration,
 };
 
@@ -11,11 +12,11 @@ use crossterm::event::{self, Event, KeyCode, KeyModifiers};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
-    style::{Color, Stylize},
+    style::{Color, Modifier, Stylize},
     text::{Line, Span},
     widgets::{Block, Paragraph, Widget},
 };
-use tokio::sync::{mpsc, watch};
+use tokio::sync::watch;
 use unicode_width::UnicodeWidthStr;
 use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
@@ -38,6 +39,7 @@ use crate::{
         node::NODES,
         video::{VIDEOS, short_id},
     },
+    vsplay,
 };
 
 const AFTER_HELP: &str = "\
@@ -45,11 +47,15 @@ Examples:
   vsctl top
   vsctl top --once
 
-Keys: 1 to 5 or tab enlarge a pane, 0 shows all, arrows scroll, q quits.";
+Keys: 1 to 5 or tab enlarge a pane, 0 shows all, arrows scroll, q quits.
+In the pane of videos (4), Enter plays the marked one.";
 
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 const REFRESH_TIMEOUT: Duration = Duration::from_secs(5);
 const PANES: [&str; 5] = ["Nodes", "Consensus", "Jobs", "Videos", "Events"];
+const VIDEO_PANE: usize = 3;
+/// How long a wait for a key lasts before the screen may be drawn again.
+const KEY_WAIT: Duration = Duration::from_millis(200);
 /// The most jobs, videos and events to fetch.
 const ROWS_MAX: u32 = 100;
 /// Columns and lines of `--once` without a terminal.
@@ -74,9 +80,12 @@ struct Screen {
     header: Vec<String>,
     panes: [String; 5],
     failure: Option<String>,
+    /// The ids of the lines in the pane of videos.
+    video_ids: Vec<String>,
 }
 
-/// Which pane is enlarged, if any, and how far it is scrolled.
+/// Which pane is enlarged, if any, and how far it is scrolled. In the pane of videos, `scroll` is
+/// the marked one.
 #[derive(Clone, Copy, Debug, Default)]
 struct Focus {
     pane: Option<usize>,
@@ -107,7 +116,7 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
     }
 
     // If a refresh fails, the last screen stays, with a note.
-    let (screens, mut screen) = watch::channel(first);
+    let (screens, screen) = watch::channel(first);
     let refresh = async {
         loop {
             tokio::time::sleep(REFRESH_INTERVAL).await;
@@ -125,28 +134,36 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
 
     let mut terminal = RawTerminal(ratatui::try_init()?);
     let mut focus = Focus::default();
-    // Reading the keyboard blocks, so it has its own thread.
-    let (sender, mut events) = mpsc::channel(1);
-    std::thread::spawn(move || {
-        while event::read().is_ok_and(|event| sender.blocking_send(event).is_ok()) {}
-    });
-
+    let mut play_failure = None;
     let mut refresh = std::pin::pin!(refresh);
     loop {
         terminal.0.draw(|frame| {
-            screen.borrow_and_update().draw(focus, app.style.color, frame.buffer_mut())
+            screen.borrow().draw(focus, play_failure.as_ref(), app.style.color, frame.buffer_mut())
         })?;
 
+        // Nothing reads the keyboard between these waits, so that the player can have it.
+        let next_event = || event::poll(KEY_WAIT)?.then(event::read).transpose();
         let event = tokio::select! {
-            () = &mut refresh => None,
-            _ = screen.changed() => continue,
-            event = events.recv() => event,
+            () = &mut refresh => return Ok(Exit::Ok),
+            event = tokio::task::spawn_blocking(next_event) => event?,
         };
         let key = match event {
-            Some(Event::Key(key)) => key,
-            Some(_) => continue,
-            None => return Ok(Exit::Ok),
+            Ok(Some(Event::Key(key))) => key,
+            Ok(_) => continue,
+            Err(_) => return Ok(Exit::Ok),
         };
+
+        let marked = screen.borrow().video_ids.get(usize::from(focus.scroll)).cloned();
+        if key.code == KeyCode::Enter
+            && focus.pane == Some(VIDEO_PANE)
+            && let Some(video) = marked
+        {
+            drop(terminal);
+            play_failure = play(&video, app).await.err();
+            terminal = RawTerminal(ratatui::try_init()?);
+            continue;
+        }
+        play_failure = None;
 
         focus = match key.code {
             KeyCode::Char('c') if key.modifiers == KeyModifiers::CONTROL => {
@@ -164,7 +181,7 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
             KeyCode::Char('0') | KeyCode::Esc => Focus::default(),
             KeyCode::Down
                 if focus.pane.is_some_and(|pane| {
-                    usize::from(focus.scroll) + 1 < screen.borrow().panes[pane].lines().count()
+                    usize::from(focus.scroll) + 1 < screen.borrow().steps_in(pane)
                 }) =>
             {
                 Focus { scroll: focus.scroll + 1, ..focus }
@@ -172,6 +189,19 @@ pub(crate) async fn run(TopArgs { once }: TopArgs, app: &App) -> anyhow::Result<
             KeyCode::Up => Focus { scroll: focus.scroll.saturating_sub(1), ..focus },
             _ => focus,
         };
+    }
+}
+
+/// Runs the player until it ends. The error is a line for the screen.
+async fn play(video: &str, app: &App) -> Result<(), String> {
+    let mut player = vsplay::command(&app.connection.endpoints.value, app);
+    let started = player.arg(video).stderr(Stdio::piped()).spawn();
+    let cannot_run = |error| format!("! vsplay cannot be run: {error}");
+    let ended = started.map_err(cannot_run)?.wait_with_output().await.map_err(cannot_run)?;
+
+    match String::from_utf8_lossy(&ended.stderr).lines().next() {
+        Some(error) if !ended.status.success() => Err(format!("! {}", sanitize(error))),
+        _ => Ok(()),
     }
 }
 
@@ -230,11 +260,17 @@ async fn fetch(app: &App) -> Result<Screen, Failure> {
         header: [summary, show_quorum(&cluster)].into_iter().chain(notes).collect(),
         panes,
         failure: None,
+        video_ids: videos.items.into_iter().map(|video| video.id).collect(),
     })
 }
 
 impl Screen {
-    fn draw(&self, focus: Focus, color: bool, to: &mut Buffer) {
+    /// How many lines or videos the arrows go through.
+    fn steps_in(&self, pane: usize) -> usize {
+        if pane == VIDEO_PANE { self.video_ids.len() } else { self.panes[pane].lines().count() }
+    }
+
+    fn draw(&self, focus: Focus, notice: Option<&String>, color: bool, to: &mut Buffer) {
         let mut area = to.area;
         // Cuts lines off the top of what is left of the area.
         let mut take = |lines: u16| {
@@ -248,7 +284,7 @@ impl Screen {
             .failure
             .as_ref()
             .map(|what| format!("! this is the last state seen: {}", sanitize(what)));
-        for text in self.header.iter().chain(&failure) {
+        for text in self.header.iter().chain(&failure).chain(notice) {
             painted(text, color).render(take(1), to);
         }
 
@@ -256,14 +292,25 @@ impl Screen {
         for (nth, lines) in
             self.heights(focus, left).into_iter().enumerate().filter(|(_, lines)| *lines > 0)
         {
-            let text: Vec<_> = self.panes[nth].lines().map(|text| painted(text, color)).collect();
+            let mut text: Vec<_> =
+                self.panes[nth].lines().map(|text| painted(text, color)).collect();
             let frame = Block::bordered().title(format!(" {} {} ", nth + 1, PANES[nth]).bold());
-            let frame = if nth == focus.pane.unwrap_or(PANES.len() - 1) {
+            let mut frame = if nth == focus.pane.unwrap_or(PANES.len() - 1) {
                 frame.title_bottom(" 1-5 enlarge · 0 all · q quit ")
             } else {
                 frame
             };
-            Paragraph::new(text).scroll((focus.scroll, 0)).block(frame).render(take(lines), to);
+
+            let mut scroll = focus.scroll;
+            if focus.pane == Some(VIDEO_PANE) {
+                let headings = text.len().saturating_sub(self.video_ids.len());
+                if let Some(marked) = text.get_mut(headings + usize::from(focus.scroll)) {
+                    marked.style = Modifier::REVERSED.into();
+                }
+                scroll = (focus.scroll + PANE_LINES_MIN).saturating_sub(lines);
+                frame = frame.title_bottom(" ↑↓ mark · enter play ");
+            }
+            Paragraph::new(text).scroll((scroll, 0)).block(frame).render(take(lines), to);
         }
     }
 
@@ -306,7 +353,7 @@ impl Screen {
             .filter(|(columns, _)| io::stdout().is_terminal() && *columns > 0);
         let (columns, lines) = size.unwrap_or(DEFAULT_SIZE);
         let mut buffer = Buffer::empty(Rect::new(0, 0, columns, lines.saturating_sub(1)));
-        self.draw(Focus::default(), false, &mut buffer);
+        self.draw(Focus::default(), None, false, &mut buffer);
 
         let lines: Vec<_> = buffer.content.chunks(columns.into()).map(line_text).collect();
         lines.join("\n").trim_end().to_owned() + "\n"

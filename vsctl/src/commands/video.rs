@@ -8,12 +8,13 @@ use vs_core::{
     error::{ErrorCode, Exit, Failure},
     text::sanitize,
 };
-use vs_json::video::VideoRow;
+use vs_json::{filter::parse_time_ms, video::VideoRow};
 use vs_wire::v1;
 
 use super::{
     access::{owner, viewers},
-    ls, reprocess, show,
+    folder::asking_if_wider,
+    ls, reprocess, series, show,
     space::reclaim_time,
 };
 use crate::{
@@ -72,6 +73,7 @@ pub(crate) enum VideoCommand {
     Reprocess(reprocess::ReprocessArgs),
     Viewers(viewers::ViewersArgs),
     Owner(owner::OwnerArgs),
+    Watched(series::WatchedArgs),
 }
 
 impl VideoCommand {
@@ -81,7 +83,7 @@ impl VideoCommand {
     }
 }
 
-/// Change a video's title, description or tags
+/// Change a video's title, description, tags or series
 #[derive(Args, Debug, Default)]
 #[command(after_help = EDIT_AFTER_HELP)]
 pub(crate) struct EditArgs {
@@ -100,6 +102,21 @@ pub(crate) struct EditArgs {
     /// Remove a tag; may be repeated
     #[arg(long, value_name = "K")]
     pub(super) untag: Vec<String>,
+    /// The series that it belongs to; empty for none
+    #[arg(long, value_name = "NAME")]
+    pub(super) series: Option<String>,
+    /// Its season; 0 for a special
+    #[arg(long, value_name = "N")]
+    pub(super) season: Option<u32>,
+    /// Its number in that season
+    #[arg(long, value_name = "N")]
+    pub(super) episode: Option<u32>,
+    /// The year in which it was made
+    #[arg(long)]
+    pub(super) year: Option<u32>,
+    /// When it was recorded, as in 2024-07-14
+    #[arg(long, value_name = "DATE", value_parser = parse_time_ms)]
+    pub(super) recorded: Option<u64>,
     /// Refuse unless the video is at this revision
     #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
     pub(super) if_revision: u64,
@@ -143,12 +160,23 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
         VideoCommand::Purge(args) => purge(args, app).await,
         VideoCommand::Reprocess(args) => reprocess::run(args, app).await,
         VideoCommand::Viewers(args) => viewers::run(args, app).await,
+        VideoCommand::Watched(args) => series::mark_watched(args, app).await,
         VideoCommand::Owner(args) => owner::run(args, app).await,
     }
 }
 
 async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
-    if args.title.is_none()
+    let facts = v1::VideoFacts {
+        series: args.series,
+        season: args.season,
+        episode: args.episode,
+        year: args.year,
+        recorded_at_ms: args.recorded,
+        ..Default::default()
+    };
+    let facts = Some(facts).filter(|facts| *facts != v1::VideoFacts::default());
+    if facts.is_none()
+        && args.title.is_none()
         && args.description.is_none()
         && args.tag.is_empty()
         && args.untag.is_empty()
@@ -167,10 +195,15 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
             set_tags: set_tags.clone(),
             unset_tags: args.untag.clone(),
             if_revision: args.if_revision,
+            facts: facts.clone(),
+            may_widen: false,
             dry_run: app.dry_run,
         };
-        let edit = rpc!(meta.edit_video);
-        let video = app.mutate("EditVideo", request, edit).await?;
+        let video = asking_if_wider(app, async |may_widen| {
+            let request = v1::EditVideoRequest { may_widen, ..request.clone() };
+            app.mutate("EditVideo", request, rpc!(meta.edit_video)).await
+        })
+        .await?;
 
         let edited = format!(
             "{}  {}  revision {}",
@@ -262,7 +295,7 @@ fn reclaim_line(video: &v1::Video, app: &App, word: impl Fn(String, String) -> S
 
 /// Does the same to several videos, and continues after a failure. `act` tells people the result,
 /// so rows are written only in other formats.
-async fn for_each_video(
+pub(super) async fn for_each_video(
     typed: &[String],
     app: &App,
     act: impl AsyncFn(String) -> Result<v1::Video, Failure>,

@@ -3,10 +3,9 @@
 use std::{process::Stdio, time::Duration};
 
 use serde_json::Value;
-use tokio::process::Command;
 use vs_core::error::{ErrorCode, Failure};
 
-use crate::app::App;
+use crate::{app::App, vsplay};
 
 /// Runs `vsplay` to the end of a video, for at most `limit`, and returns its report.
 pub(crate) async fn play(
@@ -21,22 +20,8 @@ pub(crate) async fn play(
             .hint("see whether it runs: `vsplay @last --headless`")
     };
 
-    // Prefer the player that is installed beside this program to one on the `PATH`.
-    let beside = std::env::current_exe()
-        .ok()
-        .map(|own| own.with_file_name("vsplay"))
-        .filter(|path| path.is_file());
-    let mut command = Command::new(beside.unwrap_or_else(|| "vsplay".into()));
-    command.args(args).args(["--headless", "--report", "-", "--endpoint", &endpoints.join(",")]);
-    if let Some((file, _)) = &app.connection.given_token {
-        command.arg("--token-file").arg(file);
-    }
-    if let Some((name, _)) =
-        app.connection.login_context().filter(|(_, context)| context.authority.is_some())
-    {
-        command.args(["--context", name]);
-    }
-
+    let mut command = vsplay::command(endpoints, app);
+    command.args(args).args(["--headless", "--report", "-"]);
     let ended =
         tokio::time::timeout(limit, command.stdin(Stdio::null()).kill_on_drop(true).output()).await;
     let output = ended.map_err(|late| failed(&late))?.map_err(|error| failed(&error))?;

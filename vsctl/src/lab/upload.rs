@@ -58,6 +58,8 @@ pub(crate) async fn upload_test_video(
             on_duplicate: OnDuplicate::Error,
             private: false,
             restored: Default::default(),
+            base_folder: Default::default(),
+            facts: Default::default(),
         },
         wait,
         limiter: RateLimiter::new(None),

@@ -51,6 +51,7 @@ row! {
         expires_at: Option<Timestamp> = timestamp(token.expires_at_ms),
         /// The token or the URL, only when it is made.
         secret: Option<String> = secret,
+        folder: Option<String> = non_empty(&token.folder),
     }
 }
 
@@ -66,6 +67,7 @@ pub(crate) static TOKENS: Schema = Schema {
         Column::time("expires_at", "EXPIRES"),
         Column::text("label", "LABEL"),
         Column::text("video_id", "VIDEO").wide(),
+        Column::text("folder", "FOLDER").wide(),
         Column::time("created_at", "CREATED").wide(),
     ],
 };

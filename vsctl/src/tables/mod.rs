@@ -6,6 +6,7 @@ pub(crate) mod chunk;
 pub(crate) mod cluster;
 pub(crate) mod job;
 pub(crate) mod layout;
+pub(crate) mod library;
 pub(crate) mod maintenance;
 pub(crate) mod node;
 pub(crate) mod plan;

@@ -27,7 +27,7 @@ pub(crate) static VIDEOS: Schema = Schema {
     columns: &[
         Column::custom("id", "ID", show_id),
         Column::text("title", "TITLE"),
-        Column::text("status", "STATUS"),
+        Column::custom("status", "STATUS", show_status),
         Column::duration("duration_ms", "LENGTH"),
         Column::number("views", "VIEWS"),
         Column::text("scheme", "SCHEME").wide(),
@@ -39,6 +39,12 @@ pub(crate) static VIDEOS: Schema = Schema {
         Column::custom("tags", "TAGS", show_tags),
     ],
 };
+
+/// A script that names its columns gets the bare status, and can ask for `private` too.
+fn show_status(video: &Value, style: &Style) -> String {
+    let status = text(video, "status");
+    if video["private"] == true && style.columns.is_empty() { status + ",private" } else { status }
+}
 
 /// The tags of a video, separated by spaces.
 pub(crate) fn show_tags(row: &Value, _: &Style) -> String {

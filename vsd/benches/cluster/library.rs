@@ -19,7 +19,7 @@ use vs_core::{
 use vs_wire::v1::{self, admin_client::AdminClient, meta_client::MetaClient};
 
 use crate::{
-    BenchContext,
+    BenchContext, browsing,
     common::{
         BenchResult,
         server::{Server, resident_mb},
@@ -53,7 +53,8 @@ struct LargeLibrary<'a> {
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>, videos: u64) -> BenchResult<()> {
     let dir = lab.root.join(format!("library-{videos}"));
-    let video = fill(lab, &dir, videos)?;
+    let ids = fill(lab, &dir, videos)?;
+    let video = *ids.first().ok_or("no videos")?;
     let server = Server::vsd(&dir, &[])?;
     let mut large = LargeLibrary { runtime: lab.runtime, server, video };
     large.start_ms()?;
@@ -62,6 +63,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>, videos: u64) -> BenchResult<()
     let after_start = Samples::from_iter([resident_mb(large.server.pid())?]);
     pages(lab, &large)?;
     answers(lab, &large)?;
+    browsing::keys(lab, &large.server)?;
     let after_lists = Samples::from_iter([resident_mb(large.server.pid())?]);
     report_own(lab, "resident after a restart", "MB", &after_start);
     let target = Some(Target::OursAtMost(RESIDENT_MB_MAX));
@@ -72,7 +74,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>, videos: u64) -> BenchResult<()
         peer: None,
         target,
     });
-    Ok(())
+    browsing::positions(lab, &large.server, &ids)
 }
 
 fn report_own(lab: &mut BenchContext<'_>, what: &str, unit: &str, ours: &Samples) {
@@ -80,7 +82,7 @@ fn report_own(lab: &mut BenchContext<'_>, what: &str, unit: &str, ours: &Samples
 }
 
 /// Makes the library in `dir`.
-fn fill(lab: &BenchContext<'_>, dir: &Path, count: u64) -> BenchResult<VideoId> {
+fn fill(lab: &BenchContext<'_>, dir: &Path, count: u64) -> BenchResult<Vec<VideoId>> {
     let mut server = Server::vsd(dir, &["--bootstrap", "--set", FILL_SNAPSHOT_ENTRIES])?;
     server.start()?;
     server.await_ready()?;
@@ -93,7 +95,7 @@ fn fill(lab: &BenchContext<'_>, dir: &Path, count: u64) -> BenchResult<VideoId> 
     print_line(&format!("a library of {} videos on one node, made in {took_s:.0} s", videos.len()));
     server.signal(Signal::SIGTERM)?;
     server.await_end()?;
-    videos.first().copied().ok_or_else(|| "no videos".into())
+    Ok(videos)
 }
 
 fn snapshots(lab: &mut BenchContext<'_>, large: &LargeLibrary<'_>, dir: &Path) -> BenchResult<()> {

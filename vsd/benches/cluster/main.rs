@@ -29,6 +29,7 @@
 #[path = "../common/mod.rs"]
 mod common;
 
+mod browsing;
 mod calls;
 mod etcd;
 mod failover;

@@ -13,6 +13,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, ClusterId, NodeId, UploadId, Version, VideoId},
     layout::Scheme,
+    library::{folder::FOLDER_TAG, naming::VideoFacts},
     limit::{CHUNK_BYTES_MAX, SEGMENT_SECONDS},
     manifest::{ChunkRef, ORIGINAL_TRACK, Track, TrackKind},
 };
@@ -111,6 +112,17 @@ async fn make(library: &VideoLibrary, nth: u64) -> BenchResult<VideoId> {
     upload.finish(original).await
 }
 
+/// Every other video is an episode, in series of five seasons with ten episodes each.
+fn folder_and_title(nth: u64) -> (String, String) {
+    if nth % 2 == 1 {
+        return (format!("Clips/{}", nth / 1_000), format!("Video {nth:06}"));
+    }
+
+    let season = nth % 100 / 20 + 1;
+    let episode = nth % 20 / 2 + 1;
+    (format!("Shows/Show {}/Season {season}", nth / 100), format!("S{season:02}E{episode:02}"))
+}
+
 /// An upload in progress.
 pub(crate) struct Upload<'a> {
     library: &'a VideoLibrary,
@@ -123,14 +135,15 @@ pub(crate) struct Upload<'a> {
 impl<'a> Upload<'a> {
     pub(crate) async fn begin(library: &'a VideoLibrary, nth: u64) -> BenchResult<Self> {
         let id = UploadId::from_random(rand::random());
+        let (folder, title) = folder_and_title(nth);
         let begin = UploadBegin {
             upload: id,
             video: VideoId::from_random(rand::random()),
             node: library.uploader,
-            file_name: format!("video-{nth:06}.mp4"),
-            title: format!("Video {nth:06}"),
+            file_name: format!("{title}.mp4"),
+            title,
             description: String::new(),
-            tags: BTreeMap::new(),
+            tags: BTreeMap::from([(FOLDER_TAG.to_owned(), folder)]),
             size: None,
             options: TrackOptions { renditions: Vec::new(), keep_original: true },
             redundancy: Redundancy::Auto,
@@ -138,6 +151,7 @@ impl<'a> Upload<'a> {
             offered_sha256: None,
             file_modified_ms: None,
             tus_metadata: String::new(),
+            facts: VideoFacts::default(),
             access: Default::default(),
         };
 

@@ -7,6 +7,7 @@ pub(crate) mod nginx;
 pub(crate) mod package;
 pub(crate) mod server;
 pub(crate) mod table;
+pub(crate) mod terminal;
 pub(crate) mod tools;
 
 use std::{path::PathBuf, process::ExitCode};

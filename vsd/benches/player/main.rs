@@ -2,7 +2,6 @@
 
 #[path = "../common/mod.rs"]
 mod common;
-mod terminal;
 
 use std::{
     path::{Path, PathBuf},
@@ -11,14 +10,12 @@ use std::{
     time::Duration,
 };
 
-use crate::{
-    common::{
-        BenchResult, Options, package,
-        server::{Server, cpu_time_ms},
-        table::{Row, Samples, Table, Target},
-        tools::{Tools, output_of},
-    },
+use crate::common::{
+    BenchResult, Options, package,
+    server::{Server, cpu_time_ms},
+    table::{Row, Samples, Table, Target},
     terminal::Terminal,
+    tools::{Tools, output_of},
 };
 
 /// No step of a seek is a multiple of it, so each shows another frame.

@@ -15,6 +15,7 @@ pub mod maintenance;
 pub mod meta;
 pub mod raft;
 mod rate;
+pub mod recorded;
 pub mod repair;
 pub mod storage;
 pub mod stream;

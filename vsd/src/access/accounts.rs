@@ -127,7 +127,7 @@ pub(crate) async fn set_owner(
 
     let command = AccessCommand::OwnerSet { video: video.id, owner: owner.id };
     change(meta, call, command, format!("{} {}", video.id, owner.name), request.dry_run).await?;
-    Ok(v1::SetOwnerResponse { title: video.title, warnings })
+    Ok(v1::SetOwnerResponse { title: video.naming().title, warnings })
 }
 
 /// What else changes when `video` is given to `owner`.
@@ -152,6 +152,14 @@ fn warnings_of_new_owner(
     if !stopped.is_empty() {
         let ids = stopped.join(", ");
         warnings.push(format!("these links of the old owner stop working: {ids}"));
+    }
+
+    let rules = view.folder_rules()?;
+    let folder = video.folder();
+    if rules.viewers(&folder, video.access.owner) != rules.viewers(&folder, Some(owner.id)) {
+        warnings.push(format!(
+            "other accounts then see it, since its owners have set different viewers for {folder}"
+        ));
     }
 
     let used_bytes = owner.used_bytes().saturating_add(asset_of(view, video)?.bytes);
@@ -183,5 +191,5 @@ pub(crate) async fn set_viewers(
     let command =
         AccessCommand::ViewersSet { video: video.id, viewers: request.private.then_some(viewers) };
     change(meta, call, command, format!("{} {audience}", video.id), request.dry_run).await?;
-    Ok(v1::SetViewersResponse { title: video.title })
+    Ok(v1::SetViewersResponse { title: video.naming().title })
 }

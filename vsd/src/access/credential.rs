@@ -4,12 +4,15 @@ use axum::http::{HeaderMap, header};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    id::ClusterId,
+    id::{AccountId, ClusterId},
     token::{Secret, Token},
 };
 use vsd_core::{
     access::caller::{Caller, LOGIN_HINT, TokenHolder, check_token},
-    meta::{View, table::Grant},
+    meta::{
+        View,
+        table::{AccountRecord, Grant, Scope, TokenRecord},
+    },
 };
 
 use super::cookie::session_in;
@@ -23,6 +26,11 @@ pub(crate) enum Credential {
     Cookie(Hash),
     /// In the path, behind `/s/`.
     Link(Hash),
+    /// A password that was found to be right. It only reads, and ends when the password changes.
+    Password {
+        account: AccountId,
+        stamp: Hash,
+    },
 }
 
 impl Credential {
@@ -45,20 +53,32 @@ impl Credential {
         if let Some((scheme, text)) = authorization.and_then(|value| value.split_once(' '))
             && scheme.eq_ignore_ascii_case("bearer")
         {
-            let token: Token = text.parse()?;
-            if token.cluster != cluster {
-                let what = "the token is of another library";
-                return Err(Failure::new(ErrorCode::Unauthenticated, what).hint(LOGIN_HINT));
-            }
-            return Ok(Some(Self::Bearer(token.secret.hash())));
+            return Self::bearer(&text.parse()?, cluster).map(Some);
         }
 
         Ok(session_in(headers, uses_tls).map(|secret| Self::Cookie(secret.hash())))
     }
 
-    /// The key of its record in the table of tokens.
+    pub(super) fn bearer(token: &Token, cluster: ClusterId) -> Result<Self, Failure> {
+        if token.cluster != cluster {
+            let what = "the token is of another library";
+            return Err(Failure::new(ErrorCode::Unauthenticated, what).hint(LOGIN_HINT));
+        }
+        Ok(Self::Bearer(token.secret.hash()))
+    }
+
+    /// Stands for the password that an account has now.
+    pub(super) fn password_of(account: &AccountRecord) -> Self {
+        let stored = account.password_hash.as_deref().unwrap_or_default();
+        Self::Password { account: account.id, stamp: Hash::of(stored.as_bytes()) }
+    }
+
+    /// The key of its record in the table of tokens, and of its limits.
     pub(crate) fn hash(self) -> Hash {
-        let (Self::Bearer(hash) | Self::Cookie(hash) | Self::Link(hash)) = self;
+        let (Self::Bearer(hash)
+        | Self::Cookie(hash)
+        | Self::Link(hash)
+        | Self::Password { stamp: hash, .. }) = self;
         hash
     }
 
@@ -66,7 +86,8 @@ impl Credential {
     /// asked only about an unknown token, which may have been made a moment ago.
     pub(crate) async fn authenticate(self, meta: &Meta) -> Result<Caller, Failure> {
         let mut state = meta.local();
-        if state.view().token(self.hash())?.is_none() {
+        let is_token = !matches!(self, Self::Password { .. });
+        if is_token && state.view().token(self.hash())?.is_none() {
             state = meta.read().await.map_err(|_| {
                 Failure::new(ErrorCode::NoQuorum, "no quorum to check the token with")
             })?;
@@ -79,6 +100,7 @@ impl Credential {
         let (noun, hint) = match self {
             Self::Link(_) => ("link", "ask for a new one"),
             Self::Bearer(_) | Self::Cookie(_) => ("token", LOGIN_HINT),
+            Self::Password { account, stamp } => return reader_in(view, account, stamp),
         };
         let token = view.token(self.hash())?.filter(|token| self.can_carry(&token.grant));
         let token = check_token(token, noun, wall_ms()).map_err(|failure| failure.hint(hint))?;
@@ -93,11 +115,23 @@ impl Credential {
 
     /// A secret counts only in its own place: that of a link is no bearer token, for example.
     fn can_carry(self, grant: &Grant) -> bool {
-        let is_link = matches!(grant, Grant::Link { .. });
+        let is_link = grant.is_link();
         match self {
             Self::Bearer(_) => !is_link,
             Self::Cookie(_) => *grant == Grant::Session,
             Self::Link(_) => is_link,
+            Self::Password { .. } => false,
         }
     }
+}
+
+/// The caller for a [`Credential::Password`]. It is treated as a token with the scope `read`.
+fn reader_in(view: &View<'_>, id: AccountId, stamp: Hash) -> Result<Caller, Failure> {
+    let account = view.account(id)?.filter(|now| Credential::password_of(now).hash() == stamp);
+    let account = account
+        .ok_or_else(|| Failure::new(ErrorCode::Unauthenticated, "the password has changed"))?;
+
+    let grant = Grant::Api { scopes: [Scope::Read].into() };
+    let token = TokenRecord::new(stamp, grant, Some(id), "password");
+    Ok(Caller::Token(Box::new(TokenHolder { token, account })))
 }

@@ -13,6 +13,7 @@
 
 pub(crate) mod accounts;
 pub(crate) mod audit;
+pub(crate) mod basic;
 mod change;
 pub(crate) mod cookie;
 pub(crate) mod credential;

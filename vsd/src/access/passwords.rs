@@ -116,7 +116,7 @@ impl Passwords {
         password: String,
     ) -> Result<AccountRecord, Failure> {
         let name = name.trim().to_ascii_lowercase();
-        let account = meta.read().await?.view().account_named(&name)?;
+        let account = meta.freshest().await.view().account_named(&name)?;
         // An unknown name is not logged, since it may be a password in the wrong field.
         call.audit(if account.is_some() { &name } else { "an unknown name" });
 

@@ -17,6 +17,7 @@ use super::{
 };
 use crate::{
     call::Call,
+    library::service::Library,
     meta::{CommandOrigin, handle::Meta},
 };
 
@@ -24,6 +25,7 @@ use crate::{
 #[derive(Debug)]
 pub(crate) struct AccessService {
     pub(crate) meta: Meta,
+    pub(crate) library: Library,
     pub(crate) passwords: Arc<Passwords>,
     /// Where browsers reach the library.
     pub(crate) web_url: String,

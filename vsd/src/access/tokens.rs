@@ -7,6 +7,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::AccountId,
+    library::folder::FolderPath,
     limit::ID_PREFIX_MIN,
 };
 use vs_wire::v1::{self, create_token_request::Grant as Asked};
@@ -14,6 +15,7 @@ use vsd_core::{
     access::{
         caller::{Caller, TokenHolder},
         routes::Need,
+        sight::Sight,
     },
     meta::{
         AccessCommand, View,
@@ -23,7 +25,10 @@ use vsd_core::{
 
 use super::change::change;
 use crate::{
-    call::Call, library::find::find_own_video, meta::handle::Meta, rpc::find_account,
+    call::Call,
+    library::{browse::no_folder, find::find_own_video, service::Library},
+    meta::handle::Meta,
+    rpc::find_account,
     system::wall_ms,
 };
 
@@ -46,7 +51,7 @@ pub(super) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
         Grant::Join { is_reusable, .. } => {
             ("join", vec![if *is_reusable { "reusable" } else { "once" }.to_owned()])
         }
-        Grant::Link { may_download, .. } => {
+        Grant::Link { may_download, .. } | Grant::FolderLink { may_download, .. } => {
             ("link", vec![if *may_download { "download" } else { "play" }.to_owned()])
         }
     };
@@ -74,6 +79,10 @@ pub(super) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             String::new()
         },
         ended_links: Vec::new(),
+        folder: match &token.grant {
+            Grant::FolderLink { folder, .. } => folder.to_string(),
+            _ => String::new(),
+        },
     })
 }
 
@@ -86,7 +95,8 @@ pub(super) fn link_plays(
     let Some(account) = link.account.map(|id| view.account(id)).transpose()?.flatten() else {
         return Ok(false);
     };
-    Ok(Caller::Token(Box::new(TokenHolder { token: link.clone(), account })).may_see(video))
+    let link = TokenHolder { token: link.clone(), account };
+    Ok(Sight::of_link(&link, &view.folder_rules()?).sees(video))
 }
 
 /// Whether it is a link whose video is in the trash, or no longer its account's to share.
@@ -113,6 +123,7 @@ pub(super) fn token_in_use(caller: &Caller) -> Option<Hash> {
 /// Makes an API token, a join token or a link. The client has chosen the secret and sends its hash.
 pub(crate) async fn create(
     meta: &Meta,
+    library: &Library,
     call: &Call,
     request: v1::CreateTokenRequest,
 ) -> Result<v1::TokenInfo, Failure> {
@@ -136,9 +147,17 @@ pub(crate) async fn create(
                 return Err(Rejection::from(Reason::VideoTrashed).into());
             }
             if label.is_empty() {
-                label = video.title;
+                label = video.naming().title;
             }
             let grant = Grant::Link { video: video.id, may_download: link.download };
+            (grant, Some(own_account(caller)?.id))
+        }
+        Asked::FolderLink(link) => {
+            let folder = folder_to_share(library, caller, &link.folder).await?;
+            if label.is_empty() {
+                label = folder.to_string();
+            }
+            let grant = Grant::FolderLink { folder, may_download: link.download };
             (grant, Some(own_account(caller)?.id))
         }
         Asked::Api(api) => {
@@ -148,7 +167,7 @@ pub(crate) async fn create(
     };
 
     // A link ends with the token that has made it.
-    let notes_maker = matches!(grant, Grant::Link { .. }) && view.upgrade()?.has_link_makers();
+    let notes_maker = grant.is_link() && view.upgrade()?.has_link_makers();
     let now_ms = wall_ms();
     let token = TokenRecord {
         expires_ms: request.lifetime_ms.map(|ms| now_ms.saturating_add(ms)),
@@ -161,6 +180,23 @@ pub(crate) async fn create(
     let add = AccessCommand::TokenAdd(token);
     change(meta, &call.repeatable(), add, subject(&info), request.dry_run).await?;
     Ok(info)
+}
+
+async fn folder_to_share(
+    library: &Library,
+    caller: &Caller,
+    typed: &str,
+) -> Result<FolderPath, Failure> {
+    // The link reaches what its account may share, so the token that makes it must be able to too.
+    let is_operator = own_account(caller)?.role >= Scope::Operate.lowest_role();
+    caller.require(Need::Scope(if is_operator { Scope::Operate } else { Scope::Upload }))?;
+
+    let typed = FolderPath::parse(typed)?;
+    if typed.is_top() {
+        return Err(Failure::new(ErrorCode::Invalid, "a link cannot be for the whole library")
+            .hint("name a folder, or give that person an account"));
+    }
+    library.find_folder(caller, &typed).await?.ok_or_else(|| no_folder(&typed))
 }
 
 fn own_account(caller: &Caller) -> Result<&AccountRecord, Failure> {
@@ -204,7 +240,10 @@ fn scopes_for(account: &AccountRecord, names: &[String]) -> Result<BTreeSet<Scop
 
 /// A token as the audit log names it.
 fn subject(info: &v1::TokenInfo) -> String {
-    let target = if info.video.is_empty() { &info.account } else { &info.video };
+    let target = [&info.video, &info.folder]
+        .into_iter()
+        .find(|shared| !shared.is_empty())
+        .unwrap_or(&info.account);
     format!("{} {} {target}", info.kind, info.id)
 }
 
@@ -225,8 +264,7 @@ fn may_manage(caller: &Caller, token: &TokenRecord) -> bool {
     }
 
     let is_own = token.account == caller.account();
-    let is_link_of_uploader =
-        matches!(token.grant, Grant::Link { .. }) && caller.has(Scope::Upload);
+    let is_link_of_uploader = token.grant.is_link() && caller.has(Scope::Upload);
     let is_in_use = token_in_use(caller) == Some(token.hash);
     is_own && (manages_tokens(caller) || is_link_of_uploader || is_in_use)
 }

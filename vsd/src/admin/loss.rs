@@ -14,6 +14,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 use vsd_core::{
+    access::caller::Caller,
     meta::table::{AssetRecord, AssetState},
     repair::open_uploads::keeps_node,
 };
@@ -43,7 +44,7 @@ impl Services {
             .iter()
             .rfind(|layout| ids.iter().any(|id| layout.contains(*id)))
             .map(|layout| layout.epoch);
-        let policy = self.library.policy_context(&view)?;
+        let context = self.library.describe_context(&view, &Caller::Nobody)?;
 
         let mut lost = Vec::new();
         let mut after = None;
@@ -67,7 +68,7 @@ impl Services {
                 stream::iter(page).map(judge).buffered(ASSETS_AT_ONCE).try_collect().await?;
             for (asset, _) in judged.into_iter().filter(|(_, is_lost)| *is_lost) {
                 for record in view.videos_of(asset, PAGE_ITEMS_MAX)? {
-                    lost.push(self.library.describe(&view, &record, &policy)?.0);
+                    lost.push(self.library.describe(&view, &record, &context)?.0);
                 }
             }
         }

@@ -12,7 +12,10 @@ use vs_core::{id::NodeId, state::NodeState, text::counted, unit::human_duration}
 use vs_wire::{WorkStatus, v1};
 use vsd_core::meta::{
     TableError, View,
-    table::{AssetRecord, COMMAND_VERSION, DirRecord, DirState, Role, UploadPhase, UploadRecord},
+    table::{
+        AssetRecord, COMMAND_VERSION, DirRecord, DirState, Role, UpgradeRecord, UploadPhase,
+        UploadRecord,
+    },
 };
 
 /// Replicas of a frequently watched video.
@@ -138,7 +141,7 @@ pub(super) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) ->
 }
 
 /// Nodes that run an older release, and an upgrade that is not finished.
-pub(super) fn of_versions(cluster_version: u32, members: &[&v1::NodeInfo]) -> Vec<Problem> {
+pub(super) fn of_versions(upgrade: UpgradeRecord, members: &[&v1::NodeInfo]) -> Vec<Problem> {
     let mut problems = Vec::new();
     for node in members.iter().filter(|node| node.command_version < COMMAND_VERSION) {
         let what = format!("{} runs an older vsd", NodeId(node.id));
@@ -148,7 +151,7 @@ pub(super) fn of_versions(cluster_version: u32, members: &[&v1::NodeInfo]) -> Ve
             "new features wait until it is upgraded",
         ));
     }
-    if cluster_version + 1 == COMMAND_VERSION {
+    if upgrade.can_go_back() {
         let what = "nodes can still go back to the release before";
         problems.push(Problem::warning(
             Subject::ClusterVersion,

@@ -6,12 +6,15 @@ use futures::future::try_join;
 use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1::{self, ShrinkState, VideoStatus};
 use vsd_core::{
-    access::caller::Caller,
+    access::{
+        caller::Caller,
+        sight::{Placed, Sight},
+    },
     catalog::Catalog,
     derive::policy::is_deriving_on,
     meta::{
         TableError, View,
-        table::{JobKind, JobState, SettingName},
+        table::{JobKind, JobState, SettingName, videos::folder_in},
     },
 };
 
@@ -64,13 +67,17 @@ impl Services {
 
         let mut problems = self.problems_of_nodes(&view, &cluster, &status.nodes)?;
         problems.extend(self.count_videos(&view, caller, &catalog, &mut status)?);
+        let sight = Sight::new(&view, caller)?;
         for upload in catalog.open_upload_records(&view)? {
             problems.extend(problems::of_upload(&view, &upload, &status.nodes)?);
 
             // The upload of a removed node stays open until it expires, but cannot go on.
             let is_on_removed_node =
                 status.nodes.iter().any(|node| node.id == upload.node.0 && node.is_removed());
-            status.open_sessions += u32::from(!is_on_removed_node);
+            let folder = &folder_in(&upload.tags);
+            let video =
+                Placed { id: upload.video, folder, access: &upload.access, is_trashed: false };
+            status.open_sessions += u32::from(!is_on_removed_node && sight.sees_placed(video));
         }
         if let Some((repair, rebalance)) = &work {
             problems.extend(problems::of_work(repair, rebalance));
@@ -98,7 +105,7 @@ impl Services {
         problems.extend(members.iter().flat_map(|node| problems::of_disks(node, &dirs)));
         problems.extend(problems::of_layout(placed_nodes, &members));
         problems.extend(problems::of_encryption(&members));
-        problems.extend(problems::of_versions(view.upgrade()?.version, &members));
+        problems.extend(problems::of_versions(view.upgrade()?, &members));
         Ok(problems)
     }
 
@@ -129,7 +136,8 @@ impl Services {
         let mut issues = RedundancyIssues::default();
         let mut counts = BTreeMap::new();
 
-        for (id, asset, usage) in catalog.assets() {
+        let sight = Sight::new(view, caller)?;
+        for (id, asset, usage) in catalog.assets_seen(&sight) {
             let status = video_status(&asset.status);
             let is_ready = status == VideoStatus::Ready;
             for (status, count) in [
@@ -156,8 +164,8 @@ impl Services {
                     issues.damaged_titles.extend(
                         videos
                             .into_iter()
-                            .filter(|video| video.trashed.is_none() && caller.may_see(video))
-                            .map(|video| video.title),
+                            .filter(|video| video.trashed.is_none() && sight.sees(video))
+                            .map(|video| video.naming().title),
                     );
                 }
                 issues.damaged += usage.listed as usize;

@@ -46,15 +46,15 @@ struct Scrape {
 pub(super) fn routers(
     config: &Arc<Config>,
     services: Services,
+    passwords: Arc<Passwords>,
     upgrade: Arc<UpgradeTimer>,
     counters: NodeCounters,
     faults: Option<&Arc<FaultInjector>>,
 ) -> Result<Routers, Failure> {
-    let passwords = Arc::new(Passwords::new(config.limits.failed_logins_per_min));
-
     let access = AccessService {
         meta: services.meta.clone(),
         passwords: passwords.clone(),
+        library: services.library.clone(),
         web_url: config.web_url(),
     };
     let operations =
@@ -105,8 +105,8 @@ pub(crate) fn node_router(
 impl Scrape {
     async fn metrics(self: Arc<Self>) -> Metrics {
         let Self { counters, services, passwords, gateway } = &*self;
-        // Metrics name no video, so it does not matter who asks.
-        let health = Health::of(services, &Caller::Nobody).await;
+        // Metrics name no video, and count all of them whoever asks.
+        let health = Health::of(services, &Caller::Node(services.node)).await;
 
         Metrics::of(|to| {
             services.store.metrics(to);
@@ -114,6 +114,7 @@ impl Scrape {
             services.maintenance.metrics(to);
             services.uploader.metrics(to);
             services.reader.metrics(to);
+            services.library.positions.metrics(to);
             counters.reserve.metrics(to);
             counters.gc.metrics(to);
             counters.repair_sender.metrics("repair", to);

@@ -43,7 +43,9 @@ use crate::{
         marker::MarkerFile,
         request::{Seeds, join_cluster, rejoin_cluster, source_ip},
     },
-    library::{derived_chunks::DerivedChunks, reader::NodeReader, service::Library},
+    library::{
+        derived_chunks::DerivedChunks, positions::Positions, reader::NodeReader, service::Library,
+    },
     logging::init_logging,
     maintenance::{
         service::MaintenanceService,
@@ -235,9 +237,10 @@ struct RunningNode {
     send_last_report: watch::Sender<bool>,
     /// Notified when the cluster knows of a fault in a directory that this node opened as healthy.
     restart_needed: Arc<Notify>,
-    /// They follow the cluster to TLS and to its next version, and build the catalog before
-    /// somebody waits for it.
-    background: [AbortOnDropHandle<()>; 3],
+    /// They follow the cluster to TLS and to its next version, build the catalog before
+    /// somebody waits for it, and commit positions.
+    background: [AbortOnDropHandle<()>; 4],
+    positions: Arc<Positions>,
 }
 
 impl RunningNode {
@@ -314,13 +317,19 @@ impl RunningNode {
             repair_sender: sender,
             gate: Arc::downgrade(gate),
         };
-        let routers = routers(&config, services, upgrade.clone(), counters, faults)?;
+        let positions = services.library.positions.clone();
+        let routers =
+            routers(&config, services, gate.passwords.clone(), upgrade.clone(), counters, faults)?;
 
         let following = switch::keep_following(config, meta.clone());
         let meta_of_catalog = meta.clone();
         let build_catalog = async move { drop(meta_of_catalog.catalog().await) };
-        let background =
-            [tokio::spawn(upgrade.run()), tokio::spawn(following), tokio::spawn(build_catalog)];
+        let background = [
+            tokio::spawn(upgrade.run()),
+            tokio::spawn(following),
+            tokio::spawn(build_catalog),
+            tokio::spawn(positions.clone().run()),
+        ];
 
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
@@ -343,6 +352,7 @@ impl RunningNode {
             fault_reporter: tokio::spawn(reporting),
             send_last_report,
             restart_needed,
+            positions,
             background: background.map(AbortOnDropHandle::new),
         };
         Ok((running, routers))
@@ -351,6 +361,7 @@ impl RunningNode {
     /// Stops the roles, then the ports, the disks and the metadata.
     async fn stop(self, meta: &Meta, server: JoinHandle<Vec<()>>, closing: &watch::Sender<bool>) {
         drop(self.background);
+        self.positions.commit_before_stop().await;
         self.gc.stop();
         self.repairer_stop.cancel();
         if let Err(error) = self.repairer_task.await {

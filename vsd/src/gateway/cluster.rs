@@ -12,6 +12,7 @@ use vs_json::{
     video::RedundancyRow,
 };
 use vs_wire::v1::{self, Consistency};
+use vsd_core::access::sight::Sight;
 
 use super::{
     guard::API_VERSION,
@@ -76,10 +77,11 @@ pub(super) async fn health(State(gateway): Shared, call: Call) -> Reply {
         (true, false) => (StatusCode::OK, HealthStatus::Ok),
     };
 
-    let (_, catalog) = gateway.services.meta.catalog().await.map_err(Failure::from)?;
+    let (state, catalog) = gateway.services.meta.catalog().await.map_err(Failure::from)?;
+    let sight = Sight::new(&state.view(), &call.caller).map_err(Failure::from)?;
     let totals = Totals {
         videos: status.videos_by_status.into_iter().collect(),
-        views: catalog.assets().map(|(.., usage)| usage.views).sum(),
+        views: catalog.assets_seen(&sight).map(|(.., usage)| usage.views).sum(),
         logical_bytes: status.logical_bytes,
         physical_bytes: status.physical_bytes,
         served_bytes: gateway.all_served_bytes.load(Relaxed),

@@ -13,10 +13,13 @@
 //! - Every route is behind `guard`.
 
 mod cluster;
+pub(crate) mod dav;
 mod events;
+mod folders;
 mod form;
 mod guard;
 mod json;
+mod lists;
 mod media;
 mod original;
 pub(crate) mod routes;
@@ -26,4 +29,5 @@ mod thumbnails;
 pub(crate) mod tus;
 mod uploads;
 mod videos;
+mod watching;
 mod web;

@@ -16,7 +16,7 @@ use vs_core::{
     text::sanitize,
 };
 
-use super::{media::Media, state::Shared};
+use super::{media::Media, state::Shared, thumbnails::image_type};
 use crate::{
     call::Call,
     http::{
@@ -38,29 +38,43 @@ pub(super) async fn stream(
     let track = media
         .first(TrackKind::Original)
         .ok_or_else(|| not_found("original").because("it was not kept"))?;
+    send_file(&media, track, &media.manifest().video.file_name, &method, &headers).await
+}
 
+/// Answers a `GET` or a `HEAD` with the original, subtitles or the poster.
+pub(super) async fn send_file(
+    media: &Arc<Media>,
+    track: &Track,
+    file_name: &str,
+    method: &Method,
+    headers: &HeaderMap,
+) -> Reply {
     let etag = [(header::ETAG, format!("\"{}\"", track.sha256))];
-    if let Some(status) = unmet_condition(&headers, track.sha256) {
+    if let Some(status) = unmet_condition(headers, track.sha256) {
         return Ok((status, etag).into_response());
     }
 
     let response = if method == Method::HEAD {
         [(header::CONTENT_LENGTH, track.bytes)].into_response()
     } else {
-        send_range(&media, track, &headers).await?
+        send_range(media, track, headers).await?
     };
     if !response.status().is_success() {
         return Ok(response);
     }
 
-    let file_name = &media.manifest().video.file_name;
     let is_audio_only =
         media.first(TrackKind::Video).is_none() && media.first(TrackKind::Audio).is_some();
+    let media_type = match track.kind {
+        TrackKind::Subtitle => "text/vtt; charset=utf-8",
+        TrackKind::Poster => image_type(track),
+        _ => media_type(&track.codec, file_name, is_audio_only),
+    };
     let described = [
         (header::CONTENT_DISPOSITION, attachment(file_name)),
         (header::ACCEPT_RANGES, "bytes".to_owned()),
     ];
-    Ok(typed(media_type(&track.codec, file_name, is_audio_only), (etag, described, response)))
+    Ok(typed(media_type, (etag, described, response)))
 }
 
 async fn send_range(media: &Arc<Media>, track: &Track, headers: &HeaderMap) -> Reply {

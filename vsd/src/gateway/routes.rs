@@ -4,6 +4,7 @@
 //!
 //! Links have no routes of their own. The gate turns `/s/SECRET` into `/watch/{id}`, and
 //! `/s/SECRET/FILE` into `/videos/{id}/FILE`, with the video of the link.
+//! The link to a folder leads to `/shared`, and has `/watch/{id}` and `/videos/{id}` below it.
 
 use std::sync::{Arc, LazyLock};
 
@@ -12,22 +13,24 @@ use axum::{
     handler::Handler,
     http::StatusCode,
     middleware::{from_fn, from_fn_with_state, map_request},
+    routing::any,
 };
 use vs_json::{
     cluster::{ClusterRow, JobRow, NodeRow},
+    library::{FolderRow, FolderViewersRow, PositionRow, RenamedFolderRow, SeriesRow},
     video::{RedundancyRow, SessionRow},
 };
 use vsd_core::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    cluster, events, form,
+    cluster, dav, events, folders, form,
     guard::{API_VERSION, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
-    original,
+    lists, original,
     state::Gateway,
     streams::{self, DASH, HLS},
-    thumbnails, tus, uploads, videos,
-    web::{frame, library, login, status, upload, watch},
+    thumbnails, tus, uploads, videos, watching,
+    web::{frame, library, login, shared, status, upload, watch},
 };
 use crate::{
     http::{
@@ -70,6 +73,10 @@ fn page_routes() -> Routes {
             .summary("Its forms: save, trash or restore")
             .takes::<watch::PageForm>(URL_ENCODED)
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
+        Route::new("GET /shared", Need::Play, shared::page)
+            .summary("The page of a link to a folder")
+            .query::<shared::Shown>()
+            .gives(HTML),
         Route::new("GET /login", Need::Nothing, login::page).summary("The log-in page").gives(HTML),
         Route::new("POST /login", Need::Nothing, login::login)
             .summary("Log in")
@@ -126,6 +133,50 @@ fn video_routes() -> Routes {
     ]
 }
 
+fn library_routes() -> Routes {
+    vec![
+        Route::new("GET /folders", READ, lists::folders)
+            .summary("The subfolders of a folder, with counts and covers")
+            .query::<lists::FolderParams>()
+            .gives_json::<Page<FolderRow>>(),
+        Route::new("POST /folders/move", UPLOAD, folders::move_videos)
+            .summary("Move videos into a folder")
+            .takes::<folders::Move>(JSON)
+            .gives_json::<Page<Video>>(),
+        Route::new("POST /folders/rename", UPLOAD, folders::rename)
+            .summary("Rename a folder, with its viewers and links")
+            .takes::<folders::Rename>(JSON)
+            .gives_json::<RenamedFolderRow>(),
+        Route::new("PUT /folders/viewers", UPLOAD, folders::set_viewers)
+            .summary("Limit who sees the videos in a folder")
+            .takes::<folders::FolderViewers>(JSON)
+            .gives_json::<FolderViewersRow>(),
+        Route::new("GET /series", READ, lists::series)
+            .summary("The series")
+            .query::<lists::Paging>()
+            .gives_json::<Page<SeriesRow>>(),
+        Route::new("GET /series/{name}", READ, lists::episodes)
+            .summary("The episodes of a series, in order")
+            .query::<lists::Paging>()
+            .gives_json::<Page<Video>>(),
+        Route::new("GET /lists/{name}", READ, lists::videos)
+            .summary("The caller's list continue, next, recent or recorded")
+            .query::<lists::Paging>()
+            .gives_json::<Page<Video>>(),
+        Route::new("PUT /videos/{id}/position", READ, watching::set_position)
+            .summary("Remember where the caller is in a video")
+            .takes::<watching::NewPosition>(JSON)
+            .gives_json::<PositionRow>(),
+        Route::new("GET /languages", READ, watching::languages)
+            .summary("The languages that the caller prefers")
+            .gives_json::<watching::PreferredLanguages>(),
+        Route::new("PATCH /languages", READ, watching::set_languages)
+            .summary("Change them")
+            .takes::<watching::PreferredLanguages>(JSON)
+            .gives_json::<watching::PreferredLanguages>(),
+    ]
+}
+
 fn playback_routes() -> Routes {
     vec![
         Route::new("GET /videos/{id}/stream", Need::Download, original::stream)
@@ -139,7 +190,8 @@ fn playback_routes() -> Routes {
             .summary("Its poster")
             .gives("image/*"),
         Route::new("GET /videos/{id}/thumbnail.ppm", READ, thumbnails::terminal_poster)
-            .summary("The same in 32 by 18 pixels, for terminals")
+            .summary("The same in a few pixels, for terminals")
+            .query::<thumbnails::TerminalSize>()
             .gives(thumbnails::PPM),
         Route::new("GET /videos/{id}/chapters.vtt", Need::Play, streams::chapters)
             .summary("Its chapters as WebVTT, without cues if it has none")
@@ -229,8 +281,14 @@ fn cluster_routes() -> Routes {
 }
 
 fn routes() -> Routes {
-    let groups =
-        [page_routes(), video_routes(), playback_routes(), upload_routes(), cluster_routes()];
+    let groups = [
+        page_routes(),
+        video_routes(),
+        library_routes(),
+        playback_routes(),
+        upload_routes(),
+        cluster_routes(),
+    ];
     groups.into_iter().flatten().collect()
 }
 
@@ -247,7 +305,9 @@ pub(crate) fn router(gateway: Arc<Gateway>) -> Router {
     let no_method =
         async || Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("the route has no such method"));
 
-    let router = router_of(routes())
+    let router = dav::PATHS
+        .into_iter()
+        .fold(router_of(routes()), |router, path| router.route(path, any(dav::answer)))
         .fallback(no_page)
         .method_not_allowed_fallback(no_method)
         .layer(map_request(limit_idle_time));

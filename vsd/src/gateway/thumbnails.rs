@@ -15,6 +15,8 @@ use futures::{
     future::try_join,
     stream::{self, BoxStream},
 };
+use schemars::JsonSchema;
+use serde::Deserialize;
 use vs_core::{
     error::Failure,
     manifest::{Track, TrackKind},
@@ -36,14 +38,22 @@ use super::{
 use crate::{
     call::Call,
     http::{
-        problem::{Reply, not_found},
-        request::InPath,
+        problem::{Reply, invalid, not_found},
+        request::{InPath, Params},
         response::typed,
     },
     storage::conditional::unmet_condition,
 };
 
 pub(super) const PPM: &str = "image/x-portable-pixmap";
+const TERMINAL_WIDTHS: [u32; 3] = [32, 64, 96];
+
+/// The query string of a poster for terminals.
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(super) struct TerminalSize {
+    /// 32 (default), 64 or 96 pixels.
+    width: Option<u32>,
+}
 
 pub(super) async fn poster(
     State(gateway): Shared,
@@ -60,26 +70,37 @@ pub(super) async fn poster(
         return Ok((status, [(header::ETAG, etag)]).into_response());
     }
 
-    let kind = match track.codec.as_str() {
+    Ok(typed(image_type(track), ([(header::ETAG, etag)], gateway.poster(&media, track).await?)))
+}
+
+/// The media type of the poster that this track is, or that is made of it.
+pub(super) fn image_type(track: &Track) -> &'static str {
+    match track.codec.as_str() {
         "png" => "image/png",
         "webp" => "image/webp",
         _ => "image/jpeg",
-    };
-    Ok(typed(kind, ([(header::ETAG, etag)], gateway.poster(&media, track).await?)))
+    }
 }
 
 pub(super) async fn terminal_poster(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
+    Params(size): Params<TerminalSize>,
 ) -> Reply {
+    let width = size.width.unwrap_or(TERMINAL_WIDTHS[0]);
+    if !TERMINAL_WIDTHS.contains(&width) {
+        return Err(invalid("the width is 32, 64 or 96").into());
+    }
+
     let media = gateway.open(&call.caller, &name).await?;
     let track = poster_source(&media)?;
 
     let poster = gateway.poster(&media, track).await?;
     let input = stream::iter([Ok(poster)]).boxed();
-    let (input_args, output_args) = thumbnails::terminal_poster_args();
-    let small = gateway.convert(track, "ppm", input_args, input, &output_args).await?;
+    let (input_args, output_args) = thumbnails::terminal_poster_args(width);
+    let small =
+        gateway.convert(track, &format!("{width}.ppm"), input_args, input, &output_args).await?;
     Ok(typed(PPM, small))
 }
 

@@ -2,16 +2,20 @@
 
 use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed};
 
-use axum::{body::Body, extract::State};
+use axum::extract::State;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
     error::Failure,
     id::VideoId,
+    library::{
+        folder::{FOLDER_TAG, FolderPath},
+        naming::VideoFacts,
+    },
     manifest::{Track, TrackKind},
 };
 use vs_json::{
-    filter::{Filter, Sort},
+    filter::{Filter, Sort, parse_time_ms},
     query::{PageToken, Query},
     values::timestamp,
     video::TrackRow,
@@ -26,15 +30,13 @@ use super::{
 use crate::{
     call::Call,
     http::{
-        problem::{Reply, invalid},
-        request::{InPath, Params},
+        problem::Reply,
+        request::{InPath, JsonBody, Params},
         response::json,
     },
     library::change::{Change, Edit},
     rpc::check_limit,
 };
-
-pub(super) const EDIT_BYTES_MAX: usize = 256 << 10;
 
 /// The query string of a list.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
@@ -44,6 +46,8 @@ pub(super) struct ListParams {
     pub(super) q: String,
     /// As `vsctl ls --filter`: `status=ready,views>1000`.
     pub(super) filter: String,
+    /// Only videos in this folder or below it.
+    pub(super) folder: String,
     /// `recent` (default), `popular`, a key, or `-key` for the greatest first.
     pub(super) sort: String,
     /// 1 to 1,000; 100 by default.
@@ -54,7 +58,9 @@ pub(super) struct ListParams {
 
 impl ListParams {
     pub(super) fn to_query(&self) -> Result<Query, Failure> {
-        let filter = Filter::parse(&self.filter)?.with_words(std::slice::from_ref(&self.q));
+        let filter = Filter::parse(&self.filter)?
+            .with_words(std::slice::from_ref(&self.q))
+            .in_folder(&self.folder);
         let sort = match self.sort.as_str() {
             "" | "recent" => None,
             "popular" => Some(Sort::parse("-views")?),
@@ -80,11 +86,38 @@ pub(super) struct EditBody {
     tags: BTreeMap<String, Option<String>>,
     /// The edit is refused if the video has another revision.
     if_revision: u64,
+    /// Empty for the top of the library.
+    folder: Option<String>,
+    /// Confirms a move to a folder where more people see it.
+    may_widen: bool,
+    /// Empty for a video that only looks like an episode.
+    series: Option<String>,
+    season: Option<u32>,
+    episode: Option<u32>,
+    year: Option<u32>,
+    /// A day such as `2024-07-14`, or a time.
+    recorded_at: Option<String>,
 }
 
-impl From<EditBody> for Edit {
-    fn from(EditBody { title, description, tags, if_revision }: EditBody) -> Self {
-        let mut edit = Self { title, description, if_revision, ..Self::default() };
+impl TryFrom<EditBody> for Edit {
+    type Error = Failure;
+
+    fn try_from(body: EditBody) -> Result<Self, Failure> {
+        let EditBody { title, description, mut tags, if_revision, may_widen, .. } = body;
+        let facts = VideoFacts {
+            series: body.series,
+            season: body.season,
+            episode: body.episode,
+            year: body.year,
+            recorded_ms: body.recorded_at.as_deref().map(parse_time_ms).transpose()?,
+            ..VideoFacts::default()
+        };
+        if let Some(folder) = body.folder.as_deref().map(FolderPath::parse).transpose()? {
+            tags.insert(FOLDER_TAG.to_owned(), (!folder.is_top()).then(|| folder.to_string()));
+        }
+
+        let mut edit =
+            Self { title, description, if_revision, facts, may_widen, ..Self::default() };
         for (key, value) in tags {
             if let Some(value) = value {
                 edit.set_tags.insert(key, value);
@@ -92,7 +125,7 @@ impl From<EditBody> for Edit {
                 edit.unset_tags.insert(key);
             }
         }
-        edit
+        Ok(edit)
     }
 }
 
@@ -115,12 +148,9 @@ pub(super) async fn edit(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
-    body: Body,
+    JsonBody(edit): JsonBody<EditBody>,
 ) -> Reply {
-    let body = axum::body::to_bytes(body, EDIT_BYTES_MAX).await.map_err(invalid)?;
-    let edit: EditBody = serde_json::from_slice(&body)
-        .map_err(|error| invalid("the body is not a valid edit").because(error))?;
-    change(&gateway, &call, &name, Change::Edit(edit.into())).await
+    change(&gateway, &call, &name, Change::Edit(Box::new(edit.try_into()?))).await
 }
 
 pub(super) async fn trash(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {

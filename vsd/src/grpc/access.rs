@@ -63,7 +63,7 @@ impl Access for AccessService {
 
     async fn create_token(&self, request: Request<v1::CreateTokenRequest>) -> Reply<v1::TokenInfo> {
         let (call, request) = split(request)?;
-        reply(tokens::create(&self.meta, &call, request).await)
+        reply(tokens::create(&self.meta, &self.library, &call, request).await)
     }
 
     async fn list_tokens(

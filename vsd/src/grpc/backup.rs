@@ -4,7 +4,7 @@ use tonic::Request;
 use vs_wire::v1::{self, backup_server::Backup};
 
 use crate::{
-    operations::backup::BackupService,
+    operations::backup::{BackupService, watching},
     rpc::{Reply, reply, split},
 };
 
@@ -15,7 +15,7 @@ impl Backup for BackupService {
         request: Request<v1::SaveAccessRequest>,
     ) -> Reply<v1::SaveAccessResponse> {
         let (call, request) = split(request)?;
-        reply(self.save_accounts_and_links(&call, &request.page_token).await)
+        reply(self.save_accounts_and_links(&call, &request).await)
     }
 
     async fn restore_access(
@@ -24,6 +24,22 @@ impl Backup for BackupService {
     ) -> Reply<v1::RestoreAccessResponse> {
         let (call, request) = split(request)?;
         reply(Box::pin(self.restore_accounts_and_links(&call, request)).await)
+    }
+
+    async fn save_watching(
+        &self,
+        request: Request<v1::SaveWatchingRequest>,
+    ) -> Reply<v1::SavedWatching> {
+        let (call, request) = split(request)?;
+        reply(watching::save(&self.meta, &call, request).await)
+    }
+
+    async fn restore_watching(
+        &self,
+        request: Request<v1::SavedWatching>,
+    ) -> Reply<v1::RestoreWatchingResponse> {
+        let (call, request) = split(request)?;
+        reply(watching::restore(&self.meta, &call, request).await)
     }
 
     async fn restore_video_details(

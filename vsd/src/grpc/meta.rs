@@ -42,8 +42,14 @@ impl Meta for Services {
             set_tags: request.set_tags.into_iter().map(|tag| (tag.key, tag.value)).collect(),
             unset_tags: request.unset_tags.into_iter().collect(),
             if_revision: request.if_revision,
+            facts: request.facts.unwrap_or_default().into(),
+            may_widen: request.may_widen,
         };
-        reply(self.library.change(&call, &request.video, Change::Edit(edit), request.dry_run).await)
+        reply(
+            self.library
+                .change(&call, &request.video, Change::Edit(Box::new(edit)), request.dry_run)
+                .await,
+        )
     }
 
     async fn trash_video(&self, request: Request<v1::VideoRef>) -> Reply<v1::Video> {

@@ -6,6 +6,7 @@
 mod access;
 mod admin;
 mod backup;
+mod library;
 mod meta;
 mod operations;
 pub(crate) mod router;

@@ -10,7 +10,8 @@ use super::{
 };
 
 /// What the variable parts of paths mean.
-const PATH_VARIABLES: [(&str, &str); 4] = [
+const PATH_VARIABLES: [(&str, &str); 5] = [
+    ("name", "Its name."),
     ("id", "The id. Of a video also a unique prefix, or its title."),
     ("track", "The name of a track."),
     ("version", "As a playlist or a page names it."),

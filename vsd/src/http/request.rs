@@ -4,7 +4,7 @@ use std::{convert::Infallible, time::Duration};
 
 use axum::{
     body::Body,
-    extract::{FromRequestParts, Path, Request},
+    extract::{FromRequest, FromRequestParts, Path, Request},
     http::{HeaderMap, header, request::Parts, uri::Authority},
 };
 use serde::de::DeserializeOwned;
@@ -13,6 +13,8 @@ use tokio_stream::StreamExt;
 use super::problem::{Problem, invalid};
 use crate::call::Call;
 
+/// Longest body that has fields and no file.
+pub(crate) const FIELDS_BYTES_MAX: usize = 256 << 10;
 /// Shorter than the uploader waits for the next block.
 const BODY_IDLE: Duration = Duration::from_secs(45);
 
@@ -46,6 +48,20 @@ impl<S: Send + Sync, T: DeserializeOwned + Send> FromRequestParts<S> for InPath<
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let Path(variables) = Path::from_request_parts(parts, state).await.map_err(invalid)?;
         Ok(Self(variables))
+    }
+}
+
+/// A body of JSON.
+pub(crate) struct JsonBody<T>(pub(crate) T);
+
+impl<S: Sync, T: DeserializeOwned> FromRequest<S> for JsonBody<T> {
+    type Rejection = Problem;
+
+    async fn from_request(request: Request, _: &S) -> Result<Self, Problem> {
+        let body =
+            axum::body::to_bytes(request.into_body(), FIELDS_BYTES_MAX).await.map_err(invalid)?;
+        let parsed = serde_json::from_slice(&body);
+        Ok(Self(parsed.map_err(|error| invalid("the body is not valid").because(error))?))
     }
 }
 

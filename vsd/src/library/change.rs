@@ -4,19 +4,23 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::VideoId,
+    library::{
+        folder::{FOLDER_TAG, FolderPath},
+        naming::VideoFacts,
+    },
 };
 use vs_wire::v1;
 use vsd_core::{
-    access::caller::Caller,
+    access::{caller::Caller, sight::Sight},
     meta::{
-        Command, View,
+        Command, LibraryCommand, View,
         table::{Response, SettingName, VideoRecord},
     },
 };
 
 use super::{
     find::{find_own_video, find_video},
+    folders::check_move,
     service::Library,
 };
 use crate::{call::Call, rpc::previous_response};
@@ -24,7 +28,7 @@ use crate::{call::Call, rpc::previous_response};
 /// What is to be done with a video.
 #[derive(Debug)]
 pub(crate) enum Change {
-    Edit(Edit),
+    Edit(Box<Edit>),
     Trash,
     Restore,
     Purge,
@@ -39,23 +43,68 @@ pub(crate) struct Edit {
     pub(crate) unset_tags: BTreeSet<String>,
     /// The edit is refused if the video has another revision. 0 accepts any.
     pub(crate) if_revision: u64,
+    pub(crate) facts: VideoFacts,
+    /// Whether the video may move to a folder where more people see it.
+    pub(crate) may_widen: bool,
+}
+
+impl Edit {
+    /// The folder that its tags move the video to, if they do.
+    fn new_folder(&self) -> Option<FolderPath> {
+        let set = self.set_tags.get(FOLDER_TAG).map(|value| FolderPath::of_tag(value));
+        set.or_else(|| self.unset_tags.contains(FOLDER_TAG).then(FolderPath::default))
+    }
+
+    fn into_command(mut self, view: &View<'_>, record: &VideoRecord) -> Result<Command, Failure> {
+        self.facts.check()?;
+        if let Some(folder) = self.new_folder().filter(|_| !self.may_widen) {
+            check_move(view, std::slice::from_ref(record), &folder)?;
+        }
+
+        // A title that looks like one from the path would be replaced when it is shown.
+        if let Some(title) = &self.title {
+            let renamed = VideoRecord { title: title.clone(), ..record.clone() };
+            self.facts.is_title_set |= renamed.naming().title != *title;
+        }
+
+        let video = record.id;
+        let expected_revision = Some(self.if_revision).filter(|revision| *revision > 0);
+        let Self { title, description, set_tags: tags_set, unset_tags: tags_unset, facts, .. } =
+            self;
+        // The older command also works before an upgrade is finished.
+        Ok(if facts.is_empty() {
+            Command::VideoEdit {
+                video,
+                expected_revision,
+                title,
+                description,
+                tags_set,
+                tags_unset,
+            }
+        } else {
+            LibraryCommand::VideoEdit {
+                video,
+                expected_revision,
+                title,
+                description,
+                tags_set,
+                tags_unset,
+                facts,
+            }
+            .into()
+        })
+    }
 }
 
 impl Change {
-    fn into_command(self, video: VideoId) -> Command {
-        match self {
-            Self::Edit(edit) => Command::VideoEdit {
-                video,
-                expected_revision: Some(edit.if_revision).filter(|revision| *revision > 0),
-                title: edit.title,
-                description: edit.description,
-                tags_set: edit.set_tags,
-                tags_unset: edit.unset_tags,
-            },
+    fn into_command(self, view: &View<'_>, record: &VideoRecord) -> Result<Command, Failure> {
+        let video = record.id;
+        Ok(match self {
+            Self::Edit(edit) => edit.into_command(view, record)?,
             Self::Trash => Command::VideoTrash { video },
             Self::Restore => Command::VideoRestore { video },
             Self::Purge => Command::VideoPurge { video },
-        }
+        })
     }
 }
 
@@ -81,13 +130,14 @@ impl Library {
         }
 
         let record = find_own_video(&state.view(), &call.caller, name)?;
+        let command = change.into_command(&state.view(), &record)?;
+        let as_before = || self.describe_changed(&state.view(), &call.caller, &record);
         if dry_run {
-            return self.describe_changed(&state.view(), &record);
+            return as_before();
         }
-        let purged =
-            if is_purge { Some(self.describe_changed(&state.view(), &record)?) } else { None };
+        let purged = is_purge.then(as_before).transpose()?;
 
-        let response = self.meta.propose_for(call, change.into_command(record.id)).await?;
+        let response = self.meta.propose_for(call, command).await?;
         let changed = self.changed_video(&call.caller, response).await?;
         Ok(changed.or(purged).unwrap_or_default())
     }
@@ -111,8 +161,9 @@ impl Library {
         }
 
         // Others may have changed or purged it since, so the revision is that of this change.
-        let described = match record.filter(|record| caller.may_see(record)) {
-            Some(record) => self.describe_changed(&state.view(), &record)?,
+        let sight = Sight::new(&state.view(), caller)?;
+        let described = match record.filter(|record| sight.sees(record)) {
+            Some(record) => self.describe_changed(&state.view(), caller, &record)?,
             None => v1::Video { id: video.to_string(), ..v1::Video::default() },
         };
         Ok(Some(v1::Video { revision, ..described }))
@@ -122,9 +173,10 @@ impl Library {
     fn describe_changed(
         &self,
         view: &View<'_>,
+        caller: &Caller,
         record: &VideoRecord,
     ) -> Result<v1::Video, Failure> {
-        let (video, _) = self.describe(view, record, &self.policy_context(view)?)?;
+        let (video, _) = self.describe(view, record, &self.describe_context(view, caller)?)?;
 
         let is_shared = view.videos_of(record.asset, 2)?.len() > 1;
         let bytes = if is_shared { 0 } else { video.physical_bytes };
@@ -139,12 +191,13 @@ fn check_named_for_purge(view: &View<'_>, caller: &Caller, name: &str) -> Result
     // A name that finds nothing is refused later, unless the call is a repeated one.
     let Ok(video) = find_video(view, caller, name) else { return Ok(()) };
 
-    if video.trashed.is_none() && view.videos_with_id_or_title(name)?.is_empty() {
+    let title = video.naming().title;
+    if video.trashed.is_none() && title != name && view.videos_with_id_or_title(name)?.is_empty() {
         return Err(Failure::new(
             ErrorCode::NotFound,
             format!("no video has the id or title `{name}`"),
         )
-        .because(format!("it may mean {}, which is not in the trash", video.title))
+        .because(format!("it may mean {title}, which is not in the trash"))
         .hint(format!("vsctl purge {}", video.id)));
     }
     Ok(())

@@ -1,7 +1,11 @@
 //! A video as callers see it, made from its records.
 
+use std::collections::BTreeSet;
+
 use vs_core::{
     error::Failure,
+    id::AccountId,
+    library::naming::Naming,
     manifest::{Track, TrackKind},
 };
 use vs_wire::{
@@ -9,11 +13,15 @@ use vs_wire::{
     v1::{self, Consistency, VideoStatus},
 };
 use vsd_core::{
-    access::caller::Caller,
+    access::{caller::Caller, sight::Placed},
     meta::{
         View,
-        table::{AssetRecord, IngestStatus, SettingName, SourceInfo, SourceStream, VideoRecord},
+        table::{
+            AssetRecord, FolderRules, IngestStatus, Progress, SettingName, SourceInfo,
+            SourceStream, VideoRecord,
+        },
     },
+    recorded::RecordingDates,
     upload::warnings::source_warnings,
 };
 
@@ -22,13 +30,28 @@ use super::{
     redundancy::{DAMAGE_ADVICE, PolicyContext},
     service::Library,
 };
-use crate::{
-    meta::StateRead,
-    recorded,
-    rpc::{duration_ms, to_wall_ms},
-};
+use crate::{meta::StateRead, rpc::to_wall_ms};
+
+/// What all videos of one answer are described with.
+pub(crate) struct DescribeContext<'a> {
+    pub(super) caller: &'a Caller,
+    pub(super) rules: FolderRules,
+    policy: PolicyContext,
+}
 
 impl Library {
+    pub(crate) fn describe_context<'a>(
+        &self,
+        view: &View<'_>,
+        caller: &'a Caller,
+    ) -> Result<DescribeContext<'a>, Failure> {
+        Ok(DescribeContext {
+            caller,
+            rules: view.folder_rules()?,
+            policy: self.policy_context(view)?,
+        })
+    }
+
     /// One video with its tracks and its source.
     pub(crate) async fn detail(
         &self,
@@ -61,10 +84,10 @@ impl Library {
         let view = state.view();
         let record = find_video(&view, caller, name)?;
 
-        let policy = self.policy_context(&view)?;
-        let (mut video, asset) = self.describe(&view, &record, &policy)?;
+        let context = self.describe_context(&view, caller)?;
+        let (mut video, asset) = self.describe(&view, &record, &context)?;
         if video.note.is_empty() && video.status() == VideoStatus::Ready {
-            video.note = Self::scheme_change(&view, &asset, &policy)?;
+            video.note = Self::scheme_change(&view, &asset, &context.policy)?;
         }
 
         let (hidden, shown): (Vec<_>, Vec<_>) =
@@ -88,13 +111,13 @@ impl Library {
         &self,
         view: &View<'_>,
         record: &VideoRecord,
-        policy: &PolicyContext,
+        context: &DescribeContext<'_>,
     ) -> Result<(v1::Video, AssetRecord), Failure> {
         let asset = asset_of(view, record)?;
         let note = match &asset.status {
             IngestStatus::Uploading | IngestStatus::Processing => String::new(),
             IngestStatus::Ready if asset.damaged => format!("chunks are missing: {DAMAGE_ADVICE}"),
-            IngestStatus::Ready => Self::deferral_reason(view, &asset, policy)?,
+            IngestStatus::Ready => Self::deferral_reason(view, &asset, &context.policy)?,
             IngestStatus::Failed { reason } => reason.clone(),
         };
 
@@ -114,19 +137,28 @@ impl Library {
         let video_track = asset.tracks.iter().find(|track| track.kind == TrackKind::Video);
         let picture = video_track.map(Track::picture).unwrap_or_default();
 
-        // A video keeps the ids of accounts that were removed. They have no name any more.
         let owner = view.owner(&record.access)?;
-        let mut viewers = Vec::new();
-        for viewer in record.access.viewers.iter().flatten() {
-            viewers.extend(view.account(*viewer)?.map(|account| account.name));
-        }
+        let viewers = Placed::new(record, &record.folder()).viewers(&context.rules);
+        let viewers = viewers.map(|ids| viewer_names(view, &ids)).transpose()?;
+        let progress = match context.caller.viewer() {
+            Some(viewer) => self.positions.get(viewer, record.id)?,
+            None => Progress::default(),
+        };
+
+        let naming = record.naming();
+        let settings = context
+            .caller
+            .may_change(&record.access)
+            .then(|| settings_of(view, record, &naming))
+            .transpose()?;
+        let stored_title = Some(&record.title).filter(|stored| **stored != naming.title);
 
         let tags = record.tags.iter();
         let video = v1::Video {
             id: record.id.to_string(),
-            title: record.title.clone(),
+            title: naming.title,
             status: status.into(),
-            duration_ms: duration_ms(&asset),
+            duration_ms: asset.duration_ms(),
             views: record.views,
             scheme: Some(scheme_to_wire(asset.scheme)),
             logical_bytes: asset.track_bytes(),
@@ -150,19 +182,45 @@ impl Library {
             file_modified_ms: record.file_modified_ms.unwrap_or(0),
             viewed_at_ms: record.viewed_ms.unwrap_or(0),
             owner: owner.map(|account| account.name).unwrap_or_default(),
-            private: record.access.viewers.is_some(),
-            viewers,
-            recorded_at_ms: recorded_ms(record, &asset).unwrap_or(0),
+            private: viewers.is_some(),
+            viewers: viewers.unwrap_or_default().names,
+            recorded_at_ms: RecordingDates::of(record).best_ms(asset.recorded_ms()).unwrap_or(0),
+            series: naming.series.unwrap_or_default(),
+            season: naming.season,
+            episode: naming.episode,
+            year: naming.year,
+            position_ms: progress.position_ms,
+            watched: progress.is_watched,
+            stored_title: stored_title.cloned().unwrap_or_default(),
+            settings,
         };
         Ok((video, asset))
     }
 }
 
-/// When a video was recorded: by its container, else by the name of its file, else by the date of
-/// that.
-fn recorded_ms(video: &VideoRecord, asset: &AssetRecord) -> Option<u64> {
-    let by_container = asset.source.as_ref().and_then(|source| source.recorded_ms);
-    by_container.or_else(|| recorded::from_file_name(&video.file_name)).or(video.file_modified_ms)
+fn settings_of(
+    view: &View<'_>,
+    video: &VideoRecord,
+    naming: &Naming,
+) -> Result<v1::VideoSettings, Failure> {
+    Ok(v1::VideoSettings {
+        facts: Some(video.facts.clone().into()),
+        viewers: video.access.viewers.as_ref().map(|ids| viewer_names(view, ids)).transpose()?,
+        has_own_title: naming.is_title_set,
+    })
+}
+
+/// Videos and folders keep the ids of accounts that were removed. Those have no name any more.
+pub(crate) fn viewer_names(
+    view: &View<'_>,
+    ids: &BTreeSet<AccountId>,
+) -> Result<v1::Viewers, Failure> {
+    let mut names = Vec::new();
+    for id in ids {
+        names.extend(view.account(*id)?.map(|account| account.name));
+    }
+    names.sort();
+    Ok(v1::Viewers { names })
 }
 
 /// The status of a video that is not in the trash.

@@ -6,7 +6,7 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
 };
 use vsd_core::{
-    access::{caller::Caller, routes::Need},
+    access::{caller::Caller, routes::Need, sight::Sight},
     meta::{
         VideoMatch, View,
         table::{AssetRecord, Scope, VideoRecord},
@@ -19,7 +19,8 @@ pub(crate) fn find_video(
     caller: &Caller,
     name: &str,
 ) -> Result<VideoRecord, Failure> {
-    let resolve = || view.resolve_among(name, |video| caller.may_see(video));
+    let sight = Sight::new(view, caller)?;
+    let resolve = || view.resolve_among(name, |video| sight.sees(video));
 
     // Any other name than a whole id may need a scan of all videos.
     let is_id = name.parse::<VideoId>().is_ok();
@@ -34,7 +35,7 @@ pub(crate) fn find_video(
             let mut failure =
                 Failure::new(ErrorCode::Ambiguous, format!("`{name}` names more than one video"));
             for video in candidates {
-                failure = failure.because(format!("{}  {}", video.id, video.title));
+                failure = failure.because(format!("{}  {}", video.id, video.naming().title));
             }
             Err(failure.hint("give more characters of the id"))
         }
@@ -97,7 +98,8 @@ pub(crate) fn may_read_asset(
     if caller.has(Scope::Operate) {
         return Ok(true);
     }
-    Ok(view.videos_of(asset, PAGE_ITEMS_MAX)?.iter().any(|video| caller.may_see(video)))
+    let sight = Sight::new(view, caller)?;
+    Ok(view.videos_of(asset, PAGE_ITEMS_MAX)?.iter().any(|video| sight.sees(video)))
 }
 
 /// The content of a video. Every video has one, so its absence is a bug.

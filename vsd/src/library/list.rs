@@ -11,7 +11,7 @@ use vs_core::{
 use vs_json::query::{Query, VideoPage};
 use vs_wire::v1::{self, Consistency, VideoStatus};
 use vsd_core::{
-    access::caller::Caller,
+    access::{caller::Caller, sight::Sight},
     meta::{
         View,
         table::{ListPosition, VideoRecord},
@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// Longest page, in bytes: descriptions may be long, and a message may not.
-const PAGE_BYTES_MAX: usize = 4 << 20;
+pub(super) const PAGE_BYTES_MAX: usize = 4 << 20;
 const WORDS_MAX: usize = 100;
 
 /// The order of a list, and the last video that was read.
@@ -124,7 +124,8 @@ impl Library {
         };
 
         let view = state.view();
-        let policy = self.policy_context(&view)?;
+        let sight = Sight::new(&view, caller)?;
+        let context = self.describe_context(&view, caller)?;
         let uploaded_again = view.uploaded_again()?.map(|id| id.to_string());
         let uploaded_again = uploaded_again.filter(|id| find_video(&view, caller, id).is_ok());
         let mut answer = v1::ListVideosResponse {
@@ -146,8 +147,8 @@ impl Library {
 
             for record in &records {
                 let before = cursor.advance(record);
-                let (video, _) = self.describe(&view, record, &policy)?;
-                if !statuses.include(video.status()) || !caller.may_see(record) {
+                let (video, _) = self.describe(&view, record, &context)?;
+                if !statuses.include(video.status()) || !sight.sees(record) {
                     continue;
                 }
 
@@ -173,6 +174,7 @@ impl Library {
         count: usize,
     ) -> Result<(StateRead, Vec<VideoRecord>), Failure> {
         let (state, catalog) = self.meta.catalog().await?;
+        let sight = Sight::new(&state.view(), caller)?;
         let is_only_trash = statuses.0.iter().eq([&VideoStatus::Trashed]);
         let mut found = Vec::new();
 
@@ -185,8 +187,8 @@ impl Library {
                     .is_some_and(|asset| statuses.include(video_status(&asset.status))),
             };
 
-            if is_wanted {
-                found.extend(state.view().video(id)?.filter(|record| caller.may_see(record)));
+            if is_wanted && sight.sees_placed(entry.placed()) {
+                found.extend(state.view().video(id)?);
             }
             if found.len() == count {
                 break;

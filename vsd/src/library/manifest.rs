@@ -24,6 +24,7 @@ use super::{
     find::{find_video, may_read_asset},
     service::Library,
     tracks::not_indexed,
+    watching::languages_in,
 };
 
 impl Library {
@@ -36,16 +37,17 @@ impl Library {
     ) -> Result<v1::Manifest, Failure> {
         let (state, age_ms) = self.meta.read_with(consistency).await?;
         let record = find_video(&state.view(), caller, name)?;
-        Ok(v1::Manifest { age_ms, ..self.manifest_of(&state.view(), &record)? })
+        Ok(v1::Manifest { age_ms, ..self.manifest_of(&state.view(), caller, &record)? })
     }
 
     /// The same for a video that was found in this state.
     pub(crate) fn manifest_of(
         &self,
         view: &View<'_>,
+        caller: &Caller,
         record: &VideoRecord,
     ) -> Result<v1::Manifest, Failure> {
-        let (video, asset) = self.describe(view, record, &self.policy_context(view)?)?;
+        let (video, asset) = self.describe(view, record, &self.describe_context(view, caller)?)?;
         let layouts = self.meta.layouts().for_reader(view, asset.placement_epoch)?;
 
         // Earlier clients refuse kinds of tracks that they do not know.
@@ -69,6 +71,7 @@ impl Library {
             nodes: self.meta.node_infos(view)?,
             video: Some(video),
             age_ms: None,
+            languages: languages_in(view, caller)?.map(Into::into),
         })
     }
 

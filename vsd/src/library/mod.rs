@@ -8,16 +8,21 @@
 //!   see as missing. Those that take a record trust whoever has found it.
 //! - Whether the caller may use an operation at all was checked before, by its route.
 
+pub(crate) mod browse;
 pub(crate) mod change;
 pub(crate) mod derived_chunks;
 pub(crate) mod describe;
+pub(crate) mod files;
 pub(crate) mod find;
+mod folders;
 mod list;
 pub(crate) mod lookup;
 pub(crate) mod manifest;
+pub(crate) mod positions;
 pub(crate) mod reader;
 pub(crate) mod redundancy;
 pub(crate) mod replicas;
 pub(crate) mod service;
 pub(crate) mod tracks;
 mod views;
+mod watching;

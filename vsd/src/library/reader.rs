@@ -31,9 +31,12 @@ use vs_core::{
         chunk_list::{ChunkList, ListedChunk},
     },
 };
-use vsd_core::meta::{
-    View,
-    table::{AssetRecord, VideoRecord},
+use vsd_core::{
+    access::caller::Caller,
+    meta::{
+        View,
+        table::{AssetRecord, VideoRecord},
+    },
 };
 
 use super::service::Library;
@@ -107,7 +110,7 @@ impl Library {
         video: &VideoRecord,
         asset: &AssetRecord,
     ) -> Result<OpenVideo, Failure> {
-        let manifest = self.manifest_of(view, video)?;
+        let manifest = self.manifest_of(view, &Caller::Nobody, video)?;
         let manifest =
             VideoManifest::from_wire(manifest, Arc::new(self.clone()), MANIFEST_TIMEOUT)?;
 

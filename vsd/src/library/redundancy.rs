@@ -9,7 +9,7 @@ use vs_core::{
 };
 use vs_wire::{scheme_to_wire, v1};
 use vsd_core::{
-    access::caller::Caller,
+    access::{caller::Caller, sight::Sight},
     meta::{
         Command, View,
         table::{AssetRecord, ClusterTime, JobKind, Redundancy, VideoRecord},
@@ -177,7 +177,7 @@ impl Library {
 
         Ok(v1::RedundancyInfo {
             video: video.id.to_string(),
-            title: video.title.clone(),
+            title: video.naming().title,
             scheme: Some(scheme_to_wire(asset.scheme)),
             wanted: Some(scheme_to_wire(desired.scheme)),
             chosen: format_redundancy(asset.redundancy),
@@ -221,14 +221,13 @@ impl Library {
             return Ok(answer);
         }
 
+        let sight = Sight::new(&view, caller)?;
         let mut after = page_start::<VideoId>(&request.page_token)?;
         loop {
             let page = view.videos(after, PAGE_ITEMS_MAX)?;
             let Some(last) = page.last() else { return Ok(answer) };
             after = Some(last.id);
-            for video in
-                page.iter().filter(|video| video.trashed.is_none() && caller.may_see(video))
-            {
+            for video in page.iter().filter(|video| video.trashed.is_none() && sight.sees(video)) {
                 if answer.items.len() == limit {
                     answer.next_page_token =
                         answer.items.last().map(|info| info.video.clone()).unwrap_or_default();
@@ -253,7 +252,7 @@ impl Library {
         let shared_with = sharing
             .into_iter()
             .filter(|other| other.id != video.id)
-            .map(|other| other.title)
+            .map(|other| other.naming().title)
             .collect();
 
         let set = Command::RedundancySet { video: video.id, redundancy };

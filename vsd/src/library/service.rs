@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use vs_core::{error::Failure, id::VideoId};
 
-use super::views::ViewCounter;
+use super::{positions::Positions, views::ViewCounter};
 use crate::{cluster::io::DaemonHost, meta::handle::Meta};
 
 /// The videos of the cluster, as this node serves them. It needs no storage of its own, and is
@@ -15,11 +15,13 @@ pub(crate) struct Library {
     /// Writes the chunks of subtitles and posters that are added later.
     pub(super) host: Arc<DaemonHost>,
     views: ViewCounter,
+    pub(crate) positions: Arc<Positions>,
 }
 
 impl Library {
     pub(crate) fn start(meta: Meta, host: Arc<DaemonHost>) -> Self {
-        Self { views: ViewCounter::start(meta.clone()), meta, host }
+        let positions = Arc::new(Positions::new(meta.clone()));
+        Self { positions, views: ViewCounter::start(meta.clone()), meta, host }
     }
 
     /// Counts a view, and returns once that is committed. The answer is the same for an unknown

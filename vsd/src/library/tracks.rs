@@ -118,11 +118,11 @@ impl Library {
     ) -> Result<v1::ReprocessVideoResponse, Failure> {
         let state = self.meta.read().await?;
         let record = find_own_content(&state.view(), &call.caller, &request.video)?;
-        let policy = self.policy_context(&state.view())?;
-        let (video, asset) = self.describe(&state.view(), &record, &policy)?;
+        let context = self.describe_context(&state.view(), &call.caller)?;
+        let (video, asset) = self.describe(&state.view(), &record, &context)?;
 
         let refused = |why: &str| {
-            let what = format!("\"{}\" is left as it is", sanitize(&record.title));
+            let what = format!("\"{}\" is left as it is", sanitize(&video.title));
             Err(Failure::new(ErrorCode::Conflict, what).because(why))
         };
         if record.trashed.is_some() {

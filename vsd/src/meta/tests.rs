@@ -148,6 +148,7 @@ pub(crate) fn upload_id(n: u64) -> UploadId {
 /// A command that creates upload `n`.
 pub(crate) fn upload_begin(n: u64) -> Command {
     Command::UploadBegin(Box::new(UploadBegin {
+        facts: Default::default(),
         access: Default::default(),
         upload: upload_id(n),
         video: VideoId(Uuid::from_u64_pair(2, n)),

@@ -30,11 +30,13 @@ use super::{
     linger::lingering,
     metered::metered,
     pass::{Pass, Rules},
+    permissions::DAV,
 };
 use crate::{
+    access::passwords::Passwords,
     call::Call,
     config::{Config, parse_network},
-    gateway::tus,
+    gateway::{dav, tus},
     http::{
         problem::Problem,
         request::{header_text, host_of, wants_page},
@@ -60,6 +62,8 @@ pub(crate) struct Routers {
 #[derive(Debug)]
 pub(crate) struct Gate {
     pub(crate) meta: Meta,
+    /// All ways to log in share its limits.
+    pub(crate) passwords: Arc<Passwords>,
     pub(crate) routers: OnceLock<Routers>,
     rules: Arc<Rules>,
     proxies: Vec<IpNet>,
@@ -107,8 +111,10 @@ impl Outcome {
 impl Gate {
     pub(crate) fn new(config: &Config, meta: Meta) -> Self {
         let proxies = config.gateway.proxies.iter().filter_map(|proxy| parse_network(proxy));
+        let passwords = Arc::new(Passwords::new(config.limits.failed_logins_per_min));
         Self {
-            rules: Arc::new(Rules::new(config, meta.clone())),
+            rules: Arc::new(Rules::new(config, meta.clone(), passwords.clone())),
+            passwords,
             meta,
             routers: OnceLock::new(),
             proxies: proxies.collect(),
@@ -172,6 +178,9 @@ impl Gate {
 
         let refusal = admitted.as_ref().err().map(|failure| failure.code);
         let mut response = self.route(admitted, request, is_grpc).await;
+        if pass.route == DAV {
+            dav::ask_for_password(&mut response);
+        }
 
         // A CORS preflight has no token, so it is never admitted. The gateway answers it all the
         // same, for origins that it allows.

@@ -25,11 +25,15 @@ use super::{
     identify::{Connection, check_not_proxied},
     limits::{Counted, Limits},
     metered::Meter,
-    permissions::{PROBES, ROUTES_OF_REMOVED_NODES, UPLOADS, permission_for},
+    permissions::{DAV, PROBES, ROUTES_OF_REMOVED_NODES, UPLOADS, permission_for},
 };
 use crate::{
-    access::credential::Credential, call::Call, config::Config, library::find::may_read_asset,
-    meta::handle::Meta, tls::node::Transport,
+    access::{basic::BasicLogins, credential::Credential, passwords::Passwords},
+    call::Call,
+    config::Config,
+    library::find::may_read_asset,
+    meta::handle::Meta,
+    tls::node::Transport,
 };
 
 const NO_ROUTE: &str = "no route";
@@ -46,14 +50,16 @@ pub(super) struct Rules {
     tokens: Limits<Hash>,
     addresses: Limits<IpAddr>,
     limits_bandwidth: bool,
+    basic_logins: BasicLogins,
 }
 
 impl Rules {
-    pub(super) fn new(config: &Config, meta: Meta) -> Self {
+    pub(super) fn new(config: &Config, meta: Meta, passwords: Arc<Passwords>) -> Self {
         let limits = &config.limits;
         let web_port = config.gateway.http_listen.parse::<SocketAddr>();
         Self {
             meta,
+            basic_logins: BasicLogins::new(passwords),
             is_insecure: config.node.insecure,
             is_web_port_local: web_port.is_ok_and(|addr| addr.ip().is_loopback()),
             own_hosts: [config.own_hosts(), config.gateway.hosts.clone()].concat(),
@@ -99,11 +105,17 @@ impl<'a> LinkPath<'a> {
         Some(Self { secret, file })
     }
 
-    /// The path that it stands for, if it is a link to `video`.
-    fn resolve(&self, video: &str) -> String {
-        match self.file {
-            "" => format!("/watch/{video}"),
-            file => format!("/videos/{video}/{file}"),
+    /// The path that it stands for. Without the link's grant, this is only good to find its route.
+    fn resolve(&self, grant: Option<&Grant>) -> String {
+        // Below the link to a folder, each video is named. The link sees no others.
+        let names_video = self.file.starts_with("videos/") || self.file.starts_with("watch/");
+        match (grant, self.file) {
+            (_, file) if names_video => format!("/{file}"),
+            (Some(Grant::Link { video, .. }), "") => format!("/watch/{video}"),
+            (Some(Grant::Link { video, .. }), file) => format!("/videos/{video}/{file}"),
+            (Some(_), "") => "/shared".to_owned(),
+            (None, "") => "/watch/-".to_owned(),
+            (_, file) => format!("/videos/-/{file}"),
         }
     }
 }
@@ -156,8 +168,7 @@ impl Pass {
         let link = LinkPath::parse(uri.path()).filter(|_| !is_grpc);
         call.link = link.as_ref().map(|link| format!("/s/{}", link.secret));
 
-        // Any video will do to find the route of a link.
-        let path = link.as_ref().map_or_else(|| uri.path().to_owned(), |link| link.resolve("-"));
+        let path = link.as_ref().map_or_else(|| uri.path().to_owned(), |link| link.resolve(None));
         let method = (!is_grpc).then(|| request.method().as_str());
         if let Some((route, need)) = permission_for(method, &path) {
             self.route = route;
@@ -194,6 +205,10 @@ impl Pass {
         // A malformed token counts against its address too.
         self.rules.addresses.count_request(self.address)?;
         self.credential = credential?;
+        if self.credential.is_none() && self.route == DAV {
+            let Rules { meta, basic_logins, .. } = &*self.rules;
+            self.credential = basic_logins.credential(meta, call, request.headers()).await?;
+        }
         if let Some(credential) = self.credential {
             call.caller = self.authenticate(credential).await?;
             self.rules.tokens.count_request(credential.hash())?;
@@ -201,8 +216,8 @@ impl Pass {
         self.authorize(&call.caller, &path).await?;
 
         let grant = call.caller.holder().map(|holder| &holder.token.grant);
-        if let (Some(link), Some(Grant::Link { video, .. })) = (link, grant) {
-            let path = link.resolve(&video.to_string());
+        if let Some(link) = link {
+            let path = link.resolve(grant);
             *request.uri_mut() = with_path(&uri, &path).ok_or_else(no_route)?;
         }
         Ok(())
@@ -314,6 +329,7 @@ fn no_route() -> Failure {
 
 fn with_path(uri: &Uri, path: &str) -> Option<Uri> {
     let mut parts = uri.clone().into_parts();
-    parts.path_and_query = Some(path.parse().ok()?);
+    let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
+    parts.path_and_query = Some(format!("{path}{query}").parse().ok()?);
     parts.try_into().ok()
 }

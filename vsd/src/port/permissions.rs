@@ -3,9 +3,12 @@
 
 use std::sync::LazyLock;
 
-use vsd_core::access::routes::{Need, find_route, matches_route};
+use vsd_core::{
+    access::routes::{Need, find_route, matches_route},
+    meta::table::Scope,
+};
 
-use crate::gateway::routes::all_specs;
+use crate::gateway::{dav::is_dav_path, routes::all_specs};
 
 /// These answer plain connections too.
 pub(super) const PROBES: [&str; 4] =
@@ -15,6 +18,8 @@ pub(super) const ROUTES_OF_REMOVED_NODES: [&str; 4] =
     ["GET /livez", "GET /metrics", "/vs.v1.Fault/DescribeFaults", "/vs.v1.Fault/SetFaults"];
 /// These count against the limits of uploads at a time.
 pub(super) const UPLOADS: [&str; 3] = ["/vs.v1.Upload/Append", "PATCH /uploads/*", "POST /upload"];
+/// All methods and paths of WebDAV. Only here is a password taken with each request.
+pub(super) const DAV: &str = "WebDAV";
 /// The audit log names the account that these try to log in to.
 pub(super) const LOGIN_ROUTES: [&str; 2] = ["/vs.v1.Access/Login", "POST /login"];
 
@@ -30,6 +35,9 @@ pub(super) fn permission_for(method: Option<&str>, path: &str) -> Option<(&'stat
     }
 
     let method = method?;
+    if is_dav_path(path) {
+        return Some((DAV, Need::Scope(Scope::Read)));
+    }
     let (name, need) = HTTP_ROUTES.iter().find(|(name, _)| matches_route(name, method, path))?;
     Some((name, *need))
 }

@@ -3,6 +3,7 @@
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{UploadId, VideoId},
+    library::naming::VideoFacts,
     limit::TITLE_CHARS_MAX,
     media::rendition::Rendition,
 };
@@ -44,9 +45,14 @@ pub(super) fn begin_command(
         v1::OnDuplicate::Skip => OnDuplicate::Skip,
         v1::OnDuplicate::New => OnDuplicate::New,
         v1::OnDuplicate::Error => OnDuplicate::Error,
+        v1::OnDuplicate::Leave => OnDuplicate::Leave,
     };
     let offered_sha256 =
         (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
+
+    let keeps_facts = state.view().upgrade()?.has_library_commands();
+    let facts = VideoFacts::from(request.facts.filter(|_| keeps_facts).unwrap_or_default());
+    facts.check()?;
 
     Ok(UploadBegin {
         upload: described.upload,
@@ -64,6 +70,7 @@ pub(super) fn begin_command(
         },
         redundancy: described.redundancy,
         on_duplicate,
+        facts,
         file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
         offered_sha256: offered_sha256.map_err(|error| invalid(error.to_string()))?,
         tus_metadata: if keeps_tus_metadata { request.tus_metadata } else { String::new() },

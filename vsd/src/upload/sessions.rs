@@ -38,7 +38,7 @@ use crate::{
     ffmpeg::runner::FfmpegRunner,
     meta::handle::Meta,
     metrics::{Histogram, Metrics, Value},
-    rpc::{duration_ms, to_wall_ms},
+    rpc::to_wall_ms,
     storage::store::ChunkStore,
 };
 
@@ -416,13 +416,13 @@ fn fill_outcome(
     }
 
     if let Some(video) = view.video(record.video)? {
-        session.title = video.title;
+        session.title = video.naming().title;
     }
     if let Some(asset) = view.asset(record.asset)? {
         let room = view.layout(asset.placement_epoch)?.map_or(0, |layout| layout.width());
         session.logical_bytes = asset.track_bytes();
         session.physical_bytes = asset.physical_bytes(room);
-        session.duration_ms = duration_ms(&asset);
+        session.duration_ms = asset.duration_ms();
         session.sha256 = asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default();
         session.size = asset.bytes;
         session.missing_ms = asset.missing_ms();

@@ -45,7 +45,8 @@ impl Player {
                 continue;
             }
 
-            let rate_bps = if may_explore && node.is_measurement_old(now) {
+            let gets_another_chance = may_explore && node.is_measurement_old(now);
+            let rate_bps = if gets_another_chance {
                 prior_bps
             } else {
                 node.throughput.estimate_bps().unwrap_or(prior_bps)
@@ -63,6 +64,7 @@ impl Player {
             candidates.push(Candidate {
                 id,
                 score: node.score,
+                is_untried: gets_another_chance || node.throughput.estimate_bps().is_none(),
                 in_flight: node.in_flight,
                 chunks: node.chunks,
                 completion_s: node.score.latency_ms / 1e3 + transfer_s,

@@ -8,7 +8,7 @@ use crate::random::Random;
 
 /// A node is fast enough if it could send the chunk this many times before the chunk is due.
 const DEADLINE_SAFETY: f64 = 4.0;
-/// Nodes count as equally fast within this factor and this time, and then share the load.
+/// If no node is that fast, those within this factor and this time of the fastest count as in time.
 const TIE_FACTOR: f64 = 1.1;
 const TIE_S: f64 = 0.05;
 
@@ -51,6 +51,8 @@ impl Scheduler {
 pub(crate) struct Candidate {
     pub(crate) id: NodeId,
     pub(crate) score: NodeScore,
+    /// Its bandwidth was never measured, or is due to be measured again.
+    pub(crate) is_untried: bool,
     pub(crate) in_flight: u32,
     /// Chunks that it has sent.
     pub(crate) chunks: u64,
@@ -72,7 +74,7 @@ pub(crate) trait NodePicker: Debug + Send + Sync {
     fn pick(&mut self, candidates: &[Candidate], slack_s: f64) -> Option<NodeId>;
 }
 
-/// By cost and zone as far as the deadline allows, then by expected completion time.
+/// Among the nodes that would deliver in time: by cost, by zone, and then by the score.
 #[derive(Debug)]
 struct Smart;
 
@@ -81,12 +83,11 @@ impl NodePicker for Smart {
         let least = |nodes: &[Candidate], of: fn(&Candidate) -> f64| {
             nodes.iter().map(of).fold(f64::INFINITY, f64::min)
         };
-        let tie_s =
-            |nodes: &[Candidate]| least(nodes, |node| node.completion_s) * TIE_FACTOR + TIE_S;
 
         // Keep the nodes that are in time, or about as fast as the fastest.
         let mut nodes = candidates.to_vec();
-        let in_time_s = tie_s(&nodes).max(slack_s / DEADLINE_SAFETY);
+        let fastest_s = least(&nodes, |node| node.completion_s);
+        let in_time_s = (fastest_s * TIE_FACTOR + TIE_S).max(slack_s / DEADLINE_SAFETY);
         nodes.retain(|node| node.completion_s <= in_time_s);
 
         // Of those, keep the cheapest, and then the ones in the player's zone if there are any.
@@ -96,13 +97,15 @@ impl NodePicker for Smart {
             nodes.retain(|node| !node.is_in_other_zone);
         }
 
-        // Among the fastest that remain, take the one with the least load.
-        let fast_s = tie_s(&nodes);
-        nodes
-            .iter()
-            .filter(|node| node.completion_s <= fast_s)
-            .min_by_key(|node| (node.in_flight, node.chunks))
-            .map(|node| node.id)
+        // An untried node is assumed to have the best bandwidth, or it would never be measured.
+        let best_mbps = nodes.iter().map(|node| node.score.bandwidth_mbps).fold(0.0, f64::max);
+        for node in nodes.iter_mut().filter(|node| node.is_untried) {
+            node.score.bandwidth_mbps = best_mbps;
+        }
+
+        // Of equal scores the first wins, which is then the node that has sent the least.
+        nodes.sort_by_key(|node| node.chunks);
+        BestScore.pick(&nodes, slack_s)
     }
 }
 
@@ -134,5 +137,40 @@ impl NodePicker for RoundRobin {
 impl NodePicker for Random {
     fn pick(&mut self, candidates: &[Candidate], _: f64) -> Option<NodeId> {
         candidates.get(self.below(candidates.len())).map(|node| node.id)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn node(id: u64, bandwidth_mbps: f64, latency_ms: f64, completion_s: f64) -> Candidate {
+        Candidate {
+            id: NodeId(id),
+            score: NodeScore { bandwidth_mbps, reliability: 1.0, latency_ms },
+            is_untried: false,
+            in_flight: 0,
+            chunks: 1,
+            completion_s,
+            cost_per_gib: 0.0,
+            is_in_other_zone: false,
+        }
+    }
+
+    #[test]
+    fn the_best_score_wins_among_the_nodes_that_are_in_time() {
+        // The near node has the score 10 and the far one 3.5, but the far one is done sooner.
+        let near = node(1, 12.0, 2.0, 1.4);
+        let far = node(2, 45.0, 120.0, 0.5);
+        assert_eq!(Smart.pick(&[far, near], 20.0), Some(near.id));
+        assert_eq!(Smart.pick(&[far, near], 2.0), Some(far.id), "the near one would be late");
+
+        for worse in [
+            Candidate { in_flight: 2, ..near },
+            Candidate { cost_per_gib: 0.1, ..near },
+            Candidate { is_in_other_zone: true, ..near },
+        ] {
+            assert_eq!(Smart.pick(&[worse, far], 20.0), Some(far.id), "{worse:?}");
+        }
     }
 }

@@ -9,14 +9,20 @@ use vs_client::{
     cli,
     connect::FailoverClient,
     read::{reader::VideoReader, video::VideoManifest},
+    rpc,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
+    library::watching::Languages,
     unit,
 };
+use vs_wire::v1::{self, VideoStatus};
 
 use super::{engine::Engine, netem, positions};
 use crate::{options::Options, tracks};
+
+/// How long somebody at the keyboard waits for a list or a change.
+pub(crate) const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A cluster that has answered, and the options with which its videos are opened.
 #[derive(Clone, Debug)]
@@ -26,13 +32,27 @@ pub(crate) struct Library {
     pub(crate) stale: bool,
     /// How long connecting took.
     pub(crate) connect: Duration,
+    /// What was chosen in this run. It counts more than the account's languages.
+    pub(crate) chosen: Languages,
 }
 
 impl Library {
+    pub(crate) fn consistency(&self) -> v1::Consistency {
+        if self.stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable }
+    }
+
+    pub(crate) async fn browse(
+        &self,
+        mut request: v1::BrowseRequest,
+    ) -> Result<v1::BrowseResponse, Failure> {
+        request.set_consistency(self.consistency());
+        Ok(self.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.browse)).await?.value)
+    }
+
     /// Loads the manifest of a video and prepares its playback. The times of the report count from
     /// `began`.
     pub(crate) async fn open(&self, video: &str, began: Instant) -> Result<Engine, Failure> {
-        let Self { cluster, options, stale, connect } = self.clone();
+        let Self { cluster, options, stale, connect, chosen } = self.clone();
         let mut options = Options::clone(&options);
         let timeout = options.settings.progress_timeout;
 
@@ -43,6 +63,15 @@ impl Library {
             eprintln!("note: stale read, {} old", unit::human_duration(age));
         }
 
+        // Scripts get the same tracks whatever their account has watched.
+        if options.saves_position {
+            let remembered = manifest.languages.clone().unwrap_or_default();
+            let languages = Languages {
+                audio: chosen.audio.or(remembered.audio),
+                subtitles: chosen.subtitles.or(remembered.subtitles),
+            };
+            tracks::prefer(&mut options.tracks, &manifest.tracks, languages);
+        }
         let tracks = tracks::select_tracks(&manifest.tracks, &options.tracks)
             .map_err(|failure| explain_missing_tracks(failure, &manifest))?;
         let end = tracks
@@ -62,7 +91,7 @@ impl Library {
 
         let end = options.settings.end.unwrap_or(end);
         let resumed = if options.resumes {
-            positions::load(manifest.id).filter(|position| *position < end)
+            positions::load(manifest.id, &manifest.video).filter(|position| *position < end)
         } else {
             None
         };
@@ -92,7 +121,6 @@ impl Library {
 
 /// Replaces the failure by a more helpful one if the video has no track but its original.
 fn explain_missing_tracks(failure: Failure, manifest: &VideoManifest) -> Failure {
-    use vs_wire::v1::VideoStatus;
     if manifest.tracks.iter().any(|track| track.kind != vs_core::manifest::TrackKind::Original) {
         return failure;
     }

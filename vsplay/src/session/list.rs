@@ -10,6 +10,7 @@ use tokio::{sync::oneshot, task::JoinHandle};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    library::watching::Languages,
     limit::PAGE_ITEMS_MAX,
     natural::NaturalKey,
     text::fold,
@@ -17,12 +18,17 @@ use vs_core::{
 use vs_wire::v1;
 use vsplay_core::event::Event;
 
-use crate::playback::{engine::Engine, open::Library};
+use crate::playback::{
+    engine::Engine,
+    open::{ANSWER_TIMEOUT, Library},
+};
 
 /// The videos that are still to be played.
 pub(super) struct PlayList {
     library: Library,
     videos: VecDeque<String>,
+    /// Whether each episode is followed by the next. A list of several videos is played as it is.
+    follows_series: bool,
     /// The last video that could not be opened. It decides the exit code.
     skipped: Option<Failure>,
     /// The task that prefetches the first of `videos`. It returns its engine when the sender is
@@ -31,12 +37,56 @@ pub(super) struct PlayList {
 }
 
 impl PlayList {
-    pub(super) async fn new(library: Library) -> Result<Self, Failure> {
-        let videos = match &library.options.folder {
-            Some(folder) => videos_in(folder.trim_end_matches('/'), &library).await?,
-            None => library.options.videos.clone(),
+    pub(super) fn new(library: Library) -> Self {
+        Self {
+            library,
+            videos: VecDeque::new(),
+            follows_series: false,
+            prefetch: None,
+            skipped: None,
+        }
+    }
+
+    /// Replaces the list by these videos, or by those of `--folder`.
+    pub(super) async fn fill(&mut self, named: Vec<String>) -> Result<(), Failure> {
+        self.follows_series = self.library.options.is_interactive && named.len() == 1;
+        self.prefetch = None;
+        self.videos = match &self.library.options.folder {
+            Some(folder) => videos_in(folder.trim_end_matches('/'), &self.library).await?.into(),
+            None => named.into(),
         };
-        Ok(Self { library, videos: videos.into(), prefetch: None, skipped: None })
+        Ok(())
+    }
+
+    /// Queues the episode after this video. Returns the video's place in its season, as in `2 of 11`.
+    pub(super) async fn follow(&mut self, current: &Engine) -> Option<String> {
+        if !self.follows_series {
+            return None;
+        }
+
+        // If this fails, as with an earlier release, the video still plays.
+        let request = v1::GetNeighboursRequest { video: current.manifest.id.to_string() };
+        let asked =
+            self.library.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.get_neighbours));
+        let v1::Neighbours { number, count, next, .. } = asked.await.ok()?.value;
+        self.videos.extend(next.map(|next| next.id));
+        (count > 0).then(|| format!("{number} of {count}"))
+    }
+
+    /// Has the following videos play in these languages, if they have them.
+    pub(super) fn prefer(&mut self, chosen: &Languages) {
+        if self.library.chosen == *chosen {
+            return;
+        }
+        self.library.chosen.clone_from(chosen);
+        self.prefetch = None;
+
+        // An episode without the language of the command line is played all the same.
+        if self.follows_series {
+            let tracks = &mut Arc::make_mut(&mut self.library.options).tracks;
+            tracks.audio = chosen.audio.clone().filter(|name| name == "off");
+            tracks.subs = chosen.subtitles.clone().filter(|name| name == "off");
+        }
     }
 
     /// Begins to fetch the next video once all the rest of this one is buffered.
@@ -112,10 +162,8 @@ impl PlayList {
 
 /// The playable videos whose tag `folder` is this one or below it.
 async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failure> {
-    let consistency =
-        if library.stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
     let mut request = v1::ListVideosRequest {
-        consistency: consistency.into(),
+        consistency: library.consistency().into(),
         limit: PAGE_ITEMS_MAX,
         statuses: vec![v1::VideoStatus::Ready.into()],
         ..Default::default()
@@ -150,7 +198,7 @@ async fn videos_in(folder: &str, library: &Library) -> Result<Vec<String>, Failu
             ErrorCode::NotFound,
             format!("no video in the folder `{folder}`"),
         )
-        .hint("see the tag `folder`: `vsctl ls --columns title,tags`"));
+        .hint("vsctl folder ls"));
     }
     found.sort_by_cached_key(|(path, _)| NaturalKey::of(path));
     Ok(found.into_iter().map(|(_, id)| id).collect())

@@ -2,6 +2,8 @@
 //! page and external player.
 
 mod list;
+mod memory;
+mod words;
 
 use std::{
     io::IsTerminal,
@@ -20,11 +22,13 @@ use tokio::{
 use vs_client::cli::{self, ClientConfig, ColorWhen};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    manifest::TrackKind,
     text::{sanitize, shell_quote},
 };
 use vsplay_core::event::Event;
 
 use crate::{
+    browser::{Browser, Choice},
     external::player::ExternalPlayer,
     options::{Options, PlayerKind},
     playback::{
@@ -39,11 +43,19 @@ use crate::{
     web::{Request, WebServer},
 };
 use list::PlayList;
+use memory::Memory;
+use words::Start;
 
 /// How often audio, picture and clock are brought in step.
 const PRESENT_INTERVAL: Duration = Duration::from_millis(8);
 const STATUS_INTERVAL: Duration = Duration::from_secs(1);
 const SAVE_INTERVAL: Duration = Duration::from_secs(15);
+
+/// Keys are read from /dev/tty, so that `vsctl upload -q video.mp4 | xargs vsplay` works.
+pub(crate) fn has_terminal() -> bool {
+    let has_keys = std::io::stdin().is_terminal() || std::fs::File::open("/dev/tty").is_ok();
+    std::io::stdout().is_terminal() && has_keys
+}
 
 /// Plays to the end of the list, or until the user quits. `began` is the start of the process.
 pub(crate) async fn run(
@@ -51,10 +63,7 @@ pub(crate) async fn run(
     connection: &ClientConfig,
     began: Instant,
 ) -> Result<Exit, Failure> {
-    // Keys are read from /dev/tty, so that `vsctl upload -q video.mp4 | xargs vsplay` works.
-    let has_keys = std::io::stdin().is_terminal() || std::fs::File::open("/dev/tty").is_ok();
-    let has_terminal = std::io::stdout().is_terminal() && has_keys;
-    if !options.headless && !has_terminal {
+    if !options.headless && !has_terminal() {
         let video = shell_quote(options.videos.first().map_or(cli::LAST_VIDEO, String::as_str));
         return Err(Failure::new(ErrorCode::Invalid, "the dashboard needs a terminal")
             .hint(format!("play without one: `vsplay --headless {video}`")));
@@ -63,25 +72,14 @@ pub(crate) async fn run(
     let has_child = options.player.program().is_some();
     let mut signal = stop_signal(has_child).boxed();
     let options = Arc::new(options);
-    let connect = async {
-        let cluster = connection.failover_client();
-        let connecting = Instant::now();
-        cluster.client(connection.timeout.value).await?;
-        PlayList::new(Library {
-            cluster,
-            options: options.clone(),
-            stale: connection.stale.value,
-            connect: connecting.elapsed(),
-        })
-        .await
-    };
-    let list = tokio::select! {
-        list = connect => list?,
+    let (list, browser) = tokio::select! {
+        prepared = Box::pin(prepare(&options, connection)) => prepared?,
         exit = &mut signal => return Ok(exit),
     };
 
     let mut session = Session {
         list,
+        memory: Memory::default(),
         signal,
         color: connection.color.value,
         status: options.status_json.as_deref().map(StatusFile::open).transpose()?,
@@ -93,9 +91,38 @@ pub(crate) async fn run(
         exit: Exit::Ok,
         options,
     };
-    let result = Box::pin(session.play_all(connection, began)).await;
+    let result = match browser {
+        Some(browser) => Box::pin(session.browse(browser, connection)).await,
+        None => Box::pin(session.play_all(connection, began)).await,
+    };
     OptionFuture::from(session.web.take().map(WebServer::close)).await;
     result
+}
+
+/// Connects, and then either fills the list or opens the library.
+async fn prepare(
+    options: &Arc<Options>,
+    connection: &ClientConfig,
+) -> Result<(PlayList, Option<Browser>), Failure> {
+    let cluster = connection.failover_client();
+    let connecting = Instant::now();
+    cluster.client(connection.timeout.value).await?;
+    let library = Library {
+        cluster,
+        options: options.clone(),
+        stale: connection.stale.value,
+        connect: connecting.elapsed(),
+        chosen: Default::default(),
+    };
+    if options.saves_position {
+        positions::hand_over(&library.cluster).await;
+    }
+
+    let mut list = PlayList::new(library.clone());
+    match words::interpret(&library).await {
+        Start::Browse(search) => Ok((list, Some(Browser::open(library, search).await?))),
+        Start::Play(videos) => list.fill(videos).await.map(|()| (list, None)),
+    }
 }
 
 /// What lasts from one video of the list to the next.
@@ -103,6 +130,7 @@ struct Session {
     options: Arc<Options>,
     color: ColorWhen,
     list: PlayList,
+    memory: Memory,
     signal: BoxFuture<'static, Exit>,
     status: Option<StatusFile>,
     web: Option<WebServer>,
@@ -116,6 +144,36 @@ struct Session {
 }
 
 impl Session {
+    /// Shows the library and plays what is picked there, until the user quits the library.
+    async fn browse(
+        &mut self,
+        mut browser: Browser,
+        connection: &ClientConfig,
+    ) -> Result<Exit, Failure> {
+        self.dashboard = Some(Dashboard::open(self.options.clone(), connection)?);
+
+        // The dashboard is closed early only to print an error.
+        while let Some(dashboard) = &mut self.dashboard {
+            let choice = tokio::select! {
+                choice = browser.choose(dashboard) => choice,
+                exit = &mut self.signal => Choice::Exit(exit),
+            };
+            match choice {
+                Choice::Play(video) => self.list.fill(vec![video]).await?,
+                Choice::Exit(exit) => return Ok(exit),
+            }
+
+            match Box::pin(self.play_all(connection, Instant::now())).await {
+                Ok(Exit::Ok) => {}
+                Err(failure) if self.exit == Exit::Ok && self.dashboard.is_some() => {
+                    browser.report(&failure)
+                }
+                ended => return ended,
+            }
+        }
+        Ok(self.exit)
+    }
+
     async fn play_all(
         &mut self,
         connection: &ClientConfig,
@@ -128,7 +186,10 @@ impl Session {
             };
             let Some(mut engine) = next else { return Ok(Exit::Ok) };
             if !self.options.headless && self.dashboard.is_none() {
-                self.dashboard = Some(Dashboard::open(self.options.clone(), connection, &engine)?);
+                self.dashboard = Some(Dashboard::open(self.options.clone(), connection)?);
+            }
+            if self.memory.chosen == Default::default() {
+                self.note_languages_of_flags(&engine);
             }
 
             let played = self.play(&mut engine).await;
@@ -149,8 +210,9 @@ impl Session {
         if let Some(presenter) = &mut engine.presenter {
             presenter.is_silent = self.is_silent;
         }
+        let place = self.list.follow(engine).await;
         if let Some(dashboard) = &mut self.dashboard {
-            dashboard.begin(engine);
+            dashboard.begin(engine, place);
         }
         if let Some(web) = &self.web {
             engine.notify(&format!("dashboard at http://{}/", web.addr));
@@ -285,18 +347,32 @@ impl Session {
             engine.dispatch(event);
         }
         control.update_forced_subtitles(engine);
+
+        match control {
+            Control::Audio { track } => self.memory.choose(&engine.tracks, TrackKind::Audio, track),
+            Control::Subs { track } => {
+                self.memory.choose(&engine.tracks, TrackKind::Subtitle, track)
+            }
+            _ => {}
+        }
+        self.list.prefer(&self.memory.chosen);
         Ok(())
     }
 
-    fn save_position(&self, engine: &mut Engine) {
-        let duration = Duration::from_micros(
-            engine.tracks.iter().map(|track| track.duration_us).max().unwrap_or(0),
-        );
-        if self.options.saves_position
-            && let Err(error) =
-                positions::save(engine.manifest.id, engine.player.position(), duration)
+    fn note_languages_of_flags(&mut self, engine: &Engine) {
+        let tracks = &self.options.tracks;
+        for (kind, name) in [(TrackKind::Audio, &tracks.audio), (TrackKind::Subtitle, &tracks.subs)]
         {
-            engine.add_log_line(&format!("cannot save the position: {error}"));
+            if let Some(name) = name {
+                self.memory.choose(&engine.tracks, kind, name);
+            }
+        }
+        self.list.prefer(&self.memory.chosen);
+    }
+
+    fn save_position(&mut self, engine: &mut Engine) {
+        if self.options.saves_position {
+            self.memory.save(engine);
         }
     }
 
@@ -310,6 +386,7 @@ impl Session {
         self.is_silent = engine.presenter.as_ref().is_some_and(|presenter| presenter.is_silent);
         OptionFuture::from(self.external.take().map(ExternalPlayer::close)).await;
         let ended = played.and(engine.close().await);
+        self.memory.settle().await;
 
         let report = engine.report();
         if let (Ok(()), Some(status)) = (&ended, &mut self.status) {

@@ -26,8 +26,21 @@ pub(super) fn parse(bytes: &[u8]) -> Option<(Token, usize)> {
         [0x1b, 0x1b, ..] => (key(KeyCode::Esc), 1),
         [0x1b, _, ..] => (Token::Unknown, 2),
         [b'\t', ..] => (key(KeyCode::Tab), 1),
-        [0x03, ..] => (Token::Key(KeyEvent::new(KeyCode::Char('c'), KeyModifiers::CONTROL)), 1),
-        [byte, ..] => (key(KeyCode::Char(byte.into())), 1),
+        [b'\r' | b'\n', ..] => (key(KeyCode::Enter), 1),
+        [0x08 | 0x7f, ..] => (key(KeyCode::Backspace), 1),
+        [control @ 0x01..=0x1a, ..] => {
+            let letter = KeyCode::Char((b'a' + control - 1).into());
+            (Token::Key(KeyEvent::new(letter, KeyModifiers::CONTROL)), 1)
+        }
+        [first, ..] => {
+            // The first byte of a character in UTF-8 tells its length.
+            let length = (first.leading_ones() as usize).clamp(1, bytes.len());
+            match str::from_utf8(&bytes[..length]).map(|text| text.chars().next()) {
+                Ok(Some(letter)) if !letter.is_control() => (key(KeyCode::Char(letter)), length),
+                Err(error) if error.error_len().is_none() => return None,
+                _ => (Token::Unknown, 1),
+            }
+        }
     })
 }
 
@@ -39,6 +52,10 @@ fn sequence(parameters: &[u8], last: u8) -> Token {
         b'C' => KeyCode::Right,
         b'D' => KeyCode::Left,
         b'Z' => KeyCode::BackTab,
+        b'H' => KeyCode::Home,
+        b'F' => KeyCode::End,
+        b'~' if matches!(parameters, b"1" | b"7") => KeyCode::Home,
+        b'~' if matches!(parameters, b"4" | b"8") => KeyCode::End,
         b'~' if parameters == b"5" => KeyCode::PageUp,
         b'~' if parameters == b"6" => KeyCode::PageDown,
         b'n' => return Token::Ready,

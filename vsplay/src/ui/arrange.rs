@@ -44,6 +44,10 @@ pub(crate) fn is_tiny(screen: Rect) -> bool {
     screen.width < COLUMNS_MIN || screen.height < ROWS_MIN
 }
 
+pub(crate) fn has_room_for_all_panes(screen: Rect) -> bool {
+    screen.width >= COLUMNS_FULL && screen.height >= ROWS_FULL
+}
+
 /// Divides the screen among the panes. `nodes` is the number of nodes to list.
 pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
     if is_tiny(screen) {
@@ -59,6 +63,7 @@ pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
     let areas = Areas { header, footer, ..Areas::default() };
     match view.zoom {
         Some(pane) => single_pane(areas, body, pane),
+        None if view.is_picture_alone => single_pane(areas, body, Pane::Video),
         None => all_panes(areas, body, screen, nodes),
     }
 }
@@ -77,7 +82,7 @@ fn single_pane(mut areas: Areas, body: Rect, pane: Pane) -> Areas {
 }
 
 fn all_panes(mut areas: Areas, body: Rect, screen: Rect, nodes: usize) -> Areas {
-    let full = screen.width >= COLUMNS_FULL && screen.height >= ROWS_FULL;
+    let full = has_room_for_all_panes(screen);
     let node_rows = u16::try_from(nodes).unwrap_or(u16::MAX).clamp(1, NODE_ROWS_MAX) + FRAME_ROWS;
     let node_rows = if full { node_rows } else { node_rows.min(body.height / 4) };
     let bottom_rows = if full { BOTTOM_ROWS_FULL } else { BOTTOM_ROWS };
@@ -146,7 +151,7 @@ mod tests {
         ] {
             for zoom in [None, Some(Pane::Video), Some(Pane::Log)] {
                 let screen = Rect::new(0, 0, width, height);
-                let a = layout_panes(screen, View { zoom, help: false }, 9);
+                let a = layout_panes(screen, View { zoom, ..View::default() }, 9);
                 let panes =
                     [a.video, a.buffer, a.throughput, a.nodes, a.downloads, a.consensus, a.log];
                 let rects: Vec<_> =

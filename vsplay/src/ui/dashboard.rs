@@ -6,7 +6,7 @@ use std::{
 };
 
 use crossterm::event::KeyEvent;
-use ratatui::layout::Rect;
+use ratatui::{buffer::Buffer, layout::Rect};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use vs_client::cli::ClientConfig;
 use vs_core::{
@@ -23,10 +23,10 @@ use vsplay_core::{
 };
 
 use super::{
-    arrange::{layout_panes, split_video},
+    arrange::{has_room_for_all_panes, layout_panes, split_video},
     chapters::{ChapterStep, Chapters},
     keys::{self, Command},
-    painter::Painter,
+    painter::{Content, Painter},
     picture::{CELL_PIXELS, PictureArea, mode_name},
     scene::{Scene, VideoContent, View},
 };
@@ -80,7 +80,13 @@ pub(crate) struct Dashboard {
     abilities: Abilities,
     /// What the user chose.
     mode: VideoMode,
-    context: String,
+    context: Option<String>,
+    /// The place of an episode in its season, as in `2 of 11`.
+    place: Option<String>,
+    /// The user has switched panes, so the view no longer follows the size of the screen.
+    is_view_chosen: bool,
+    /// Once [`Input::Gone`] has ended a video, it has to end the library too.
+    is_gone: bool,
     has_ffmpeg: bool,
     view: View,
     /// The index of the marked node, with nodes in the order of their ids.
@@ -95,11 +101,7 @@ pub(crate) struct Dashboard {
 }
 
 impl Dashboard {
-    pub(crate) fn open(
-        options: Arc<Options>,
-        connection: &ClientConfig,
-        engine: &Engine,
-    ) -> Result<Self, Failure> {
+    pub(crate) fn open(options: Arc<Options>, connection: &ClientConfig) -> Result<Self, Failure> {
         let failed = |error| Failure::new(ErrorCode::LocalFile, "no terminal").because(error);
         let has_color = connection.color.value.applies_to(&std::io::stdout());
 
@@ -120,11 +122,10 @@ impl Dashboard {
             aborted: aborted?,
             mode: options.mode,
             options,
-            context: sanitize(
-                &connection
-                    .context_name()
-                    .map_or_else(|| engine.cluster.addr(), |name| format!("ctx {name}")),
-            ),
+            context: connection.context_name().map(|name| format!("ctx {name}")),
+            place: None,
+            is_view_chosen: false,
+            is_gone: false,
             has_ffmpeg: find_ffmpeg().is_some(),
             view: View::default(),
             marked_node: 0,
@@ -139,7 +140,9 @@ impl Dashboard {
 
     /// Prepares for a new video. Call it before the first event, so that the first quality fits the
     /// screen.
-    pub(crate) fn begin(&mut self, engine: &mut Engine) {
+    pub(crate) fn begin(&mut self, engine: &mut Engine, place: Option<String>) {
+        self.place = place;
+        self.message = None;
         self.has_frame = false;
         // The next scene is due at once, but is not urgent.
         self.drawn = Instant::now().checked_sub(REDRAW_INTERVAL);
@@ -148,15 +151,35 @@ impl Dashboard {
 
     /// Waits for a key or a signal. Cancel-safe.
     pub(crate) async fn next_input(&mut self) -> Input {
-        if self.painter.has_failed() {
+        if self.is_gone || self.painter.has_failed() {
             return Input::Gone;
         }
-        tokio::select! {
+        let input = tokio::select! {
             key = self.terminal.keys.recv() => key.map_or(Input::Gone, Input::Key),
             _ = self.resized.recv() => Input::Resized,
             _ = self.hung_up.recv() => Input::Gone,
             _ = self.aborted.recv() => Input::Gone,
+        };
+
+        match input {
+            Input::Resized => self.screen = screen(),
+            Input::Gone => self.is_gone = true,
+            Input::Key(_) => {}
         }
+        input
+    }
+
+    pub(crate) fn screen(&self) -> Rect {
+        self.screen
+    }
+
+    pub(crate) fn palette(&self) -> Palette {
+        self.abilities.palette
+    }
+
+    /// Shows a screen that somebody else has drawn, while nothing plays.
+    pub(crate) fn show_page(&self, cells: Buffer) {
+        self.painter.show(Some(Content::Page(cells)), None, true);
     }
 
     /// Between videos, keys can only end the program.
@@ -164,7 +187,7 @@ impl Dashboard {
         loop {
             match self.next_input().await {
                 Input::Gone => return Exit::Ok,
-                Input::Resized => self.screen = screen(),
+                Input::Resized => {}
                 Input::Key(key) => match keys::command(key, self.view) {
                     Some(Command::Quit) => return Exit::Ok,
                     Some(Command::Interrupt) => return Exit::Interrupted,
@@ -179,10 +202,7 @@ impl Dashboard {
         self.drawn = None;
         match input {
             Input::Gone => Some(Reaction::Control(Control::Quit)),
-            Input::Resized => {
-                self.screen = screen();
-                None
-            }
+            Input::Resized => None,
             Input::Key(key) => self.run_command(engine, keys::command(key, self.view)?),
         }
     }
@@ -225,6 +245,7 @@ impl Dashboard {
                 return None;
             }
             Command::SetView(view) => {
+                self.is_view_chosen |= view.is_picture_alone != self.view.is_picture_alone;
                 self.view = view;
                 return None;
             }
@@ -306,6 +327,11 @@ impl Dashboard {
         // A distant terminal may report its abilities after the dashboard has opened.
         self.abilities = abilities(&self.terminal, self.abilities.palette != Palette::None);
 
+        if !self.is_view_chosen {
+            let needs_room = engine.node_infos().len() == 1 || !has_room_for_all_panes(self.screen);
+            self.view.is_picture_alone = needs_room && self.why_no_picture(engine).is_none();
+        }
+
         let pane = layout_panes(self.screen, self.view, engine.node_infos().len())
             .video
             .filter(|_| self.why_no_picture(engine).is_none());
@@ -365,7 +391,8 @@ impl Dashboard {
             self.place_picture(engine);
         }
         if is_due || frame.is_some() {
-            self.painter.show(is_due.then(|| self.scene(engine, monitor)), frame, is_urgent);
+            let scene = is_due.then(|| Content::Playback(Box::new(self.scene(engine, monitor))));
+            self.painter.show(scene, frame, is_urgent);
         }
     }
 
@@ -397,10 +424,10 @@ impl Dashboard {
         Scene {
             screen: self.screen,
             title: sanitize(&engine.manifest.video.title),
-            id: engine.manifest.id.short(),
+            id: self.place.clone().unwrap_or_else(|| engine.manifest.id.short()),
             quality: quality(engine),
             chapters: Chapters::of(&engine.manifest.chapters),
-            context: self.context.clone(),
+            context: sanitize(&self.context.clone().unwrap_or_else(|| engine.cluster.addr())),
             snapshot: engine.snapshot(),
             spilled_bytes: engine.spilled_bytes(),
             video: self.picture.filter(|_| self.has_frame).map_or_else(text, VideoContent::Picture),

@@ -69,11 +69,14 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Left => Command::SeekBy(-step),
         KeyCode::Right => Command::SeekBy(step),
         KeyCode::Char(digit @ '1'..='6') if view.zoom.is_some() => {
-            zoom_to(Pane::ALL[usize::from(digit as u8 - b'1')])
+            zoom_to(view, Some(Pane::ALL[usize::from(digit as u8 - b'1')]))
         }
         KeyCode::Char(digit @ '0'..='9') => Command::SeekPercent((digit as u8 - b'0') * 10),
-        KeyCode::Tab => Command::SetView(View { zoom: next_pane(view.zoom), help: false }),
-        KeyCode::BackTab => Command::SetView(View { zoom: previous_pane(view.zoom), help: false }),
+        KeyCode::Tab if view.is_picture_alone && view.zoom.is_none() => {
+            Command::SetView(View::default())
+        }
+        KeyCode::Tab => zoom_to(view, next_pane(view.zoom)),
+        KeyCode::BackTab => zoom_to(view, previous_pane(view.zoom)),
         KeyCode::Char('n') => toggle(view, Pane::Nodes),
         KeyCode::Char('c') => toggle(view, Pane::Consensus),
         KeyCode::Char('l') => toggle(view, Pane::Log),
@@ -92,18 +95,18 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Char('w') => Command::WriteReport,
         KeyCode::Char('?') => Command::SetView(View { help: !view.help, ..view }),
         KeyCode::Esc if view.help => Command::SetView(View { help: false, ..view }),
-        KeyCode::Esc if view.zoom.is_some() => Command::SetView(View::default()),
+        KeyCode::Esc if view.zoom.is_some() => zoom_to(view, None),
         KeyCode::Esc | KeyCode::Char('q') => Command::Quit,
         _ => return None,
     })
 }
 
-fn zoom_to(pane: Pane) -> Command {
-    Command::SetView(View { zoom: Some(pane), help: false })
+fn zoom_to(view: View, zoom: Option<Pane>) -> Command {
+    Command::SetView(View { zoom, help: false, ..view })
 }
 
 fn toggle(view: View, pane: Pane) -> Command {
-    if view.zoom == Some(pane) { Command::SetView(View::default()) } else { zoom_to(pane) }
+    zoom_to(view, Some(pane).filter(|pane| view.zoom != Some(*pane)))
 }
 
 fn next_pane(zoom: Option<Pane>) -> Option<Pane> {
@@ -159,14 +162,11 @@ mod tests {
             view = next;
         }
         assert_eq!(view, View::default());
-        let zoomed = View { zoom: Some(Pane::Log), help: true };
-        let closed = Some(Command::SetView(View { zoom: Some(Pane::Log), help: false }));
+        let zoomed = View { zoom: Some(Pane::Log), help: true, ..view };
+        let closed = Some(Command::SetView(View { zoom: Some(Pane::Log), ..view }));
         assert_eq!(press(KeyCode::Esc, KeyModifiers::NONE, zoomed), closed);
-        let digit = press(
-            KeyCode::Char('3'),
-            KeyModifiers::NONE,
-            View { zoom: Some(Pane::Log), help: false },
-        );
-        assert_eq!(digit, Some(zoom_to(Pane::Nodes)));
+        let digit =
+            press(KeyCode::Char('3'), KeyModifiers::NONE, View { zoom: Some(Pane::Log), ..view });
+        assert_eq!(digit, Some(zoom_to(view, Some(Pane::Nodes))));
     }
 }

@@ -11,6 +11,7 @@ use std::{
 use ratatui::{
     backend::{Backend, CrosstermBackend},
     buffer::Buffer,
+    layout::Rect,
 };
 use vs_core::sync::lock;
 use vsplay_core::picture::{Frame, cells::Canvas, images, move_to};
@@ -26,10 +27,17 @@ use crate::{options::VideoMode, terminal::line::Line};
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 const CLEAR: &[u8] = b"\x1b[2J";
 
+/// All of a screen but the moving picture.
+#[derive(Debug)]
+pub(super) enum Content {
+    Playback(Box<Scene>),
+    Page(Buffer),
+}
+
 /// What the dashboard and the painter's thread exchange.
 #[derive(Debug, Default)]
 struct Mailbox {
-    scene: Option<Scene>,
+    scene: Option<Content>,
     /// The scene responds to a key, and is drawn without the picture.
     is_urgent: bool,
     frame: Option<Frame>,
@@ -56,7 +64,7 @@ impl Painter {
     }
 
     /// Hands over a scene, a frame or both. They replace any that have not been drawn yet.
-    pub(super) fn show(&self, scene: Option<Scene>, frame: Option<Frame>, is_urgent: bool) {
+    pub(super) fn show(&self, scene: Option<Content>, frame: Option<Frame>, is_urgent: bool) {
         let mut mailbox = lock(&self.shared.0);
         mailbox.scene = scene.or(mailbox.scene.take());
         mailbox.frame = frame.or(mailbox.frame.take());
@@ -116,8 +124,10 @@ fn paint(mut line: Line, mailbox: &Mutex<Mailbox>, changed: &Condvar) -> io::Res
             screen.frame = mail.frame;
             screen.is_behind = true;
         }
-        if let Some(scene) = mail.scene {
-            screen.draw_text(&scene, &mut out)?;
+        match mail.scene {
+            Some(Content::Playback(scene)) => screen.draw_text(&scene, &mut out)?,
+            Some(Content::Page(cells)) => screen.draw_page(cells, &mut out)?,
+            None => {}
         }
 
         // If the dashboard is about to change from images to characters, no further image is sent.
@@ -154,14 +164,7 @@ impl Screen {
     /// Appends the output that brings everything except the picture up to date.
     fn draw_text(&mut self, scene: &Scene, out: &mut Vec<u8>) -> io::Result<()> {
         let area = scene.picture();
-        let is_resized = self.text.area != scene.screen;
-        let has_picture_moved = self.area.is_some() && self.area != area;
-        if is_resized || has_picture_moved {
-            self.delete_image(out);
-            out.extend_from_slice(CLEAR);
-            self.text = Buffer::empty(scene.screen);
-            self.area = None;
-        }
+        self.clear_if_changed(scene.screen, area, out);
 
         if self.area != area {
             self.area = area;
@@ -174,6 +177,27 @@ impl Screen {
 
         let mut text = Buffer::empty(scene.screen);
         draw(&mut text, scene);
+        self.replace_text(text, out)
+    }
+
+    fn draw_page(&mut self, cells: Buffer, out: &mut Vec<u8>) -> io::Result<()> {
+        self.clear_if_changed(cells.area, None, out);
+        self.frame = None;
+        self.replace_text(cells, out)
+    }
+
+    /// Starts from a blank screen if its size or the place of the picture is new.
+    fn clear_if_changed(&mut self, screen: Rect, area: Option<PictureArea>, out: &mut Vec<u8>) {
+        let has_picture_moved = self.area.is_some() && self.area != area;
+        if self.text.area != screen || has_picture_moved {
+            self.delete_image(out);
+            out.extend_from_slice(CLEAR);
+            self.text = Buffer::empty(screen);
+            self.area = None;
+        }
+    }
+
+    fn replace_text(&mut self, text: Buffer, out: &mut Vec<u8>) -> io::Result<()> {
         let changes = self.text.diff(&text);
         if !changes.is_empty() {
             CrosstermBackend::new(out).draw(changes.into_iter())?;

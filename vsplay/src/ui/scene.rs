@@ -32,6 +32,8 @@ pub(crate) struct View {
     /// The pane that fills the screen; if none, all panes share it.
     pub(crate) zoom: Option<Pane>,
     pub(crate) help: bool,
+    /// Without a `zoom`, the picture has the screen instead of all panes.
+    pub(crate) is_picture_alone: bool,
 }
 
 /// What the video pane shows.
@@ -48,6 +50,7 @@ pub(crate) struct Scene {
     pub(crate) screen: Rect,
     /// Sanitized, like all texts here.
     pub(crate) title: String,
+    /// The start of the id, or for an episode its place, as in `2 of 11`.
     pub(crate) id: String,
     /// What is played, as in `720p auto`.
     pub(crate) quality: String,

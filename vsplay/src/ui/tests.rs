@@ -175,7 +175,7 @@ fn tiny_size() {
 
 #[test]
 fn help_overlay() {
-    let view = View { zoom: None, help: true };
+    let view = View { help: true, ..View::default() };
     insta::assert_snapshot!(screen(&Scene { view, ..scene() }, 80, 24));
 }
 
@@ -232,7 +232,7 @@ fn no_size_panics() {
             ] {
                 let mut scene = scene();
                 scene.title = "名前 \u{301}é".repeat(40);
-                scene.view = View { zoom, help: true };
+                scene.view = View { zoom, help: true, ..View::default() };
                 scene.snapshot.state = state;
                 screen(&scene, columns, rows);
             }

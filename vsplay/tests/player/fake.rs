@@ -358,6 +358,7 @@ fn manifest(
     };
 
     v1::Manifest {
+        languages: Default::default(),
         chapters: Vec::new(),
         video: Some(v1::Video {
             id: VIDEO_ID.to_owned(),

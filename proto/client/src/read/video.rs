@@ -16,6 +16,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, NodeId, Version, VideoId},
     layout::{Layout, Scheme},
+    library::watching::Languages,
     manifest::{ChunkRef, Part, PartRef, Track},
     read::{
         ReadContext, ReadPlan,
@@ -81,6 +82,8 @@ pub struct VideoManifest {
     /// Tracks that are stored only for a derived original.
     pub hidden: Vec<Track>,
     pub chapters: Vec<v1::Chapter>,
+    /// The caller's. `None` if the library remembers neither languages nor positions.
+    pub languages: Option<Languages>,
     /// From the epoch that places the asset to the current one.
     pub layouts: Vec<Layout>,
     pub nodes: HashMap<NodeId, v1::NodeInfo>,
@@ -189,6 +192,7 @@ impl VideoManifest {
             scheme: vs_wire::scheme_from_wire(manifest.scheme).map_err(invalid)?,
             tracks,
             hidden,
+            languages: manifest.languages.map(Into::into),
             chapters: manifest.chapters,
             layouts,
             nodes: manifest.nodes.into_iter().map(|node| (NodeId(node.id), node)).collect(),

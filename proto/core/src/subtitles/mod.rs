@@ -2,6 +2,7 @@
 //! SubStation Alpha inside one, so both give the same cues.
 
 mod cue;
+pub mod file_name;
 mod subrip;
 mod substation;
 

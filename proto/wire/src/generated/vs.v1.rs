@@ -100,7 +100,7 @@ pub struct CreateTokenRequest {
     pub lifetime_ms: ::core::option::Option<u64>,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
-    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6")]
+    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8")]
     pub grant: ::core::option::Option<create_token_request::Grant>,
 }
 /// Nested message and enum types in `CreateTokenRequest`.
@@ -113,6 +113,8 @@ pub mod create_token_request {
         Join(super::JoinGrant),
         #[prost(message, tag = "6")]
         Link(super::LinkGrant),
+        #[prost(message, tag = "8")]
+        FolderLink(super::FolderLinkGrant),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -133,6 +135,13 @@ pub struct JoinGrant {
 pub struct LinkGrant {
     #[prost(string, tag = "1")]
     pub video: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub download: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FolderLinkGrant {
+    #[prost(string, tag = "1")]
+    pub folder: ::prost::alloc::string::String,
     #[prost(bool, tag = "2")]
     pub download: bool,
 }
@@ -163,6 +172,9 @@ pub struct TokenInfo {
     /// Only in the answer to a revocation: the ids of the links that end with it.
     #[prost(string, repeated, tag = "10")]
     pub ended_links: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Of a link to a folder.
+    #[prost(string, tag = "11")]
+    pub folder: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTokensRequest {}
@@ -1573,6 +1585,31 @@ pub struct BeginRequest {
     /// For the gateway: the header `Upload-Metadata` of tus.
     #[prost(string, tag = "16")]
     pub tus_metadata: ::prost::alloc::string::String,
+    /// Ignored before cluster version 10.
+    #[prost(message, optional, tag = "17")]
+    pub facts: ::core::option::Option<VideoFacts>,
+}
+/// What was said of a video. It counts more than what the name of its file suggests.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VideoFacts {
+    /// The folders that the file came from, as far as they tell its show or film.
+    #[prost(string, optional, tag = "1")]
+    pub source_folder: ::core::option::Option<::prost::alloc::string::String>,
+    /// The title was chosen, even though it may look like one from the path.
+    #[prost(bool, tag = "2")]
+    pub title_is_set: bool,
+    /// Empty for a video that only looks like an episode.
+    #[prost(string, optional, tag = "3")]
+    pub series: ::core::option::Option<::prost::alloc::string::String>,
+    /// Each of these is at most 9,999.
+    #[prost(uint32, optional, tag = "4")]
+    pub season: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "5")]
+    pub episode: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "6")]
+    pub year: ::core::option::Option<u32>,
+    #[prost(uint64, optional, tag = "7")]
+    pub recorded_at_ms: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BeginResponse {
@@ -1745,6 +1782,8 @@ pub enum OnDuplicate {
     Skip = 0,
     New = 1,
     Error = 2,
+    /// As SKIP, but the video is not changed, and stays in the trash if it is there. Needs cluster version 10.
+    Leave = 3,
 }
 impl OnDuplicate {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -1756,6 +1795,7 @@ impl OnDuplicate {
             Self::Skip => "ON_DUPLICATE_SKIP",
             Self::New => "ON_DUPLICATE_NEW",
             Self::Error => "ON_DUPLICATE_ERROR",
+            Self::Leave => "ON_DUPLICATE_LEAVE",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -1764,6 +1804,7 @@ impl OnDuplicate {
             "ON_DUPLICATE_SKIP" => Some(Self::Skip),
             "ON_DUPLICATE_NEW" => Some(Self::New),
             "ON_DUPLICATE_ERROR" => Some(Self::Error),
+            "ON_DUPLICATE_LEAVE" => Some(Self::Leave),
             _ => None,
         }
     }
@@ -2697,7 +2738,7 @@ pub struct Video {
     /// The account that uploaded it, if one did and still exists.
     #[prost(string, tag = "25")]
     pub owner: ::prost::alloc::string::String,
-    /// Only its owner, operators and `viewers` see it.
+    /// Only its owner, operators and `viewers` see it. Both fields take the viewers of its folders into account.
     #[prost(bool, tag = "26")]
     pub private: bool,
     #[prost(string, repeated, tag = "27")]
@@ -2705,6 +2746,50 @@ pub struct Video {
     /// When it was recorded: by its container, else by the name of its file, else `file_modified_ms`. 0 if unknown.
     #[prost(uint64, tag = "28")]
     pub recorded_at_ms: u64,
+    #[prost(string, tag = "29")]
+    pub series: ::prost::alloc::string::String,
+    #[prost(uint32, optional, tag = "30")]
+    pub season: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "31")]
+    pub episode: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "32")]
+    pub year: ::core::option::Option<u32>,
+    /// Where the caller goes on, and whether the caller has watched it.
+    #[prost(uint64, tag = "33")]
+    pub position_ms: u64,
+    #[prost(bool, tag = "34")]
+    pub watched: bool,
+    /// The title that it was uploaded with, if a better one is shown. It still names the video.
+    #[prost(string, tag = "35")]
+    pub stored_title: ::prost::alloc::string::String,
+    /// Only for a caller who may change it.
+    #[prost(message, optional, tag = "36")]
+    pub settings: ::core::option::Option<VideoSettings>,
+}
+/// What was set for the video itself, apart from what follows from its name and its folders.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VideoSettings {
+    #[prost(message, optional, tag = "1")]
+    pub facts: ::core::option::Option<VideoFacts>,
+    /// Absent: every account.
+    #[prost(message, optional, tag = "2")]
+    pub viewers: ::core::option::Option<Viewers>,
+    /// Whether somebody has chosen the title.
+    #[prost(bool, tag = "3")]
+    pub has_own_title: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Viewers {
+    #[prost(string, repeated, tag = "1")]
+    pub names: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// BCP 47 tags. `subtitles` may also be `off`, which leaves only forced ones.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Languages {
+    #[prost(string, optional, tag = "1")]
+    pub audio: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "2")]
+    pub subtitles: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Reclaim {
@@ -2926,6 +3011,12 @@ pub struct EditVideoRequest {
     pub if_revision: u64,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
+    /// Those that are absent stay as they are.
+    #[prost(message, optional, tag = "8")]
+    pub facts: ::core::option::Option<VideoFacts>,
+    /// Without this, a change of folder that lets more people see a video is refused as not confirmed.
+    #[prost(bool, tag = "9")]
+    pub may_widen: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetManifestRequest {
@@ -2964,6 +3055,9 @@ pub struct Manifest {
     pub hidden: ::prost::alloc::vec::Vec<ManifestTrack>,
     #[prost(message, repeated, tag = "12")]
     pub chapters: ::prost::alloc::vec::Vec<Chapter>,
+    /// The caller's. Absent if the library remembers neither languages nor positions.
+    #[prost(message, optional, tag = "13")]
+    pub languages: ::core::option::Option<Languages>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ManifestTrack {
@@ -8160,11 +8254,29 @@ pub struct SavedLink {
     pub created_at_ms: u64,
     #[prost(uint64, optional, tag = "7")]
     pub expires_at_ms: ::core::option::Option<u64>,
+    /// In place of `video`.
+    #[prost(string, tag = "8")]
+    pub folder: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedFolderViewers {
+    #[prost(string, tag = "1")]
+    pub folder: ::prost::alloc::string::String,
+    /// The uploader whose videos alone it covers; empty for all videos.
+    #[prost(string, tag = "2")]
+    pub owner: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "3")]
+    pub viewers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint64, tag = "4")]
+    pub set_at_ms: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SaveAccessRequest {
     #[prost(string, tag = "1")]
     pub page_token: ::prost::alloc::string::String,
+    /// Earlier clients take every link for one to a video.
+    #[prost(bool, tag = "2")]
+    pub with_folder_links: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SaveAccessResponse {
@@ -8178,6 +8290,9 @@ pub struct SaveAccessResponse {
     /// By the clock of the server.
     #[prost(uint64, tag = "4")]
     pub saved_at_ms: u64,
+    /// On the first page only.
+    #[prost(message, repeated, tag = "5")]
+    pub folders: ::prost::alloc::vec::Vec<SavedFolderViewers>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RestoreAccessRequest {
@@ -8199,6 +8314,9 @@ pub struct RestoreAccessRequest {
     pub is_last: bool,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
+    /// They come with the accounts.
+    #[prost(message, repeated, tag = "8")]
+    pub folders: ::prost::alloc::vec::Vec<SavedFolderViewers>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RestoreAccessResponse {
@@ -8212,6 +8330,8 @@ pub struct RestoreAccessResponse {
     pub accounts_removed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint64, tag = "4")]
     pub links_added: u64,
+    #[prost(uint64, tag = "5")]
+    pub folders_added: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RestoreVideoDetailsRequest {
@@ -8240,6 +8360,9 @@ pub struct RestoreVideoDetailsRequest {
     /// Only for a video without an original. Any other gets all of this from its file.
     #[prost(message, optional, tag = "10")]
     pub media: ::core::option::Option<SavedMedia>,
+    /// For a video in a folder with viewers. It gets these viewers of its own if its folders still keep out all but `viewers`.
+    #[prost(message, optional, tag = "11")]
+    pub settings: ::core::option::Option<VideoSettings>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SavedMedia {
@@ -8258,6 +8381,38 @@ pub struct RestoreVideoDetailsResponse {
     #[prost(string, repeated, tag = "1")]
     pub missing_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SaveWatchingRequest {
+    /// In a library without accounts, `admin`.
+    #[prost(string, tag = "1")]
+    pub account: ::prost::alloc::string::String,
+    /// The last video of the page before.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SavedWatching {
+    #[prost(string, tag = "1")]
+    pub account: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub languages: ::core::option::Option<Languages>,
+    /// At most 1,000. The last page has none.
+    #[prost(message, repeated, tag = "3")]
+    pub positions: ::prost::alloc::vec::Vec<SavedPosition>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedPosition {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub position_ms: u64,
+    #[prost(bool, tag = "3")]
+    pub watched: bool,
+    #[prost(uint64, tag = "4")]
+    pub at_ms: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreWatchingResponse {}
 /// Generated client implementations.
 pub mod backup_client {
     #![allow(
@@ -8421,6 +8576,52 @@ pub mod backup_client {
                 .insert(GrpcMethod::new("vs.v1.Backup", "RestoreVideoDetails"));
             self.inner.unary(req, path, codec).await
         }
+        /// A page of what one account has watched.
+        pub async fn save_watching(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SaveWatchingRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedWatching>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/SaveWatching",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "SaveWatching"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Replaces no newer position, and no language that is set. It may be repeated.
+        pub async fn restore_watching(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SavedWatching>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreWatchingResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Backup/RestoreWatching",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Backup", "RestoreWatching"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -8458,6 +8659,19 @@ pub mod backup_server {
             request: tonic::Request<super::RestoreVideoDetailsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::RestoreVideoDetailsResponse>,
+            tonic::Status,
+        >;
+        /// A page of what one account has watched.
+        async fn save_watching(
+            &self,
+            request: tonic::Request<super::SaveWatchingRequest>,
+        ) -> std::result::Result<tonic::Response<super::SavedWatching>, tonic::Status>;
+        /// Replaces no newer position, and no language that is set. It may be repeated.
+        async fn restore_watching(
+            &self,
+            request: tonic::Request<super::SavedWatching>,
+        ) -> std::result::Result<
+            tonic::Response<super::RestoreWatchingResponse>,
             tonic::Status,
         >;
     }
@@ -8655,6 +8869,94 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RestoreVideoDetailsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/SaveWatching" => {
+                    #[allow(non_camel_case_types)]
+                    struct SaveWatchingSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::SaveWatchingRequest>
+                    for SaveWatchingSvc<T> {
+                        type Response = super::SavedWatching;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SaveWatchingRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::save_watching(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SaveWatchingSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/RestoreWatching" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestoreWatchingSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::SavedWatching>
+                    for RestoreWatchingSvc<T> {
+                        type Response = super::RestoreWatchingResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SavedWatching>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::restore_watching(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestoreWatchingSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -9795,6 +10097,974 @@ pub mod supervisor_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "vs.v1.Supervisor";
     impl<T> tonic::server::NamedService for SupervisorServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BrowseRequest {
+    #[prost(enumeration = "Shelf", tag = "1")]
+    pub shelf: i32,
+    /// At most 500 characters.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// How many entries to skip.
+    #[prost(uint64, tag = "3")]
+    pub offset: u64,
+    /// 1 to 1,000; 0 means 100. An answer has fewer if their descriptions are very long.
+    #[prost(uint32, tag = "4")]
+    pub limit: u32,
+    #[prost(enumeration = "Consistency", tag = "5")]
+    pub consistency: i32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BrowseResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<Entry>,
+    /// The length of the whole list.
+    #[prost(uint64, tag = "2")]
+    pub total: u64,
+    #[prost(uint64, optional, tag = "3")]
+    pub age_ms: ::core::option::Option<u64>,
+    /// For the list of one folder: its path, which may have been typed in another case.
+    #[prost(string, tag = "4")]
+    pub folder: ::prost::alloc::string::String,
+    /// For the list of one series.
+    #[prost(message, optional, tag = "5")]
+    pub series: ::core::option::Option<Series>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Entry {
+    #[prost(oneof = "entry::Item", tags = "1, 2, 3")]
+    pub item: ::core::option::Option<entry::Item>,
+}
+/// Nested message and enum types in `Entry`.
+pub mod entry {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Item {
+        #[prost(message, tag = "1")]
+        Folder(super::Folder),
+        #[prost(message, tag = "2")]
+        Series(super::Series),
+        #[prost(message, tag = "3")]
+        Video(super::Video),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Folder {
+    #[prost(string, tag = "1")]
+    pub path: ::prost::alloc::string::String,
+    /// In it and below it.
+    #[prost(uint64, tag = "2")]
+    pub videos: u64,
+    /// The id of the video whose poster stands for it; empty if none is ready.
+    #[prost(string, tag = "3")]
+    pub cover: ::prost::alloc::string::String,
+    /// Present if it, or a folder around it, has viewers.
+    #[prost(message, optional, tag = "4")]
+    pub viewers: ::core::option::Option<Viewers>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Series {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub seasons: u64,
+    #[prost(uint64, tag = "3")]
+    pub episodes: u64,
+    #[prost(uint64, tag = "4")]
+    pub watched: u64,
+    /// As in Folder.
+    #[prost(string, tag = "5")]
+    pub cover: ::prost::alloc::string::String,
+    /// The id of the episode to play now; empty once all are watched.
+    #[prost(string, tag = "6")]
+    pub next: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetNeighboursRequest {
+    /// As in VideoRef.
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+}
+/// All is empty for a video that stands alone.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Neighbours {
+    /// From 1, within its season.
+    #[prost(uint64, tag = "1")]
+    pub number: u64,
+    #[prost(uint64, tag = "2")]
+    pub count: u64,
+    #[prost(message, optional, tag = "3")]
+    pub previous: ::core::option::Option<Video>,
+    #[prost(message, optional, tag = "4")]
+    pub next: ::core::option::Option<Video>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MoveVideosRequest {
+    /// As in VideoRef; at most 1,000.
+    #[prost(string, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Empty for the top.
+    #[prost(string, tag = "2")]
+    pub folder: ::prost::alloc::string::String,
+    /// As in EditVideoRequest.
+    #[prost(bool, tag = "3")]
+    pub may_widen: bool,
+    #[prost(bool, tag = "4")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MoveVideosResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub videos: ::prost::alloc::vec::Vec<Video>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RenameFolderRequest {
+    #[prost(string, tag = "1")]
+    pub from: ::prost::alloc::string::String,
+    /// If this folder exists, the two are merged.
+    #[prost(string, tag = "2")]
+    pub to: ::prost::alloc::string::String,
+    /// As in EditVideoRequest.
+    #[prost(bool, tag = "3")]
+    pub may_widen: bool,
+    #[prost(bool, tag = "4")]
+    pub dry_run: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RenameFolderResponse {
+    #[prost(uint64, tag = "1")]
+    pub moved: u64,
+    /// Videos that the caller sees and may not change. They stay in the old folder.
+    #[prost(uint64, tag = "2")]
+    pub left: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetFolderViewersRequest {
+    /// It need not have videos yet.
+    #[prost(string, tag = "1")]
+    pub folder: ::prost::alloc::string::String,
+    /// Absent: every account.
+    #[prost(message, optional, tag = "2")]
+    pub viewers: ::core::option::Option<Viewers>,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetFolderViewersResponse {
+    /// How many videos it covers now.
+    #[prost(uint64, tag = "1")]
+    pub videos: u64,
+    /// Where it has less effect than one may expect.
+    #[prost(string, repeated, tag = "2")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetPositionRequest {
+    /// As in VideoRef.
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    /// A position near the end makes the video watched, and is stored as 0.
+    #[prost(uint64, tag = "2")]
+    pub position_ms: u64,
+    /// Marks the video, whatever the position is.
+    #[prost(bool, optional, tag = "3")]
+    pub watched: ::core::option::Option<bool>,
+    /// For a position that was kept elsewhere: how old it is. It is ignored if a newer one is known.
+    #[prost(uint64, optional, tag = "4")]
+    pub age_ms: ::core::option::Option<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Position {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub position_ms: u64,
+    #[prost(bool, tag = "3")]
+    pub watched: bool,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Shelf {
+    RecentlyAdded = 0,
+    /// Videos that the caller has begun, the last played first.
+    Continue = 1,
+    /// The next episode of each series that the caller is watching.
+    NextEpisodes = 2,
+    /// What is no episode, by date of recording, the latest first.
+    Recorded = 3,
+    /// The subfolders of the folder `name`, and then its videos.
+    Folder = 4,
+    Subfolders = 5,
+    AllSeries = 6,
+    /// The episodes of the series `name`.
+    Series = 7,
+    /// Series, and then videos, with all words of `name` in their titles or folders.
+    Search = 8,
+}
+impl Shelf {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::RecentlyAdded => "SHELF_RECENTLY_ADDED",
+            Self::Continue => "SHELF_CONTINUE",
+            Self::NextEpisodes => "SHELF_NEXT_EPISODES",
+            Self::Recorded => "SHELF_RECORDED",
+            Self::Folder => "SHELF_FOLDER",
+            Self::Subfolders => "SHELF_SUBFOLDERS",
+            Self::AllSeries => "SHELF_ALL_SERIES",
+            Self::Series => "SHELF_SERIES",
+            Self::Search => "SHELF_SEARCH",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SHELF_RECENTLY_ADDED" => Some(Self::RecentlyAdded),
+            "SHELF_CONTINUE" => Some(Self::Continue),
+            "SHELF_NEXT_EPISODES" => Some(Self::NextEpisodes),
+            "SHELF_RECORDED" => Some(Self::Recorded),
+            "SHELF_FOLDER" => Some(Self::Folder),
+            "SHELF_SUBFOLDERS" => Some(Self::Subfolders),
+            "SHELF_ALL_SERIES" => Some(Self::AllSeries),
+            "SHELF_SERIES" => Some(Self::Series),
+            "SHELF_SEARCH" => Some(Self::Search),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod library_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct LibraryClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl LibraryClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> LibraryClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> LibraryClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            LibraryClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// A part of one list.
+        pub async fn browse(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BrowseRequest>,
+        ) -> std::result::Result<tonic::Response<super::BrowseResponse>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/Browse");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "Browse"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// The place of an episode in its series, or of a part in its film. Needs no quorum.
+        pub async fn get_neighbours(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetNeighboursRequest>,
+        ) -> std::result::Result<tonic::Response<super::Neighbours>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/GetNeighbours",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "GetNeighbours"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Moves all the videos, or none.
+        pub async fn move_videos(
+            &mut self,
+            request: impl tonic::IntoRequest<super::MoveVideosRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::MoveVideosResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Library/MoveVideos");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "MoveVideos"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Its viewers and links move with it. A call that was interrupted may be repeated.
+        pub async fn rename_folder(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RenameFolderRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RenameFolderResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/RenameFolder",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "RenameFolder"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn set_folder_viewers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetFolderViewersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SetFolderViewersResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/SetFolderViewers",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "SetFolderViewers"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Answers at once, and needs no quorum. Other nodes know the position about a second later.
+        pub async fn set_position(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetPositionRequest>,
+        ) -> std::result::Result<tonic::Response<super::Position>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/SetPosition",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Library", "SetPosition"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Absent fields stay as they are, and empty ones are forgotten. Returns all of them.
+        pub async fn set_languages(
+            &mut self,
+            request: impl tonic::IntoRequest<super::Languages>,
+        ) -> std::result::Result<tonic::Response<super::Languages>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/SetLanguages",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "SetLanguages"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod library_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with LibraryServer.
+    #[async_trait]
+    pub trait Library: std::marker::Send + std::marker::Sync + 'static {
+        /// A part of one list.
+        async fn browse(
+            &self,
+            request: tonic::Request<super::BrowseRequest>,
+        ) -> std::result::Result<tonic::Response<super::BrowseResponse>, tonic::Status>;
+        /// The place of an episode in its series, or of a part in its film. Needs no quorum.
+        async fn get_neighbours(
+            &self,
+            request: tonic::Request<super::GetNeighboursRequest>,
+        ) -> std::result::Result<tonic::Response<super::Neighbours>, tonic::Status>;
+        /// Moves all the videos, or none.
+        async fn move_videos(
+            &self,
+            request: tonic::Request<super::MoveVideosRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::MoveVideosResponse>,
+            tonic::Status,
+        >;
+        /// Its viewers and links move with it. A call that was interrupted may be repeated.
+        async fn rename_folder(
+            &self,
+            request: tonic::Request<super::RenameFolderRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RenameFolderResponse>,
+            tonic::Status,
+        >;
+        async fn set_folder_viewers(
+            &self,
+            request: tonic::Request<super::SetFolderViewersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SetFolderViewersResponse>,
+            tonic::Status,
+        >;
+        /// Answers at once, and needs no quorum. Other nodes know the position about a second later.
+        async fn set_position(
+            &self,
+            request: tonic::Request<super::SetPositionRequest>,
+        ) -> std::result::Result<tonic::Response<super::Position>, tonic::Status>;
+        /// Absent fields stay as they are, and empty ones are forgotten. Returns all of them.
+        async fn set_languages(
+            &self,
+            request: tonic::Request<super::Languages>,
+        ) -> std::result::Result<tonic::Response<super::Languages>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct LibraryServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> LibraryServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for LibraryServer<T>
+    where
+        T: Library,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/vs.v1.Library/Browse" => {
+                    #[allow(non_camel_case_types)]
+                    struct BrowseSvc<T: Library>(pub Arc<T>);
+                    impl<T: Library> tonic::server::UnaryService<super::BrowseRequest>
+                    for BrowseSvc<T> {
+                        type Response = super::BrowseResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::BrowseRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::browse(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = BrowseSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/GetNeighbours" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetNeighboursSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::GetNeighboursRequest>
+                    for GetNeighboursSvc<T> {
+                        type Response = super::Neighbours;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetNeighboursRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::get_neighbours(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetNeighboursSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/MoveVideos" => {
+                    #[allow(non_camel_case_types)]
+                    struct MoveVideosSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::MoveVideosRequest>
+                    for MoveVideosSvc<T> {
+                        type Response = super::MoveVideosResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::MoveVideosRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::move_videos(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = MoveVideosSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/RenameFolder" => {
+                    #[allow(non_camel_case_types)]
+                    struct RenameFolderSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::RenameFolderRequest>
+                    for RenameFolderSvc<T> {
+                        type Response = super::RenameFolderResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RenameFolderRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::rename_folder(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RenameFolderSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/SetFolderViewers" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetFolderViewersSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::SetFolderViewersRequest>
+                    for SetFolderViewersSvc<T> {
+                        type Response = super::SetFolderViewersResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SetFolderViewersRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::set_folder_viewers(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetFolderViewersSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/SetPosition" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetPositionSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::SetPositionRequest>
+                    for SetPositionSvc<T> {
+                        type Response = super::Position;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SetPositionRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::set_position(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetPositionSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Library/SetLanguages" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetLanguagesSvc<T: Library>(pub Arc<T>);
+                    impl<T: Library> tonic::server::UnaryService<super::Languages>
+                    for SetLanguagesSvc<T> {
+                        type Response = super::Languages;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::Languages>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::set_languages(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetLanguagesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for LibraryServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "vs.v1.Library";
+    impl<T> tonic::server::NamedService for LibraryServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

@@ -1,4 +1,4 @@
-//! `vsctl share`: a link to one video, for somebody without an account.
+//! `vsctl share`: a link to a video or a folder, for somebody without an account.
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
@@ -11,17 +11,21 @@ use crate::{app::App, completion};
 const AFTER_HELP: &str = "\
 Examples:
   vsctl share @last --expires 7d
-  vsctl share \"Big Buck Bunny\" --download --label grandma";
+  vsctl share --folder Holidays/2024 --download --label grandma";
 
-/// Print a link that plays one video
+/// Print a link that plays a video or a folder
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP, subcommand_negates_reqs = true)]
 pub(crate) struct ShareArgs {
     #[command(subcommand)]
     command: Option<ShareCommand>,
     /// Id, unique prefix, exact title or @last
-    #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
+    #[arg(value_name = "ID", required_unless_present = "folder")]
+    #[arg(add = ArgValueCompleter::new(completion::videos))]
     id: Option<String>,
+    /// This folder, also videos that are added later
+    #[arg(long, value_name = "PATH", conflicts_with = "id")]
+    folder: Option<String>,
     /// After this time, or never
     #[arg(long, value_name = "TIME", default_value = "7d")]
     expires: Lifetime,
@@ -53,8 +57,13 @@ pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
     match args.command {
         Some(ShareCommand::Ls(args)) => token::ls(&args, true, app).await,
         Some(ShareCommand::Revoke(args)) => token::revoke(args, app).await,
+        None if let Some(folder) = args.folder => {
+            let grant = Grant::FolderLink(v1::FolderLinkGrant { folder, download: args.download });
+            let usage = "open it in a browser; private videos and subfolders are left out";
+            token::create(grant, args.expires, args.label, usage, app).await
+        }
         None => {
-            // Without a subcommand, clap requires the id.
+            // Without a subcommand or a folder, clap requires the id.
             let video = app.resolve_video(&args.id.unwrap_or_default()).await?;
             let grant = Grant::Link(v1::LinkGrant { video, download: args.download });
             let usage =

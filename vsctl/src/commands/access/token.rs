@@ -141,7 +141,7 @@ pub(super) async fn create(
     let identity = identity(app).await?;
     let secret = Secret(rand::random());
     let token = token_of(&identity, secret)?;
-    let shown = if matches!(grant, Grant::Link(_)) {
+    let shown = if matches!(grant, Grant::Link(_) | Grant::FolderLink(_)) {
         format!("{}/s/{}", identity.web_url, secret.reveal())
     } else {
         token.reveal()

@@ -38,6 +38,17 @@ pub(super) struct SavedAccess {
     accounts: Vec<Account>,
     /// The links that were open when it was saved.
     links: Vec<Link>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    folders: Vec<FolderViewers>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct FolderViewers {
+    folder: String,
+    /// The uploader whose videos alone they are for; empty for all videos.
+    owner: String,
+    viewers: Vec<String>,
+    set_at_ms: u64,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -56,6 +67,9 @@ struct Link {
     secret_sha256: String,
     account: String,
     video: String,
+    /// In place of `video`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    folder: String,
     may_download: bool,
     label: String,
     created_at_ms: u64,
@@ -155,7 +169,8 @@ async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure>
     loop {
         let is_first_page = page_token.is_empty();
         let save = rpc!(backup.save_access);
-        let page = match app.query("SaveAccess", v1::SaveAccessRequest { page_token }, save).await {
+        let request = v1::SaveAccessRequest { page_token, with_folder_links: true };
+        let page = match app.query("SaveAccess", request, save).await {
             Err(failure)
                 if matches!(
                     failure.code,
@@ -171,6 +186,9 @@ async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure>
             saved.saved_at_ms = page.saved_at_ms;
         }
         saved.accounts.extend(page.accounts.into_iter().map(Account::from));
+        for v1::SavedFolderViewers { folder, owner, viewers, set_at_ms } in page.folders {
+            saved.folders.push(FolderViewers { folder, owner, viewers, set_at_ms });
+        }
         for link in page.links {
             saved.links.push(Link::from_wire(link)?);
         }
@@ -184,7 +202,7 @@ async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure>
 
 /// This is asked first, so that a nightly backup by an operator does not put a refusal into the
 /// audit log each time.
-async fn is_admin(app: &App) -> Result<bool, Failure> {
+pub(super) async fn is_admin(app: &App) -> Result<bool, Failure> {
     let token = identity(app).await?.token;
     Ok(token.is_none_or(|token| token.scopes.iter().any(|scope| scope == "admin")))
 }
@@ -289,6 +307,10 @@ fn print_restored(restored: v1::RestoreAccessResponse, mut left_out: Vec<String>
             &format!("restored {accounts} and {links}"),
         );
     }
+    if restored.folders_added > 0 {
+        let what = format!("the viewers of {}", counted(restored.folders_added, "folder"));
+        app.print_change(&format!("restore {what}"), &format!("restored {what}"));
+    }
     if !restored.accounts_added.is_empty() && !restored.accounts_present.is_empty() {
         let names = restored.accounts_present.join(", ");
         app.print_message(&sanitize(&format!(
@@ -306,7 +328,7 @@ fn print_restored(restored: v1::RestoreAccessResponse, mut left_out: Vec<String>
 }
 
 fn has_additions(answer: &v1::RestoreAccessResponse) -> bool {
-    !answer.accounts_added.is_empty() || answer.links_added > 0
+    !answer.accounts_added.is_empty() || answer.links_added > 0 || answer.folders_added > 0
 }
 
 /// Whether `save` would replace accounts or links of another library that this one could still
@@ -348,6 +370,10 @@ async fn send(
 ) -> Result<v1::RestoreAccessResponse, Failure> {
     let mut accounts: Vec<_> = saved.accounts.into_iter().map(v1::SavedAccount::from).collect();
     let mut links = saved.links.iter().map(Link::to_wire).collect::<Result<Vec<_>, _>>()?;
+    let mut folders = Vec::new();
+    for FolderViewers { folder, owner, viewers, set_at_ms } in saved.folders {
+        folders.push(v1::SavedFolderViewers { folder, owner, viewers, set_at_ms });
+    }
     let mut total = v1::RestoreAccessResponse::default();
 
     loop {
@@ -357,6 +383,7 @@ async fn send(
             saved_at_ms: saved.saved_at_ms,
             accounts: std::mem::take(&mut accounts),
             links: page,
+            folders: std::mem::take(&mut folders),
             removed_accounts: wanted.to_vec(),
             is_last: links.is_empty(),
             dry_run,
@@ -368,6 +395,7 @@ async fn send(
         total.accounts_present.extend(answer.accounts_present);
         total.accounts_removed.extend(answer.accounts_removed);
         total.links_added += answer.links_added;
+        total.folders_added += answer.folders_added;
         if links.is_empty() {
             return Ok(total);
         }
@@ -397,6 +425,7 @@ impl Link {
             secret_sha256: hash.to_string(),
             account: link.account,
             video: link.video,
+            folder: link.folder,
             may_download: link.download,
             label: link.label,
             created_at_ms: link.created_at_ms,
@@ -412,6 +441,7 @@ impl Link {
             secret_sha256: hash.0.to_vec(),
             account: self.account.clone(),
             video: self.video.clone(),
+            folder: self.folder.clone(),
             download: self.may_download,
             label: self.label.clone(),
             created_at_ms: self.created_at_ms,

@@ -16,6 +16,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::VideoId,
+    library::{file_names::paths_beside, folder::FOLDER_TAG},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     media::rendition::Rendition,
     text::{counted, shell_quote_path},
@@ -25,20 +26,21 @@ use vs_wire::v1;
 use super::{
     access,
     added_tracks::AddedTracks,
-    folder::{Backup, Record, SavedSource, TrackFile},
+    folder::{Backup, OwnSettings, Record, SavedSource, TrackFile},
     last_run::{AccessOutcome, LastRun, MissingVideo},
     report::{Outcome, Report, Status},
+    watching,
 };
 use crate::{
     app::App,
     commands::{
         download::{
             file::{WriteMode, file_error, to_file},
-            names::{paths_beside, paths_by_title},
+            names::paths_by_title,
         },
         ls::all_videos,
         settings::fetch_settings,
-        upload::{find_cluster, naming::FOLDER_TAG},
+        upload::find_cluster,
     },
 };
 
@@ -374,6 +376,10 @@ impl<'a> Copier<'a> {
             report.add(video.id, &video.title, outcome);
         }
 
+        if run.access != AccessOutcome::LeftOut && !self.app.dry_run {
+            watching::save(&self.backup, self.app).await?;
+        }
+
         let has_saved_access = run.access == AccessOutcome::Saved && !self.app.dry_run;
         self.note_run(&LastRun { has_ended: true, missing: failed, ..run })?;
 
@@ -508,6 +514,7 @@ impl<'a> Copier<'a> {
         let video = manifest.video.clone();
         Ok(Record {
             id: manifest.id,
+            own: OwnSettings::of(&manifest.video),
             is_unplayable: manifest.video.status() == v1::VideoStatus::Failed,
             title: video.title,
             description: video.description,

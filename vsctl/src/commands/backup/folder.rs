@@ -21,9 +21,11 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::VideoId,
+    library::naming::VideoFacts,
     media::details::{Chapter, TrackDetails},
     text::shell_quote_path,
 };
+use vs_wire::v1;
 
 use super::last_run::{AccessOutcome, LastRun};
 use crate::{
@@ -88,6 +90,52 @@ pub(super) struct Record {
     /// Only for a video without an original.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) source: Option<SavedSource>,
+    #[serde(flatten)]
+    pub(super) own: OwnSettings,
+}
+
+/// What was set for a video itself, where its name and its folders make something else of that.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct OwnSettings {
+    /// The title that it was uploaded with, if a better one is shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) stored_title: Option<String>,
+    #[serde(skip_serializing_if = "VideoFacts::is_empty")]
+    pub(super) facts: VideoFacts,
+    /// Present if its folders let fewer accounts see it than it does itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    own_viewers: Option<OwnViewers>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum OwnViewers {
+    Everyone,
+    Only(Vec<String>),
+}
+
+impl OwnSettings {
+    pub(super) fn of(video: &v1::Video) -> Self {
+        let Some(settings) = video.settings.clone() else { return Self::default() };
+        let own_viewers = match settings.viewers {
+            None => video.private.then_some(OwnViewers::Everyone),
+            Some(own) => (own.names != video.viewers).then_some(OwnViewers::Only(own.names)),
+        };
+        Self {
+            stored_title: Some(video.stored_title.clone()).filter(|title| !title.is_empty()),
+            facts: settings.facts.unwrap_or_default().into(),
+            own_viewers,
+        }
+    }
+
+    pub(super) fn viewers_to_wire(&self) -> Option<v1::VideoSettings> {
+        let viewers = match self.own_viewers.clone()? {
+            OwnViewers::Everyone => None,
+            OwnViewers::Only(names) => Some(v1::Viewers { names }),
+        };
+        Some(v1::VideoSettings { viewers, ..Default::default() })
+    }
 }
 
 impl Record {

@@ -16,6 +16,7 @@ mod report;
 mod restore;
 pub(crate) mod snapshot;
 mod verify;
+mod watching;
 
 use clap::Subcommand;
 use vs_core::error::Exit;

@@ -25,6 +25,7 @@ use super::{
     folder::{Backup, Record, TrackFile},
     report::{Outcome, Report, Status},
     verify::check_files,
+    watching,
 };
 use crate::{
     app::App,
@@ -133,6 +134,8 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
         }
     }
 
+    other_failures.extend(watching::restore(&backup, app).await.err());
+
     print_left_out(&backup, args, app);
     // An incomplete backup is only worth a warning if it had all the videos that were named.
     match backup.check_complete(app) {
@@ -175,7 +178,8 @@ fn select_records<'a>(
 /// Whether `name` is the id of a video, a prefix of it that is long enough, or its title.
 fn is_named(record: &Record, name: &str) -> bool {
     let is_id_prefix = name.len() >= ID_PREFIX_MIN && record.id.to_string().starts_with(name);
-    is_id_prefix || is_same_text(&record.title, name)
+    let mut titles = record.own.stored_title.iter().chain([&record.title]);
+    is_id_prefix || titles.any(|title| is_same_text(title, name))
 }
 
 /// Refuses a library that is too old for a restore. Returns whether it has reached
@@ -460,7 +464,9 @@ impl Restorer<'_> {
         let owner = if names_owner { record.owner.clone() } else { String::new() };
 
         Ok(VideoOptions {
-            title: Some(record.title.clone()),
+            title: Some(record.own.stored_title.as_ref().unwrap_or(&record.title).clone()),
+            facts: record.own.facts.clone(),
+            base_folder: Default::default(),
             description: record.description.clone(),
             tags: record
                 .tags
@@ -475,7 +481,8 @@ impl Restorer<'_> {
                 .parse()
                 .map_err(|why: String| Failure::new(ErrorCode::Invalid, why))?,
             on_duplicate: if is_new { OnDuplicate::New } else { OnDuplicate::Skip },
-            private: record.viewers.is_some(),
+            // A repair must not give a video viewers of its own that only its folder had.
+            private: record.viewers.is_some() && (is_new || record.own.viewers_to_wire().is_none()),
             restored: RestoredVideo {
                 id: if is_new { record.id.to_string() } else { String::new() },
                 owner,
@@ -567,6 +574,7 @@ impl Restorer<'_> {
             viewers: record.viewers.clone().unwrap_or_default(),
             restored_accounts: self.restored_accounts.to_vec(),
             media: saved_media(record),
+            settings: record.own.viewers_to_wire(),
         };
         let restore = rpc!(backup.restore_video_details);
         let answer = self.app.query("RestoreVideoDetails", request, restore).await?;

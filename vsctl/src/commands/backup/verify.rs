@@ -12,6 +12,7 @@ use super::{
     access::{SavedAccess, shortfall},
     folder::{Backup, Record},
     report::{Outcome, Report, Status},
+    watching,
 };
 use crate::app::App;
 
@@ -32,7 +33,10 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     check_videos(&backup, &mut report, app).await;
 
     let incomplete = backup.check_complete(app).err();
-    let access = check_access(&backup, app).err();
+    // A file that only another user may read is not damaged.
+    let positions =
+        watching::read(&backup).err().filter(|failure| failure.code != ErrorCode::LocalFile);
+    let access = check_access(&backup, app).err().or(positions);
     let mut failures = report.print("read", incomplete.is_none() && access.is_none())?;
     failures.extend(access);
     if !backup.has_header {

@@ -20,12 +20,13 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    library::{file_names::paths_beside, folder::FOLDER_TAG},
     manifest::{ORIGINAL_TRACK, Track},
     text::{fold, is_same_text, sanitize},
 };
 use vs_wire::v1;
 
-use super::{ls::all_videos, upload::naming::FOLDER_TAG};
+use super::ls::all_videos;
 use crate::{
     app::{App, command_line_without, exit_for_batch},
     completion,
@@ -352,7 +353,7 @@ async fn download_sidecars(
 
     let mut written = Vec::new();
     for track in manifest.tracks.iter().filter(|track| track.may_be_added()) {
-        let dest = free_name(track, names::paths_beside(video_file, track), taken).await;
+        let dest = free_name(track, paths_beside(video_file, track), taken).await;
         write_unless_there(reader, track, &dest, taken, app).await?;
         written.push(dest.display().to_string());
     }

@@ -4,49 +4,10 @@
 use std::path::{Path, PathBuf};
 
 use vs_core::{
-    manifest::{ORIGINAL_TRACK, POSTER_TRACK, Track},
-    text::sanitize,
+    library::file_names::{portable_name, safe_name, split_name},
+    manifest::Track,
 };
 use vs_wire::v1;
-
-use crate::commands::upload::sidecars::name::{UNKNOWN_LANGUAGE, ending_for};
-
-/// Longest name of a downloaded file in bytes, without its extension and `.part`.
-const NAME_BYTES_MAX: usize = 200;
-const EXTENSION_BYTES_MAX: usize = 8;
-
-/// A name for one file or folder that is not hidden, is no flag, and has no control characters. May
-/// be empty.
-fn safe_name(text: &str) -> String {
-    let is_unsafe =
-        |c: char| c == '/' || sanitize(c.encode_utf8(&mut [0; 4])).len() != c.len_utf8();
-    let name = text.trim_start_matches(['.', '-', ' ']).replace(is_unsafe, "_");
-    name[..name.floor_char_boundary(NAME_BYTES_MAX)].trim_end().to_owned()
-}
-
-/// A safe name that also has none of the characters that the file systems of USB disks refuse.
-fn portable_name(text: &str) -> String {
-    safe_name(&text.replace(": ", " - ").replace(['\\', ':', '*', '?', '"', '<', '>', '|'], "_"))
-}
-
-/// The uploaded name without folders and extension, and the ending of a file with this track.
-fn split_name<'a>(uploaded_as: &'a str, track: &Track) -> (&'a str, String) {
-    let name = uploaded_as
-        .rsplit(['/', '\\'])
-        .next()
-        .unwrap_or_default()
-        .trim_start_matches(['.', '-', ' ']);
-    let split =
-        name.rsplit_once('.').filter(|(_, extension)| extension.len() <= EXTENSION_BYTES_MAX);
-    let ending = match (track.name.as_str(), split) {
-        (ORIGINAL_TRACK, Some((_, extension))) => format!(".{}", safe_name(extension)),
-        (ORIGINAL_TRACK, None) => String::new(),
-        (POSTER_TRACK, _) => format!("-poster.{}", safe_name(&track.codec.replace("mjpeg", "jpg"))),
-        (name, _) if track.init.is_empty() => format!(".{name}.vtt"),
-        (name, _) => format!(".{name}.mp4"),
-    };
-    (split.map_or(name, |(stem, _)| stem), ending)
-}
 
 fn or_id(name: String, id: &str) -> String {
     if name.is_empty() { id.to_owned() } else { name }
@@ -79,35 +40,11 @@ pub(crate) fn paths_by_title(
     })
 }
 
-/// `Heat.en.forced.vtt`, `Heat.en.forced.2.vtt`, … or `Heat-poster.jpg`, … beside `Heat.mkv`.
-pub(crate) fn paths_beside(
-    video_file: &Path,
-    track: &Track,
-) -> impl Iterator<Item = PathBuf> + use<> {
-    let stem = video_file.with_extension("").into_os_string();
-    let (words, extension) = if track.name == POSTER_TRACK {
-        ("-poster".to_owned(), safe_name(&track.codec.replace("mjpeg", "jpg")))
-    } else {
-        (ending_for(track), "vtt".to_owned())
-    };
-
-    let needs_language = track.name != POSTER_TRACK && track.language_tag().is_none();
-
-    (1_u64..).map(move |nth| {
-        let number = match nth {
-            1 => String::new(),
-            _ if needs_language => format!(".{UNKNOWN_LANGUAGE}.{nth}"),
-            _ => format!(".{nth}"),
-        };
-        let mut path = stem.clone();
-        path.push(format!("{words}{number}.{extension}"));
-        path.into()
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use vs_core::manifest::TrackKind;
+
+    use vs_core::{library::file_names::NAME_BYTES_MAX, manifest::ORIGINAL_TRACK};
 
     use super::*;
 

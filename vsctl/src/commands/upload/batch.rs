@@ -81,7 +81,7 @@ fn describe_input(input: &Input, options: &VideoOptions) -> Result<String, Failu
 
     let size = human_bytes(FileSource::open(path)?.version.size);
     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let title = options.for_file(path, &[]).title_of(&name);
+    let title = options.for_file(path, &[]).0.naming(&name).title;
     let with: String =
         sidecars.iter().map(|sidecar| format!(", with {}", sidecar.path.display())).collect();
     Ok(format!("{} ({size}) as {title}{with}", input.name()))
@@ -151,7 +151,7 @@ impl Batch {
         note_progress(&result);
         while let Some(outcome) = outcomes.next().await {
             let Some(outcome) = outcome else { continue };
-            reporter.suspend(|| self.report(&outcome, total, app))?;
+            reporter.suspend(|| self.report(&outcome, total == 1, app))?;
             result.add(outcome);
             note_progress(&result);
         }
@@ -235,7 +235,12 @@ impl Batch {
     }
 
     /// Reports the outcome of one file at once.
-    fn report(&self, outcome: &UploadOutcome, total: usize, app: &App) -> anyhow::Result<()> {
+    pub(super) fn report(
+        &self,
+        outcome: &UploadOutcome,
+        is_alone: bool,
+        app: &App,
+    ) -> anyhow::Result<()> {
         let row = UploadOutcomeRow::new(outcome);
         if let (Some(file), Some(id)) = (&self.id_file, &row.video_id) {
             let mut file = file
@@ -248,7 +253,7 @@ impl Batch {
 
         if let Some(failure) = &outcome.failure {
             let mut failure = failure.clone();
-            if total > 1 && !failure.what.contains(&outcome.path) {
+            if !is_alone && !failure.what.contains(&outcome.path) {
                 failure.what = format!("{}: {}", outcome.path, failure.what);
             }
             print_failure(&failure, app.connection.color.value);
@@ -347,7 +352,7 @@ impl BatchResult {
 }
 
 /// Whether the format needs all rows at once: documents and aligned tables.
-fn is_written_at_the_end(app: &App) -> bool {
+pub(super) fn is_written_at_the_end(app: &App) -> bool {
     match app.style.format {
         OutputFormat::Table => !app.style.columns.is_empty(),
         OutputFormat::Wide | OutputFormat::Json | OutputFormat::Yaml | OutputFormat::Csv => true,

@@ -8,6 +8,7 @@
 mod append;
 pub(crate) mod batch;
 mod content;
+mod details;
 mod dvd;
 pub(crate) mod files;
 pub(crate) mod limits;
@@ -19,6 +20,7 @@ pub(crate) mod send;
 pub(crate) mod session;
 pub(super) mod sidecars;
 pub(crate) mod source;
+mod watch;
 
 use std::{
     collections::HashSet,
@@ -29,12 +31,16 @@ use std::{
 
 use clap::{ArgAction, Args};
 use clap_complete::{ArgValueCompleter, PathCompleter};
-use vs_client::connect::channel::expect_cluster;
-use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_client::{connect::channel::expect_cluster, rpc};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    library::folder::{FOLDER_TAG, FolderPath},
+};
 use vs_json::values::non_empty;
+use vs_wire::v1;
 
 use crate::app::App;
-use batch::{Batch, print_upload_plan, validate_input};
+use batch::{Batch, is_written_at_the_end, print_upload_plan, validate_input};
 use files::{FilePattern, FolderOptions, FoundFiles, InputResult, collect_inputs};
 use limits::RateLimiter;
 use one_file::{TransferOptions, UPLOAD_OUTCOMES};
@@ -44,14 +50,12 @@ const AFTER_HELP: &str = "\
 Examples:
   vsctl upload bunny.mp4 --title \"Big Buck Bunny\" --tag genre=short
   vsctl upload -r videos/ --include '*.mkv' -j 4 --continue-on-error -o jsonl
-
-Subtitles and a poster beside a video are stored with it. The same command
-resumes an interrupted upload. Exits 9 when only some files were uploaded.";
+The same command resumes. Exits 9 when only some files were uploaded.";
 
 /// Most uploads of one command at the same time.
 const JOBS_MAX: u16 = 64;
 
-/// Upload videos
+/// Upload videos, with the subtitles and posters beside them
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct UploadArgs {
@@ -68,6 +72,9 @@ pub(crate) struct UploadArgs {
     /// A tag; may be repeated
     #[arg(long, value_name = "K[=V]")]
     tag: Vec<String>,
+    /// Put the videos into this folder
+    #[arg(long, value_name = "PATH")]
+    folder: Option<String>,
     /// Write the ids of the videos to this file
     #[arg(long, value_name = "FILE", add = ArgValueCompleter::new(PathCompleter::file()))]
     id_file: Option<PathBuf>,
@@ -87,6 +94,10 @@ pub(crate) struct UploadArgs {
     /// Upload the videos in folders
     #[arg(short, long)]
     recursive: bool,
+    /// Keep uploading what is added to them
+    #[arg(long, requires = "recursive")]
+    #[arg(conflicts_with_all = ["title", "files_from", "jobs", "on_duplicate", "wait"])]
+    watch: bool,
     /// Only such files in folders; may be repeated
     #[arg(long, value_name = "GLOB", value_parser = FilePattern::parse)]
     include: Vec<FilePattern>,
@@ -117,14 +128,18 @@ pub(crate) struct UploadArgs {
 pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     UPLOAD_OUTCOMES.check(&app.style)?;
 
-    let options = VideoOptions {
+    args.check(app)?;
+
+    let mut options = VideoOptions {
+        base_folder: FolderPath::parse(args.folder.as_deref().unwrap_or_default())?,
+        facts: Default::default(),
         title: args.title,
         description: args.description,
         tags: args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect(),
         keep_original: args.keep_original,
         renditions: args.renditions,
         redundancy: args.redundancy,
-        on_duplicate: args.on_duplicate,
+        on_duplicate: if args.watch { OnDuplicate::Leave } else { args.on_duplicate },
         private: args.private,
         restored: Default::default(),
     };
@@ -132,8 +147,11 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
 
     let folders =
         FolderOptions { recursive: args.recursive, include: args.include, exclude: args.exclude };
-    let FoundFiles { inputs, others, warnings, .. } =
-        collect_inputs(&args.paths, args.files_from.as_deref(), &folders)?;
+    let FoundFiles { inputs, others, warnings, .. } = if args.watch && !app.dry_run {
+        FoundFiles::default()
+    } else {
+        collect_inputs(&args.paths, args.files_from.as_deref(), &folders)?
+    };
     for warning in &warnings {
         app.print_message(&format!("! {warning}"));
     }
@@ -153,8 +171,12 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
 
     let id_file = args.id_file.map(open_id_file).transpose()?;
     // If no input is valid, the errors are reported without asking a cluster.
-    let cluster =
-        if inputs.iter().any(Result::is_ok) { find_cluster(app).await? } else { String::new() };
+    let cluster = if args.watch || inputs.iter().any(Result::is_ok) {
+        find_cluster(app).await?
+    } else {
+        String::new()
+    };
+    options.base_folder = existing_spelling(options.base_folder, app).await;
     if options.on_duplicate == OnDuplicate::New && options.redundancy != Redundancy::Auto {
         app.print_message(
             "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the \
@@ -184,7 +206,53 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         id_file,
         other_files: others,
     };
-    batch.run(inputs, app).await
+    if args.watch {
+        Box::pin(watch::run(&batch, &folders, app)).await
+    } else {
+        batch.run(inputs, app).await
+    }
+}
+
+impl UploadArgs {
+    /// Refuses what `--folder` and `--watch` do not go with.
+    fn check(&self, app: &App) -> Result<(), Failure> {
+        let invalid = |what: &str| Failure::new(ErrorCode::Invalid, what);
+        if self.folder.is_some()
+            && self.tag.iter().any(|tag| vs_wire::parse_tag(tag).key == FOLDER_TAG)
+        {
+            return Err(
+                invalid("--folder and the tag `folder` say the same").hint("leave the tag out")
+            );
+        }
+
+        if self.watch && is_written_at_the_end(app) {
+            return Err(invalid("this format is printed at the end, and --watch has none")
+                .hint("use `-o jsonl`"));
+        }
+        match self.paths.iter().find(|path| self.watch && !path.is_dir()) {
+            Some(path) => Err(invalid(&format!("{} is not a folder", path.display()))
+                .hint("--watch takes folders that exist")),
+            None => Ok(()),
+        }
+    }
+}
+
+/// The folder as the library has it, if it differs only in case. That one may have viewers.
+async fn existing_spelling(typed: FolderPath, app: &App) -> FolderPath {
+    let mut folder = typed.clone();
+    while !folder.is_top() {
+        let request = v1::BrowseRequest::of(v1::Shelf::Subfolders, folder.as_str(), 1);
+        match app.query("Browse", request, rpc!(library.browse)).await {
+            Ok(found) => {
+                return FolderPath::of_tag(&found.folder)
+                    .join(folder.way_to(&typed).unwrap_or_default());
+            }
+            Err(failure) if failure.code == ErrorCode::NotFound => folder = folder.parent(),
+            // The upload itself reports a library that does not answer.
+            Err(_) => break,
+        }
+    }
+    typed
 }
 
 /// Returns the id of the cluster, or its endpoints if it does not answer. From then on this command

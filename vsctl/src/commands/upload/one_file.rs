@@ -13,6 +13,7 @@ use vs_json::values::non_empty;
 use vs_wire::v1::{self, SessionState};
 
 use super::{
+    details::fill_in,
     files::Input,
     limits::{RateLimiter, RetryBudget},
     options::{OnDuplicate, VideoOptions, WaitUntil},
@@ -119,6 +120,27 @@ pub(crate) async fn upload_file(
     outcome
         .notices
         .extend(session.notices.iter().map(|notice| format!("{}: {notice}", input.name())));
+
+    // Its subtitles or its description may have been removed on purpose.
+    if session.deduplicated && transfer.options.on_duplicate == OnDuplicate::Leave {
+        outcome.session = Some(session);
+        return outcome;
+    }
+    if let Input::File(path, _) = input
+        && session.deduplicated
+        && !is_new_video
+    {
+        let (found, _) = transfer.options.for_file(path, &transfer.roots);
+        match Box::pin(fill_in(&session.video, &transfer.options, &found, app)).await {
+            Ok(added) if added.is_empty() => {}
+            Ok(added) => {
+                outcome.notices.push(format!("{}: added {}", input.name(), added.join(", ")))
+            }
+            Err(failure) => outcome
+                .warnings
+                .push(format!("its folder and details were not filled in: {failure}")),
+        }
+    }
     if session.deduplicated && transfer.options.private && !is_new_video {
         let id = short_id(&session.video);
         outcome.notices.push(format!(
@@ -207,7 +229,7 @@ async fn upload_input(
     };
 
     let mut known_hash = None;
-    let mut options = transfer.options.clone();
+    let mut options = transfer.options.for_stream();
     let mut new_record = ResumeRecord {
         upload: new_upload(),
         path: PathBuf::new(),
@@ -220,7 +242,7 @@ async fn upload_input(
     let mut resume_file = None;
     let mut record = None;
     if let Source::File(file) = &source {
-        options = options.for_file(&file.path, &transfer.roots);
+        (options, outcome.warnings) = transfer.options.for_file(&file.path, &transfer.roots);
         new_record.path = file.path.canonicalize().unwrap_or_default();
 
         outcome.bytes = file.version.size;
@@ -306,6 +328,7 @@ fn open_resume_file(
     // match.
     let options = options.replace(r#", tus_metadata: """#, "");
     let options = options.replace(r#", private: false, owner: "", video: """#, "");
+    let options = options.replace(", facts: None", "") + transfer.options.base_folder.as_str();
 
     let key = ResumeKey {
         path: &path,
@@ -378,7 +401,7 @@ impl UploadOutcome {
         }
     }
 
-    fn video_id(&self) -> Option<String> {
+    pub(super) fn video_id(&self) -> Option<String> {
         non_empty(&self.session.as_ref()?.video)
     }
 

@@ -1,14 +1,11 @@
 //! Options of an upload, checked before anything is sent.
 
-use std::{
-    fmt,
-    path::{Path, PathBuf},
-    str::FromStr,
-};
+use std::{fmt, str::FromStr};
 
 use clap::{Args, ValueEnum};
 use vs_core::{
     error::{ErrorCode, Failure},
+    library::{folder::FolderPath, naming::VideoFacts},
     limit::{
         DESCRIPTION_CHARS_MAX, STRIPE_DATA, STRIPE_PARITY, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX,
     },
@@ -16,8 +13,6 @@ use vs_core::{
 };
 use vs_json::values::non_empty;
 use vs_wire::v1;
-
-use super::naming::{FOLDER_TAG, folder_below, title_from_path};
 
 /// What to do if the library has the same bytes already.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -28,6 +23,9 @@ pub(crate) enum OnDuplicate {
     New,
     /// Refuse
     Error,
+    /// For `--watch`: return the existing video without changing or restoring it
+    #[value(skip)]
+    Leave,
 }
 
 impl From<OnDuplicate> for v1::OnDuplicate {
@@ -36,6 +34,7 @@ impl From<OnDuplicate> for v1::OnDuplicate {
             OnDuplicate::Skip => Self::Skip,
             OnDuplicate::New => Self::New,
             OnDuplicate::Error => Self::Error,
+            OnDuplicate::Leave => Self::Leave,
         }
     }
 }
@@ -128,6 +127,9 @@ pub(crate) struct VideoOptions {
     pub(crate) redundancy: Redundancy,
     pub(crate) on_duplicate: OnDuplicate,
     pub(crate) private: bool,
+    /// `--folder`. The subfolder of each file is below it.
+    pub(crate) base_folder: FolderPath,
+    pub(crate) facts: VideoFacts,
     /// Set only for a video that is restored from a backup.
     pub(crate) restored: RestoredVideo,
 }
@@ -174,21 +176,6 @@ impl VideoOptions {
         Ok(())
     }
 
-    /// These options with the title and the folder tag that the path of a file gives, unless they
-    /// are set. `roots` are the uploaded folders.
-    pub(crate) fn for_file(&self, path: &Path, roots: &[PathBuf]) -> Self {
-        let mut options =
-            Self { title: self.title.clone().or_else(|| title_from_path(path)), ..self.clone() };
-        if self.tags.iter().all(|tag| tag.key != FOLDER_TAG)
-            && let Some(value) = folder_below(roots, path)
-        {
-            options.tags.push(v1::Tag { key: FOLDER_TAG.to_owned(), value });
-        }
-
-        // A path that is too long for a title or a tag must not make the upload fail.
-        if options.check().is_ok() { options } else { self.clone() }
-    }
-
     /// The title that was given, or the name of the file without its extension.
     pub(crate) fn title_of(&self, file_name: &str) -> String {
         let stem = file_name.rsplit_once('.').map_or(file_name, |(stem, _)| stem);
@@ -206,6 +193,7 @@ impl VideoOptions {
     ) -> v1::BeginRequest {
         v1::BeginRequest {
             tus_metadata: String::new(),
+            facts: (!self.facts.is_empty()).then(|| self.facts.clone().into()),
             upload,
             file_name: non_empty(&self.restored.file_name).unwrap_or_else(|| file_name.to_owned()),
             private: self.private,
@@ -240,6 +228,8 @@ mod tests {
             on_duplicate: OnDuplicate::Skip,
             private: false,
             restored: Default::default(),
+            base_folder: Default::default(),
+            facts: Default::default(),
         }
     }
 

@@ -185,7 +185,7 @@ impl Uploader<'_> {
 
     async fn send_with_retries(&mut self) -> Result<v1::Session, Failure> {
         loop {
-            match self.attempt().await {
+            match Box::pin(self.attempt()).await {
                 Ok(session) => return Ok(session),
                 Err(failure) if !self.has_begun && failure.code != ErrorCode::Busy => {
                     return Err(failure);

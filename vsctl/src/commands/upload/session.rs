@@ -161,6 +161,8 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
         on_duplicate: OnDuplicate::Skip,
         private: false,
         restored: Default::default(),
+        base_folder: Default::default(),
+        facts: Default::default(),
     };
     let inputs = collect_inputs(&[args.path], None, &FolderOptions::default())?.inputs;
 

@@ -313,7 +313,7 @@ fn metadata(path: &Path) -> Result<Metadata, Failure> {
 
 /// Whether a process has the file open for writing, as far as `/proc` shows it to this user. The
 /// mode of a descriptor's link tells how it was opened.
-fn is_open_for_writing(path: &Path) -> bool {
+pub(super) fn is_open_for_writing(path: &Path) -> bool {
     let Ok(path) = path.canonicalize() else { return false };
     let list = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten();
     list("/proc".into()).flat_map(|process| list(process.path().join("fd"))).any(|link| {

@@ -66,6 +66,8 @@ struct Gains {
     extra_bytes: Option<f64>,
     extra_bytes_interval: Option<[f64; 2]>,
     runs: usize,
+    throughput_gain: Option<f64>,
+    throughput_gain_interval: Option<[f64; 2]>,
 }
 
 impl Gains {
@@ -83,6 +85,7 @@ impl Gains {
         let (startup_gain, startup_gain_interval) = change(-1.0, |run| run.startup_s);
         let (stall_gain, stall_gain_interval) = change(-1.0, |run| run.stall_s);
         let (extra_bytes, extra_bytes_interval) = change(1.0, |run| run.bytes as f64);
+        let (throughput_gain, throughput_gain_interval) = change(1.0, |run| run.throughput_mbps);
         Self {
             startup_gain,
             startup_gain_interval,
@@ -91,6 +94,8 @@ impl Gains {
             extra_bytes,
             extra_bytes_interval,
             runs: seeds.len(),
+            throughput_gain,
+            throughput_gain_interval,
         }
     }
 }
@@ -172,6 +177,9 @@ static GAINS: Schema = Schema {
         }),
         Column::custom("startup_gain", "FASTER_START", |row, _| percent(row, "startup_gain")),
         Column::custom("stall_gain", "LESS_STALLING", |row, _| percent(row, "stall_gain")),
+        Column::custom("throughput_gain", "MORE_THROUGHPUT", |row, _| {
+            percent(row, "throughput_gain")
+        }),
         Column::custom("extra_bytes", "EXTRA_BYTES", |row, _| percent(row, "extra_bytes")),
     ],
 };

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use super::limits::RateLimit;
 use crate::meta::{
-    Command,
+    Command, LibraryCommand,
     table::{AuditEntry, AuditFacts},
 };
 
@@ -60,6 +60,9 @@ impl RefusalQueue {
 pub fn subject_of(command: &Command) -> Option<String> {
     Some(match command {
         Command::VideoEdit { video, .. } => format!("{video} edit"),
+        Command::Library(command) if let LibraryCommand::VideoEdit { video, .. } = &**command => {
+            format!("{video} edit")
+        }
         Command::VideoTrash { video } => format!("{video} trash"),
         Command::VideoRestore { video } => format!("{video} restore"),
         Command::VideoPurge { video } => format!("{video} purge"),

@@ -10,7 +10,7 @@ use vs_core::{
 
 use super::routes::Need;
 use crate::meta::table::{
-    AccountRecord, AccountRole, Grant, Scope, TokenRecord, VideoAccess, VideoRecord,
+    AccountRecord, AccountRole, Grant, Scope, TokenRecord, VideoAccess, ViewerId,
 };
 
 /// The hint for a caller who has to log in.
@@ -92,7 +92,7 @@ impl Caller {
                     Grant::Api { scopes } => {
                         scopes.contains(&scope) || scopes.contains(&Scope::Admin)
                     }
-                    Grant::Join { .. } | Grant::Link { .. } => false,
+                    Grant::Join { .. } | Grant::Link { .. } | Grant::FolderLink { .. } => false,
                 };
                 is_granted && holder.account.role >= scope.lowest_role()
             }
@@ -106,7 +106,7 @@ impl Caller {
     }
 
     /// Checks that the caller has what a route needs. Access to a particular video is checked by
-    /// [`may_see`](Self::may_see) and [`may_change`](Self::may_change).
+    /// [`Sight`](super::sight::Sight) and [`may_change`](Self::may_change).
     ///
     /// # Errors
     /// `Unauthenticated` without a token, and `Denied` with one that does not allow it.
@@ -126,12 +126,13 @@ impl Caller {
 
         // The kind of token decides some needs by itself. The others come down to a scope.
         let scope = match (&token.grant, need) {
-            (Grant::Link { .. }, Need::Play)
-            | (Grant::Link { may_download: true, .. }, Need::Download) => {
-                return Ok(());
-            }
+            (link, Need::Play) if link.is_link() => return Ok(()),
+            (link, Need::Download) if link.is_link_with_downloads() => return Ok(()),
             (Grant::Link { .. }, _) => {
                 return Err(denied("the link is only for watching its video".to_owned()));
+            }
+            (Grant::FolderLink { .. }, _) => {
+                return Err(denied("the link is only for watching its folder".to_owned()));
             }
             (Grant::Join { .. }, _) => {
                 return Err(
@@ -160,30 +161,20 @@ impl Caller {
         }
     }
 
-    /// Whether the caller may see a video, and so play it.
+    /// Whose positions and languages apply. Whoever has a link is no viewer.
     #[must_use]
-    pub fn may_see(&self, video: &VideoRecord) -> bool {
-        let Some(TokenHolder { token, account }) = self.holder() else {
-            return self.has(Scope::Read);
-        };
-        let is_owner = video.access.owner == Some(account.id);
-
-        // A link works only for as long as the account that made it could make it again.
-        if let Grant::Link { video: shared, .. } = token.grant {
-            let needed = if is_owner { AccountRole::Uploader } else { AccountRole::Operator };
-            return shared == video.id && video.trashed.is_none() && account.role >= needed;
+    pub fn viewer(&self) -> Option<ViewerId> {
+        match self {
+            Self::Anybody => Some(ViewerId::FIRST),
+            Self::Token(holder) if self.has(Scope::Read) => Some(ViewerId::of(&holder.account)),
+            Self::Token(_) | Self::Node(_) | Self::Nobody => None,
         }
+    }
 
-        if self.has(Scope::Operate) {
-            return true;
-        }
-
-        // A video without a list of viewers is for all accounts. In the trash, viewers do not see
-        // it.
-        let is_viewer =
-            video.access.viewers.as_ref().is_none_or(|viewers| viewers.contains(&account.id));
-        let is_shared_with_caller = is_viewer && video.trashed.is_none();
-        self.has(Scope::Read) && (is_owner || is_shared_with_caller)
+    /// The account whose videos alone the caller may change. `None` for an operator.
+    #[must_use]
+    pub fn confined_to(&self) -> Option<AccountId> {
+        self.account().filter(|_| !self.has(Scope::Operate))
     }
 
     /// Whether the caller may change a video or an upload: operators any, uploaders their own.

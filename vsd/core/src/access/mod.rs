@@ -4,3 +4,5 @@ pub mod audit;
 pub mod caller;
 pub mod limits;
 pub mod routes;
+pub mod sight;
+pub mod widening;

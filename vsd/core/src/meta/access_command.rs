@@ -85,14 +85,14 @@ impl AccessCommand {
     pub(super) fn version(&self) -> u32 {
         match self {
             Self::TokenRevokeWithLinks { .. } | Self::OwnerSet { .. } => 9,
-            Self::TokenAdd(token) if token.made_by.is_some() => 9,
+            Self::TokenAdd(token) if token.made_by.is_some() => token.grant.version().max(9),
+            Self::TokenAdd(token) => token.grant.version(),
             Self::Secure { .. }
             | Self::StageReached { .. }
             | Self::AdminToken { .. }
             | Self::AccountAdd { .. }
             | Self::AccountSet { .. }
             | Self::AccountRemove { .. }
-            | Self::TokenAdd(_)
             | Self::TokenRevoke { .. }
             | Self::TokenUse { .. }
             | Self::ViewersSet { .. }

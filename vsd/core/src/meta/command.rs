@@ -13,12 +13,14 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, ClusterId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::{DesiredState, Layout, Scheme},
+    library::naming::VideoFacts,
     manifest::{Track, TrackKind},
     media::{details::TrackDetails, index::IndexPage},
 };
 
 use super::{
     access_command::AccessCommand,
+    library_command::LibraryCommand,
     restore_command::RestoreCommand,
     table::{
         accounts::VideoAccess,
@@ -390,6 +392,7 @@ pub enum Command {
 
     Access(Box<AccessCommand>),
     Restore(Box<RestoreCommand>),
+    Library(Box<LibraryCommand>),
     /// Takes a removed node out of lists.
     NodeHide {
         node: NodeId,
@@ -415,7 +418,12 @@ impl Command {
             Self::Upgrade { version } => (*version).max(4),
             Self::NodeRejoin { .. } => 4,
 
-            Self::UploadAmend(_) | Self::UploadRepin { .. } | Self::Restore(_) => 9,
+            Self::Library(_) => 10,
+            Self::UploadBegin(begin) if !begin.facts.is_empty() => 10,
+            Self::UploadBegin(begin) if begin.on_duplicate == OnDuplicate::Leave => 10,
+
+            Self::Restore(command) => command.version(),
+            Self::UploadAmend(_) | Self::UploadRepin { .. } => 9,
             Self::UploadBegin(begin) if !begin.tus_metadata.is_empty() => 9,
 
             Self::CommitDerived { .. }
@@ -512,6 +520,12 @@ impl From<RestoreCommand> for Command {
     }
 }
 
+impl From<LibraryCommand> for Command {
+    fn from(command: LibraryCommand) -> Self {
+        Self::Library(Box::new(command))
+    }
+}
+
 /// What an operator can do with a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -565,6 +579,8 @@ pub struct UploadBegin {
     pub access: VideoAccess,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub tus_metadata: String,
+    #[serde(default, skip_serializing_if = "VideoFacts::is_empty")]
+    pub facts: VideoFacts,
 }
 
 /// The parameters of an upload that may still change while its bytes arrive.

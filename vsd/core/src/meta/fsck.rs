@@ -21,6 +21,7 @@ use super::{
         counters::Counters,
         dirs::Dirs,
         events::Events,
+        folders::Folders,
         jobs::Jobs,
         layouts::{EpochRefCounts, Layouts},
         nodes::Nodes,
@@ -32,6 +33,7 @@ use super::{
         upgrade::Upgrade,
         uploads::Uploads,
         videos::{ByAge, ByAsset, ByFileName, ByTitle, UploadedAgain, Videos},
+        watching::{ProgressByVideo, Progresses, ViewerLanguages},
     },
     table_def::{TableDef, check, damaged_error},
     view::View,
@@ -57,7 +59,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 32] = [
+const TABLES: [(u8, CheckRecord); 36] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -90,6 +92,10 @@ const TABLES: [(u8, CheckRecord); 32] = [
     table_check::<Accounts>(),
     table_check::<Tokens>(),
     table_check::<Audit>(),
+    table_check::<Folders>(),
+    table_check::<Progresses>(),
+    table_check::<ProgressByVideo>(),
+    table_check::<ViewerLanguages>(),
 ];
 
 /// Reads every record, passes problems to `on_issue` and the stored chunks of live assets to

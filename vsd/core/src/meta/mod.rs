@@ -61,6 +61,10 @@
 //! | `61` | [`table::accounts`] | account | [`AccountRecord`](table::AccountRecord) |
 //! | `62` | [`table::tokens`] | SHA-256 of the secret | [`TokenRecord`](table::TokenRecord) |
 //! | `63` | [`table::audit`] | inverted wall time, id | [`AuditEntry`](table::AuditEntry) |
+//! | `64` | [`table::folders`] | - | [`FolderRules`](table::FolderRules) |
+//! | `70` | [`table::watching`] | viewer, video | [`Progress`](table::Progress) |
+//! | `71` | [`table::watching`], by video | video, viewer | - |
+//! | `72` | [`table::watching`], languages | viewer | preferred languages |
 
 pub(crate) mod access_command;
 pub mod apply;
@@ -70,6 +74,7 @@ pub(crate) mod fsck;
 pub(crate) mod incarnation;
 pub(crate) mod kv;
 pub(crate) mod layout_cache;
+pub(crate) mod library_command;
 pub(crate) mod restore_command;
 pub mod table;
 pub(crate) mod table_def;
@@ -84,5 +89,6 @@ pub use fsck::{MetadataIssue, check_metadata};
 pub use incarnation::{begin_incarnation, global_log_index};
 pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use layout_cache::LayoutCache;
+pub use library_command::LibraryCommand;
 pub use restore_command::{RestoreCommand, RestoredMedia, RestoredVideo};
 pub use view::{SettingValue, VideoMatch, View};

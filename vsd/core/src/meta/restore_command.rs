@@ -28,6 +28,16 @@ pub enum RestoreCommand {
     Video(RestoredVideo),
 }
 
+impl RestoreCommand {
+    /// See [`Command::version`](super::command::Command::version).
+    pub(super) fn version(&self) -> u32 {
+        match self {
+            Self::Link(link) => link.grant.version().max(9),
+            Self::Account { .. } | Self::AccessDone { .. } | Self::Video(_) => 9,
+        }
+    }
+}
+
 /// What a backup knows about a video besides its content and description.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoredVideo {

@@ -8,6 +8,7 @@ use vs_core::{
     hash::Hash,
     id::{AccountId, AssetId, Ballot, Epoch, JobId, NodeId, UploadId, Version, VideoId},
     layout::Layout,
+    library::watching::Languages,
     limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
     manifest::{ManifestHead, MisplacedReplica, Part, Track},
     media::index::{IndexPage, PAGE_SEGMENTS},
@@ -26,6 +27,7 @@ use super::{
         counters::{self, Counter},
         dirs::{self, DirRecord},
         events::{Event, Events},
+        folders::{FolderRules, Folders},
         jobs::{JobRecord, Jobs},
         layouts::{self, Layouts},
         nodes::{NodeRecord, Nodes},
@@ -37,6 +39,7 @@ use super::{
         upgrade::{Upgrade, UpgradeRecord},
         uploads::{TrackOptions, UploadPhase, UploadRecord, Uploads},
         videos::{self, ByFileName, ByTitle, ListPosition, UploadedAgain, VideoRecord, Videos},
+        watching::{Progress, Progresses, ViewerId, ViewerLanguages},
     },
     table_def::{self, TableDef, key, load, page},
 };
@@ -135,7 +138,8 @@ impl<'a> View<'a> {
     /// 2. An exact title, or a prefix of an id that is longer than [`ID_PREFIX_MIN`].
     /// 3. A file name, or a prefix of just that length. Such a short prefix comes after titles,
     ///    because words such as "300" and "Ace" look like one.
-    /// 4. A title or file name in another case or Unicode form.
+    /// 4. The title that is shown for an episode or a part, or any name in another case or Unicode
+    ///    form.
     pub fn resolve(&self, text: &str) -> Read<VideoMatch> {
         self.resolve_among(text, |_| true)
     }
@@ -210,7 +214,8 @@ impl<'a> View<'a> {
     /// different Unicode tables.
     fn videos_with_folded_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
         let name = fold(name);
-        let has_title = |video: &VideoRecord| fold(&video.title) == name;
+        let has_title =
+            |video: &VideoRecord| fold(&video.title) == name || fold(&video.naming().title) == name;
         let mut found = self.scan_videos(|video| {
             has_title(video) || video.file_names().any(|known| fold(known) == name)
         })?;
@@ -530,6 +535,31 @@ impl<'a> View<'a> {
 
     pub fn tokens(&self) -> Read<Vec<TokenRecord>> {
         self.all::<Tokens>(TOKENS_MAX)
+    }
+
+    pub fn folder_rules(&self) -> Read<FolderRules> {
+        Ok(load::<Folders>(self.tables, &())?.unwrap_or_default())
+    }
+
+    pub fn progress(&self, viewer: ViewerId, video: VideoId) -> Read<Option<Progress>> {
+        load::<Progresses>(self.tables, &(viewer, video))
+    }
+
+    /// A page of what a viewer has played, in the order of the videos' ids.
+    pub fn progress_of(
+        &self,
+        viewer: ViewerId,
+        after: Option<VideoId>,
+    ) -> Read<Vec<(VideoId, Progress)>> {
+        let prefix = key::<Progresses>(&viewer);
+        let after = after.map(|video| (viewer, video));
+        let rows =
+            page::<Progresses>(self.tables, &prefix, after.as_ref(), clamped(PAGE_ITEMS_MAX))?;
+        Ok(rows.into_iter().map(|((_, video), progress)| (video, progress)).collect())
+    }
+
+    pub fn languages(&self, viewer: ViewerId) -> Read<Languages> {
+        Ok(load::<ViewerLanguages>(self.tables, &viewer)?.unwrap_or_default())
     }
 
     /// A page of the audit log, newest first, after the entry with this time and id.

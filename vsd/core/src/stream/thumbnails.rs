@@ -79,11 +79,13 @@ fn picture_at(stream: &Stream, at_us: u64) -> Recipe {
     Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
 }
 
-/// The input and output arguments of ffmpeg that make any poster as small as `vsctl ls --posters`
-/// draws it.
+/// The input and output arguments of ffmpeg that make any poster as small as a terminal draws it:
+/// `width` pixels wide, at 16 to 9.
 #[must_use]
-pub fn terminal_poster_args() -> (&'static str, String) {
-    let fit = "format=rgb24,scale=32:18:force_original_aspect_ratio=decrease,pad=32:18:-1:-1";
+pub fn terminal_poster_args(width: u32) -> (&'static str, String) {
+    let size = format!("{width}:{}", width * 9 / 16);
+    let fit =
+        format!("format=rgb24,scale={size}:force_original_aspect_ratio=decrease,pad={size}:-1:-1");
     (IMAGE_INPUT, format!("-vf {fit} {PPM}"))
 }
 

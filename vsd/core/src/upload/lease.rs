@@ -217,6 +217,7 @@ mod tests {
 
     fn upload(phase: UploadPhase) -> UploadRecord {
         UploadRecord {
+            facts: Default::default(),
             tus_metadata: String::new(),
             access: Default::default(),
             id: UploadId::from_random([1; 16]),

@@ -11,10 +11,11 @@ use axum::{
 };
 use maud::{DOCTYPE, Markup, html};
 use vs_core::{error::ErrorCode, hash::Hash, unit::format_hms};
-use vsd_core::meta::table::Scope;
+use vsd_core::meta::table::{Grant, Scope};
 
 use crate::{
     call::Call,
+    gateway::dav::is_dav_path,
     http::{
         problem::{Problem, Reply, not_found},
         request::{InPath, wants_page},
@@ -130,7 +131,7 @@ impl Frame<'_> {
 
 /// The middleware that shows a browser a page instead of the JSON of a [`Problem`].
 pub(crate) async fn problems_as_pages(call: Call, request: Request, next: Next) -> Response {
-    let wants_page = wants_page(request.headers());
+    let wants_page = wants_page(request.headers()) && !is_dav_path(request.uri().path());
     let asked = request.uri().path_and_query().map(ToString::to_string).unwrap_or_default();
     let response = next.run(request).await;
     let Some(Problem(status, failure)) = response.extensions().get().filter(|_| wants_page) else {
@@ -154,6 +155,15 @@ pub(crate) async fn problems_as_pages(call: Call, request: Request, next: Next) 
     };
     let frame = Frame { title: status.canonical_reason().unwrap_or("Error"), ..Frame::default() };
     (*status, axum::Extension(failure.code), frame.around(&call, content)).into_response()
+}
+
+/// What the URLs of a video's files begin with. Whoever came by a link stays below it.
+pub(super) fn video_url(call: &Call, id: &str) -> String {
+    let link = call.link.clone().unwrap_or_default();
+    match call.caller.holder().map(|holder| &holder.token.grant) {
+        Some(Grant::Link { .. }) => link,
+        _ => format!("{link}/videos/{id}"),
+    }
 }
 
 /// `9:56` or `1:30:00`.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use vs_core::{text::counted, unit::human_ago};
 use vs_wire::v1::{self, Consistency, VideoStatus};
 
-use super::frame::{Frame, length};
+use super::frame::{Frame, length, video_url};
 use crate::{
     call::Call,
     gateway::{state::Shared, videos::ListParams},
@@ -76,7 +76,7 @@ pub(crate) async fn page(
             h1 { @if shown.q.is_empty() { "Library" } @else { "Videos with “" (shown.q) "”" } }
             (tabs(&shown))
         }
-        ul.cards { @for video in &listed.items { (card(video)) } }
+        ul.cards { @for video in &listed.items { (card(&call, video)) } }
         @if listed.items.is_empty() { (why_empty(&shown)) }
         @if let Some(next) = next {
             .empty { a.button rel="next" href=(next.url()) { "More videos" } }
@@ -112,16 +112,16 @@ fn why_empty(shown: &Shown) -> Markup {
     }
 }
 
-fn card(video: &v1::Video) -> Markup {
+pub(super) fn card(call: &Call, video: &v1::Video) -> Markup {
     let is_playable = video.status() == VideoStatus::Ready && !video.damaged;
     let age = Duration::from_millis(wall_ms().saturating_sub(video.created_at_ms));
 
     html! {
         li {
-            a href={ "/watch/" (video.id) } {
+            a href={ (call.link.as_deref().unwrap_or_default()) "/watch/" (video.id) } {
                 .poster {
                     @if is_playable {
-                        img src={ "/videos/" (video.id) "/thumbnail" } alt="" loading="lazy";
+                        img src={ (video_url(call, &video.id)) "/thumbnail" } alt="" loading="lazy";
                         span { (length(video.duration_ms)) }
                     } @else {
                         span { (video.status_name()) }

@@ -4,6 +4,7 @@
 pub(super) mod frame;
 pub(super) mod library;
 pub(super) mod login;
+pub(super) mod shared;
 pub(super) mod status;
 pub(super) mod upload;
 pub(super) mod watch;

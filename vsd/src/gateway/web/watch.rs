@@ -18,18 +18,15 @@ use vsd_core::{
 };
 
 use super::{
-    frame::{Frame, asset_url, length},
+    frame::{Frame, asset_url, length, video_url},
     library::Shown,
 };
 use crate::{
     call::Call,
-    gateway::{
-        state::{Gateway, Shared},
-        videos::EDIT_BYTES_MAX,
-    },
+    gateway::state::{Gateway, Shared},
     http::{
         problem::{Reply, invalid},
-        request::InPath,
+        request::{FIELDS_BYTES_MAX, InPath},
     },
     library::change::{Change, Edit},
     meta::cluster_view::addrs_with_role,
@@ -88,11 +85,6 @@ fn other_gateways(gateway: &Gateway) -> String {
     addrs.map(|addr| format!("http://{addr}")).collect::<Vec<_>>().join(" ")
 }
 
-/// What the URLs of the video's files begin with. Whoever came by a link stays below it.
-fn base_url(call: &Call, id: &str) -> String {
-    call.link.clone().unwrap_or_else(|| format!("/videos/{id}"))
-}
-
 fn player(
     call: &Call,
     id: &str,
@@ -100,7 +92,7 @@ fn player(
     chapters: &[v1::Chapter],
     gateways: &str,
 ) -> Markup {
-    let base = base_url(call, id);
+    let base = video_url(call, id);
 
     // The smallest picture is the quickest to decode.
     let smallest = presentation.video(Audience::Browsers).pop();
@@ -184,7 +176,7 @@ fn details(call: &Call, video: &v1::Video) -> Markup {
 }
 
 fn links(call: &Call, video: &v1::Video, tracks: &[v1::TrackInfo]) -> Markup {
-    let url = |file| format!("{}/{file}", base_url(call, &video.id));
+    let url = |file| format!("{}/{file}", video_url(call, &video.id));
     let may_download = call.caller.require(Need::Download).is_ok();
     let original = tracks.iter().find(|track| track.kind == TrackKind::Original.as_str());
 
@@ -275,19 +267,19 @@ pub(crate) async fn change(
     InPath(name): InPath,
     body: Body,
 ) -> Reply {
-    let body = axum::body::to_bytes(body, EDIT_BYTES_MAX).await.map_err(invalid)?;
+    let body = axum::body::to_bytes(body, FIELDS_BYTES_MAX).await.map_err(invalid)?;
     let form: PageForm = serde_urlencoded::from_bytes(&body).map_err(invalid)?;
 
     let change = match form.action.as_str() {
         "trash" => Change::Trash,
         "restore" => Change::Restore,
-        "save" => Change::Edit(Edit {
+        "save" => Change::Edit(Box::new(Edit {
             title: form.title,
             // Browsers send the lines of a text area with CRLF.
             description: form.description.map(|text| text.replace("\r\n", "\n")),
             if_revision: form.revision,
             ..Edit::default()
-        }),
+        })),
         _ => return Err(invalid("the action must be save, trash or restore").into()),
     };
 

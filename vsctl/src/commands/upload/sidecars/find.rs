@@ -7,9 +7,11 @@ use std::{
     rc::Rc,
 };
 
-use vs_core::text::{fold, sanitize};
+use vs_core::{
+    subtitles::file_name::SubtitleName,
+    text::{fold, sanitize},
+};
 
-use super::name::SubtitleName;
 use crate::commands::upload::content::{is_media_extension, lowercase_extension};
 
 const SUBTITLE_EXTENSIONS: [&str; 4] = ["srt", "vtt", "ass", "ssa"];

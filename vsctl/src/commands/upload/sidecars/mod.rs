@@ -2,7 +2,7 @@
 
 mod encoding;
 pub(crate) mod find;
-pub(crate) mod name;
+pub(crate) mod nfo;
 pub(crate) mod read;
 
 pub(crate) use encoding::parse_encoding;

@@ -6,7 +6,7 @@ use encoding_rs::Encoding;
 use vs_core::{
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
     media::picture::poster_codec,
-    subtitles::to_webvtt,
+    subtitles::{file_name::SubtitleName, to_webvtt},
     text::fold,
 };
 use vs_wire::v1;
@@ -14,7 +14,6 @@ use vs_wire::v1;
 use super::{
     encoding::{Decoded, decode},
     find::{SidecarFile, is_in_subtitle_folder, is_text_subtitles},
-    name::SubtitleName,
 };
 
 /// A file that is ready to be sent.

@@ -13,6 +13,7 @@ use crate::meta::{
         rejection::{Reason, Subject},
         tokens::{Grant, TokenRecord},
         uploads::UploadRecord,
+        watching::ViewerId,
     },
 };
 
@@ -91,7 +92,8 @@ impl ApplyContext<'_, '_> {
     }
 
     pub(super) fn account_remove(&mut self, id: AccountId) -> Result<(), ApplyError> {
-        self.require_account(id)?;
+        let account = self.require_account(id)?;
+        self.forget_viewer(ViewerId::of(&account))?;
         self.revoke_tokens_of(id, |_| true)?;
         self.txn.delete::<Accounts>(&id);
         self.check_has_admin()

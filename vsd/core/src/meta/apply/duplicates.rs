@@ -79,7 +79,7 @@ impl ApplyContext<'_, '_> {
                 self.list_video(&upload, duplicate.asset)?;
                 UploadEnd::Duplicate { restored: false }
             }
-            (OnDuplicate::Skip, Some(video)) => {
+            (OnDuplicate::Skip | OnDuplicate::Leave, Some(video)) => {
                 upload.video = video;
                 UploadEnd::Duplicate { restored: self.restore_as_uploaded(video, &upload)? }
             }
@@ -132,6 +132,9 @@ impl ApplyContext<'_, '_> {
         id: VideoId,
         upload: &UploadRecord,
     ) -> Result<bool, ApplyError> {
+        if upload.on_duplicate == OnDuplicate::Leave {
+            return Ok(false);
+        }
         let was_trashed = self.restore(id)?;
 
         // A private upload makes a video private that every account could see.
@@ -159,6 +162,7 @@ impl ApplyContext<'_, '_> {
                 video.title.clone_from(&upload.title);
             }
             video.file_modified_ms = video.file_modified_ms.or(upload.file_modified_ms);
+            video.facts = video.facts.or(upload.facts.clone());
 
             videos::put(self.txn, &video)?;
         }
@@ -209,6 +213,7 @@ impl ApplyContext<'_, '_> {
             listed_index: self.view().upgrade()?.updates_age_index().then_some(self.index),
             file_modified_ms: upload.file_modified_ms,
             access: upload.access.clone(),
+            facts: upload.facts.clone(),
         };
         videos::put(self.txn, &video)?;
 

@@ -17,6 +17,7 @@ mod derived;
 pub(crate) mod duplicates;
 pub(crate) mod housekeep;
 pub(crate) mod jobs;
+mod library;
 pub(crate) mod misplaced;
 pub(crate) mod node_goals;
 pub(crate) mod nodes;
@@ -34,6 +35,7 @@ mod upload_changes;
 pub(crate) mod uploads;
 pub(crate) mod versions;
 pub(crate) mod videos;
+mod watching;
 
 use super::{
     command::{Command, CommandEntry},
@@ -174,7 +176,7 @@ impl ApplyContext<'_, '_> {
 
             VideoEdit { video, expected_revision, title, description, tags_set, tags_unset } => {
                 let edit = videos::VideoChanges { title, description, tags_set, tags_unset };
-                self.video_edit(*video, *expected_revision, &edit)
+                self.video_edit(*video, *expected_revision, &edit, None)
             }
             VideoTrash { video } => self.video_trash(*video),
             VideoRestore { video } => self.video_restore(*video),
@@ -221,6 +223,7 @@ impl ApplyContext<'_, '_> {
             SettingReset { name } => self.setting_reset(*name),
             Access(command) => self.access(command),
             Restore(command) => self.restore_from_backup(command),
+            Library(command) => self.library(command),
             NodeHide { node } => self.node_hide(*node),
             BackupDone => self.backup_done(),
             SnapshotSaved { shrunk_ms } => self.snapshot_saved(*shrunk_ms),

@@ -48,7 +48,7 @@ pub fn blocked_by_old_node(
 }
 
 /// The next step towards this build's command version, if it need not wait for an operator. That is
-/// so in a new cluster, and in one that skips a release.
+/// so in a new cluster, and in one from before upgrades were held.
 ///
 /// # Errors
 /// When the tables cannot be read.
@@ -65,9 +65,8 @@ pub fn held_upgrade_step(tables: &dyn KvStore) -> Result<Option<Command>, TableE
     if can_go_back(tables)? { possible_step(tables) } else { Ok(None) }
 }
 
-/// Whether the cluster is still at the command version of the previous release.
 fn can_go_back(tables: &dyn KvStore) -> Result<bool, TableError> {
-    Ok(View::new(tables).upgrade()?.version + 1 == COMMAND_VERSION)
+    Ok(View::new(tables).upgrade()?.can_go_back())
 }
 
 /// The command that continues the upgrade, unless it is done or an older node prevents it.

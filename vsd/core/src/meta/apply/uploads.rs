@@ -7,6 +7,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, NodeId, UploadId, Version},
     layout::Scheme,
+    library::naming::VideoFacts,
     limit::{DESCRIPTION_CHARS_MAX, SLOT_NODES_MAX, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX},
 };
 
@@ -49,6 +50,7 @@ impl ApplyContext<'_, '_> {
         }
 
         check_begin(begin)?;
+        check_facts(&begin.facts)?;
         let mut upload = self.new_upload(begin)?;
 
         // An offered hash ends the upload only if there is a video that it may be told of. Knowing
@@ -111,6 +113,7 @@ impl ApplyContext<'_, '_> {
             file_modified_ms: begin.file_modified_ms.filter(|_| has_dates),
             access: begin.access.clone(),
             tus_metadata: begin.tus_metadata.clone(),
+            facts: begin.facts.clone(),
         })
     }
 
@@ -372,6 +375,13 @@ pub(super) fn check_options(options: &TrackOptions) -> Result<(), ApplyError> {
         check_text(Subject::RenditionName, name, RENDITION_CHARS_MAX)?;
     }
     Ok(())
+}
+
+pub(super) fn check_facts(facts: &VideoFacts) -> Result<(), ApplyError> {
+    if let Some(folder) = &facts.source_folder {
+        check_text(Subject::Folder, folder.as_str(), TAG_CHARS_MAX)?;
+    }
+    check_text(Subject::Series, facts.series.as_deref().unwrap_or_default(), TITLE_CHARS_MAX)
 }
 
 pub(crate) fn check_title(title: &str) -> Result<(), ApplyError> {

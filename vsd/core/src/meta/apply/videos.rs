@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
     id::{AccountId, VideoId},
+    library::naming::VideoFacts,
     limit::{DESCRIPTION_CHARS_MAX, PAGE_ITEMS_MAX},
 };
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
-    uploads::{check_redundancy, check_tags, check_title},
+    uploads::{check_facts, check_redundancy, check_tags, check_title},
 };
 use crate::meta::table::{
     aging::{self, ExpiryKind},
@@ -36,6 +37,7 @@ impl ApplyContext<'_, '_> {
         id: VideoId,
         expected: Option<u64>,
         edit: &VideoChanges<'_>,
+        facts: Option<&VideoFacts>,
     ) -> ApplyResult {
         let before = self.require_video(id)?;
         if let Some(expected) = expected.filter(|expected| *expected != before.revision) {
@@ -50,6 +52,14 @@ impl ApplyContext<'_, '_> {
         video.description.clone_from(edit.description.as_ref().unwrap_or(&before.description));
         video.tags.retain(|key, _| !edit.tags_unset.contains(key));
         video.tags.extend(edit.tags_set.clone());
+
+        if let Some(facts) = facts {
+            check_facts(facts)?;
+            video.facts = facts.clone().or(video.facts);
+        }
+        if video.folder() != before.folder() && self.view().upgrade()?.has_library_commands() {
+            video.facts.remember_folder(before.folder());
+        }
 
         check_title(&video.title)?;
         check_text(Subject::Description, &video.description, DESCRIPTION_CHARS_MAX)?;
@@ -141,6 +151,7 @@ impl ApplyContext<'_, '_> {
     /// Removes a video for good, and its asset with the last of its videos.
     pub(crate) fn purge(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
         videos::remove(self.txn, video.id)?;
+        self.forget_video(video.id)?;
         let bytes = self.view().asset(video.asset)?.map_or(0, |asset| asset.bytes);
         self.update_usage(&video.access, |owner| {
             owner.video_bytes = owner.video_bytes.saturating_sub(bytes)
@@ -204,7 +215,11 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Stores a changed video under its next revision, and records the event.
-    fn store_video_change(&mut self, mut video: VideoRecord, kind: EventKind) -> ApplyResult {
+    pub(super) fn store_video_change(
+        &mut self,
+        mut video: VideoRecord,
+        kind: EventKind,
+    ) -> ApplyResult {
         video.revision += 1;
         videos::put(self.txn, &video)?;
         self.event(kind)?;

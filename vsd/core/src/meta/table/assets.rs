@@ -196,6 +196,21 @@ pub struct AssetRecord {
 }
 
 impl AssetRecord {
+    /// How long it plays: as long as its longest video or audio track, or as its source says while
+    /// there are none.
+    #[must_use]
+    pub fn duration_ms(&self) -> u64 {
+        let played = self.tracks.iter().filter(|track| track.kind.is_audio_or_video());
+        let longest = played.map(|track| track.duration_us).max();
+        longest.or(self.source.as_ref().map(|source| source.duration_us)).unwrap_or(0) / 1000
+    }
+
+    /// When it was recorded, by the tags of its container.
+    #[must_use]
+    pub fn recorded_ms(&self) -> Option<u64> {
+        self.source.as_ref()?.recorded_ms
+    }
+
     /// The head of its manifest, if it is live.
     pub(crate) fn into_head(self) -> Option<ManifestHead> {
         (self.state == AssetState::Live).then_some(ManifestHead {

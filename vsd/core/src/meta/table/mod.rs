@@ -11,6 +11,7 @@ mod coded;
 pub mod counters;
 pub mod dirs;
 pub mod events;
+pub mod folders;
 pub mod jobs;
 pub mod layouts;
 pub mod nodes;
@@ -24,6 +25,7 @@ pub mod tokens;
 pub mod upgrade;
 pub mod uploads;
 pub mod videos;
+pub mod watching;
 
 pub use accounts::{AccountRecord, AccountRole, Scope, VideoAccess};
 pub use assets::{
@@ -35,6 +37,7 @@ pub use clock::{Clock, ClusterTime, LeaderTerm, TICK_MS_MAX};
 pub use cluster::ClusterRecord;
 pub use dirs::{DirRecord, DirSpec, DirState};
 pub use events::{EVENTS_MAX, Event, EventKind};
+pub use folders::{FolderRename, FolderRule, FolderRules};
 pub use jobs::{
     JOB_LOG_LINES_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobNote, JobRecord, JobState,
 };
@@ -47,3 +50,4 @@ pub use tokens::{Grant, TokenRecord};
 pub use upgrade::{COMMAND_VERSION, UpgradeRecord};
 pub use uploads::{OnDuplicate, Redundancy, TrackOptions, UploadEnd, UploadPhase, UploadRecord};
 pub use videos::{ListPosition, TrashTime, VideoRecord};
+pub use watching::{Progress, ViewerId};

@@ -207,6 +207,7 @@ reasons! {
     VideoTrashed = Conflict, "the video is in the trash";
     OtherRevision { revision: u64, expected: u64 } = Conflict,
         "the video was changed meanwhile: it is at revision {revision}, not {expected}";
+    FoldersNested = Invalid, "a folder cannot be renamed to one that is inside or around it";
     SharedTooOften { limit: u32 } = Conflict,
         "too many videos share this content: the limit is {limit}";
 
@@ -340,6 +341,10 @@ macro_rules! subjects {
 }
 
 subjects! {
+    Folder = "path of a folder";
+    FolderRules = "folders with viewers";
+    Series = "name of the series";
+    PreferredLanguage = "preferred language";
     Accounts = "accounts";
     AuditEntries = "entries of the audit log";
     Label = "label";

@@ -7,6 +7,7 @@ use uuid::Uuid;
 use vs_core::{
     hash::Hash,
     id::{AccountId, VideoId},
+    library::folder::FolderPath,
 };
 
 use super::accounts::Scope;
@@ -31,6 +32,31 @@ pub enum Grant {
     Join { is_reusable: bool, used_by: Option<Uuid> },
     /// Lets its holder play one video.
     Link { video: VideoId, may_download: bool },
+    /// Lets its holder list and play the videos in a folder and below it.
+    FolderLink { folder: FolderPath, may_download: bool },
+}
+
+impl Grant {
+    #[must_use]
+    pub fn is_link(&self) -> bool {
+        matches!(self, Self::Link { .. } | Self::FolderLink { .. })
+    }
+
+    #[must_use]
+    pub fn is_link_with_downloads(&self) -> bool {
+        matches!(
+            self,
+            Self::Link { may_download: true, .. } | Self::FolderLink { may_download: true, .. }
+        )
+    }
+
+    /// The command version that a node needs to decode it.
+    pub(crate) fn version(&self) -> u32 {
+        match self {
+            Self::FolderLink { .. } => 10,
+            Self::Api { .. } | Self::Session | Self::Join { .. } | Self::Link { .. } => 8,
+        }
+    }
 }
 
 /// A token. Its times are wall time, so it also expires while the cluster is off.
@@ -67,7 +93,7 @@ impl TokenRecord {
     /// Whether it is a link that still plays its video.
     #[must_use]
     pub fn is_open_link(&self, now_ms: u64) -> bool {
-        matches!(self.grant, Grant::Link { .. }) && self.ended_ms(now_ms).is_none()
+        self.grant.is_link() && self.ended_ms(now_ms).is_none()
     }
 
     /// When it was revoked or has expired.

@@ -1,12 +1,16 @@
 //! The command version of the cluster (`formats.md#command-versions`).
 
 use serde::{Deserialize, Serialize};
-use vs_core::{id::VideoId, limit::TRACKS_MAX};
+use vs_core::{
+    id::VideoId,
+    limit::{FIRST_HELD_VERSION, TRACKS_MAX},
+};
 
+use super::rejection::{Reason, Rejection};
 use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 9;
+pub const COMMAND_VERSION: u32 = 10;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -29,6 +33,25 @@ impl Default for UpgradeRecord {
 }
 
 impl UpgradeRecord {
+    /// Whether the cluster is still at the version of an earlier release that it can go back to.
+    #[must_use]
+    pub fn can_go_back(&self) -> bool {
+        (FIRST_HELD_VERSION..COMMAND_VERSION).contains(&self.version)
+    }
+
+    /// Whether the state takes the facts of videos, viewers and links of folders, and positions.
+    #[must_use]
+    pub fn has_library_commands(&self) -> bool {
+        self.version >= 10
+    }
+
+    /// # Errors
+    /// Unless it [has them](Self::has_library_commands).
+    pub fn require_library_commands(&self) -> Result<(), Rejection> {
+        let too_early = Reason::VersionNotRaised { has: self.version, needed: 10 };
+        if self.has_library_commands() { Ok(()) } else { Err(too_early.into()) }
+    }
+
     /// Whether an original can be derived from the other tracks.
     #[must_use]
     pub fn has_derived_originals(&self) -> bool {

@@ -7,6 +7,7 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, Epoch, NodeId, UploadId, Version, VideoId},
     layout::Scheme,
+    library::naming::VideoFacts,
 };
 
 use super::{accounts::VideoAccess, clock::ClusterTime, rejection::Reason};
@@ -65,6 +66,8 @@ pub enum OnDuplicate {
     New,
     /// Refuse.
     Error,
+    /// Answer with the video that is there, and leave it as it is, even in the trash.
+    Leave,
 }
 
 /// How far an upload has come.
@@ -150,6 +153,8 @@ pub struct UploadRecord {
     /// The `Upload-Metadata` of tus, which a client gets back exactly as it sent it.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub tus_metadata: String,
+    #[serde(default, skip_serializing_if = "VideoFacts::is_empty")]
+    pub facts: VideoFacts,
 }
 
 impl UploadRecord {
@@ -193,6 +198,7 @@ mod tests {
         ];
 
         UploadRecord {
+            facts: Default::default(),
             tus_metadata: text.to_owned(),
             access: Default::default(),
             id: UploadId::from_random(id),

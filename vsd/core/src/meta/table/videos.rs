@@ -6,6 +6,10 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
     id::{AssetId, InvalidId, VideoId},
+    library::{
+        folder::{FOLDER_TAG, FolderPath},
+        naming::{Naming, StoredNames, VideoFacts},
+    },
 };
 
 use super::{accounts::VideoAccess, clock::ClusterTime, upgrade::Upgrade};
@@ -30,6 +34,7 @@ pub struct TrashTime {
 pub struct VideoRecord {
     pub id: VideoId,
     pub asset: AssetId,
+    /// As it was uploaded or set. [`Self::naming`] has the title that is shown.
     pub title: String,
     pub description: String,
     pub tags: BTreeMap<String, String>,
@@ -56,9 +61,24 @@ pub struct VideoRecord {
     pub viewed_ms: Option<u64>,
     #[serde(default, skip_serializing_if = "VideoAccess::is_default")]
     pub access: VideoAccess,
+    #[serde(default, skip_serializing_if = "VideoFacts::is_empty")]
+    pub facts: VideoFacts,
 }
 
 impl VideoRecord {
+    #[must_use]
+    pub fn folder(&self) -> FolderPath {
+        folder_in(&self.tags)
+    }
+
+    /// Its title and series as they are shown. The state machine must not use this, because the
+    /// rules differ between builds.
+    #[must_use]
+    pub fn naming(&self) -> Naming {
+        let Self { title, file_name, facts, .. } = self;
+        StoredNames { title, file_name, folder: &self.folder(), facts }.naming()
+    }
+
     /// Its place in the list by age.
     #[must_use]
     pub fn position(&self) -> ListPosition {
@@ -74,6 +94,12 @@ impl VideoRecord {
         let stem = self.file_name.rsplit_once('.').map(|(stem, _)| stem);
         stem.into_iter().chain([self.file_name.as_str()]).filter(|name| !name.is_empty())
     }
+}
+
+/// The folder that the tags of a video or an upload name.
+#[must_use]
+pub fn folder_in(tags: &BTreeMap<String, String>) -> FolderPath {
+    tags.get(FOLDER_TAG).map(|value| FolderPath::of_tag(value)).unwrap_or_default()
 }
 
 /// Where a video stands among all by age: in log order, or by wall time if it has no index.
@@ -262,6 +288,7 @@ mod tests {
 
     fn video(id: [u8; 16], asset: u64, title: String, trashed: Option<u64>) -> VideoRecord {
         VideoRecord {
+            facts: Default::default(),
             access: Default::default(),
             viewed_ms: None,
             listed_index: None,

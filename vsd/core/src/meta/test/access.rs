@@ -1,6 +1,6 @@
 //! Command version 8: the way to TLS, accounts, tokens, quotas, and the version that is held back.
 
-use vs_core::id::AccountId;
+use vs_core::{id::AccountId, limit::FIRST_HELD_VERSION};
 
 use super::{
     upgrade::{new_spec, upgrade_node, upgraded},
@@ -109,13 +109,14 @@ pub(super) fn entries() -> Vec<CommandEntry> {
 fn the_next_version_is_held_and_its_commands_wait_for_it() {
     let mut meta = TestMeta::new();
     upgrade_node(&mut meta, 1);
-    meta.run(Command::Upgrade { version: table::COMMAND_VERSION - 1 });
+    meta.run(Command::Upgrade { version: FIRST_HELD_VERSION });
     assert_eq!(next_upgrade_step(&meta.tables), Ok(None));
     let is_blocked = |meta: &TestMeta, entry: &CommandEntry| {
         blocked_by_old_node(&meta.tables, &entry.command).expect("readable").is_some()
     };
     assert!(entries().iter().all(|entry| !is_blocked(&meta, entry)));
     assert!(restore::entries()[1..].iter().all(|entry| is_blocked(&meta, entry)));
+    assert!(library::entries().iter().all(|entry| is_blocked(&meta, entry)));
     let step = held_upgrade_step(&meta.tables).expect("readable").expect("all nodes are ready");
     assert_eq!(meta.run(step), Response::Done);
     assert!(restore::entries().iter().all(|entry| !is_blocked(&meta, entry)));

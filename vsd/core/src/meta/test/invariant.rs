@@ -17,6 +17,7 @@ use crate::meta::{
         parts::{MisplacedRows, Parts},
         uploads::Uploads,
         videos::{ByAsset, ByTitle, Videos},
+        watching::{ProgressByVideo, Progresses},
     },
     table_def::{TableDef, page},
 };
@@ -37,6 +38,7 @@ pub(crate) fn check(tables: &MemKvStore) {
     uses_of_epochs_are_counted(tables, &assets);
     every_epoch_that_an_asset_needs_is_kept(tables, &assets);
     indexes_of_videos_are_exact(tables, &videos);
+    positions_are_indexed_and_have_a_video(tables, &videos);
     a_pending_version_comes_after_a_finished_one(&assets);
     misplaced_replicas_are_counted(tables, &assets);
     leftovers_have_a_cleanup(tables, &assets);
@@ -237,6 +239,18 @@ fn indexes_of_videos_are_exact(tables: &MemKvStore, videos: &[(VideoId, VideoRec
     let titles = videos.iter().map(|(id, video)| (Hash::of(video.title.as_bytes()), *id)).collect();
     let shown = videos.iter().map(|(id, video)| (video.asset, *id)).collect();
     assert_eq!((by_title, by_asset), (titles, shown), "indexes of videos are exact");
+}
+
+fn positions_are_indexed_and_have_a_video(tables: &MemKvStore, videos: &[(VideoId, VideoRecord)]) {
+    let positions = all::<Progresses>(tables).into_iter();
+    let stored: BTreeSet<_> = positions.map(|((viewer, video), _)| (video, viewer)).collect();
+    let indexed: BTreeSet<_> =
+        all::<ProgressByVideo>(tables).into_iter().map(|(key, ())| key).collect();
+
+    assert_eq!(stored, indexed, "positions are indexed by video");
+    for (video, _) in stored {
+        assert!(videos.iter().any(|(id, _)| *id == video), "a position has its video");
+    }
 }
 
 fn a_pending_version_comes_after_a_finished_one(assets: &BTreeMap<AssetId, AssetRecord>) {

@@ -6,6 +6,7 @@ pub(crate) mod golden;
 pub(crate) mod invariant;
 pub(crate) mod jobs;
 pub(crate) mod leader;
+mod library;
 pub(crate) mod node_goals;
 pub(crate) mod nodes;
 pub(crate) mod placement;
@@ -179,6 +180,7 @@ pub(crate) fn video_id(n: u8) -> VideoId {
 /// The beginning of upload `n`, which would become video `n`.
 pub(crate) fn begin(n: u8) -> UploadBegin {
     UploadBegin {
+        facts: Default::default(),
         access: Default::default(),
         upload: upload_id(n),
         video: video_id(n),

@@ -2,13 +2,38 @@
 
 use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 
+use crate::meta::table::VideoRecord;
+
 /// 1971-01-01. A clock that was never set gives 1904 or 1970.
 const EARLIEST_MS: u64 = 365 * 86_400_000;
 /// Other numbers of eight digits in a name are no dates.
 const YEARS_IN_NAMES: std::ops::RangeInclusive<i16> = 1971..=2099;
 
+/// What the record of a video says of its date of recording, in wall time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RecordingDates {
+    set_ms: Option<u64>,
+    /// By the name of the file, or else by its date.
+    guessed_ms: Option<u64>,
+}
+
+impl RecordingDates {
+    #[must_use]
+    pub fn of(video: &VideoRecord) -> Self {
+        let guessed_ms = from_file_name(&video.file_name).or(video.file_modified_ms);
+        Self { set_ms: video.facts.recorded_ms, guessed_ms }
+    }
+
+    /// The date that counts, given the one in the container's tags.
+    #[must_use]
+    pub fn best_ms(self, by_container_ms: Option<u64>) -> Option<u64> {
+        self.set_ms.or(by_container_ms).or(self.guessed_ms)
+    }
+}
+
 /// The first of these tags that is a time. One without an offset counts as UTC.
-pub(crate) fn from_tags(tags: &[String]) -> Option<u64> {
+#[must_use]
+pub fn from_tags(tags: &[String]) -> Option<u64> {
     let parse = |tag: &str| {
         let with_offset = tag.parse::<Timestamp>().ok();
         with_offset.or_else(|| as_utc(tag.parse().ok()?))
@@ -18,7 +43,7 @@ pub(crate) fn from_tags(tags: &[String]) -> Option<u64> {
 
 /// The time in a name such as `VID_20240714_101502.mp4` or `2024-07-14 10.15.02.mkv`. A name has no
 /// time zone, so it counts as UTC.
-pub(crate) fn from_file_name(name: &str) -> Option<u64> {
+fn from_file_name(name: &str) -> Option<u64> {
     let is_digit = |c: char| c.is_ascii_digit();
     let starts = name.match_indices(is_digit).filter(|(at, _)| !name[..*at].ends_with(is_digit));
     starts.map(|(at, _)| &name[at..]).find_map(|rest| wall_ms(as_utc(leading_time(rest)?)?))

@@ -4,6 +4,12 @@
 //! Invariant: after [`Catalog::update`] with every key that has changed, it equals one that is
 //! built anew.
 
+mod searchable;
+mod series;
+pub mod shelves;
+mod typed_search;
+mod video;
+
 use std::{
     collections::{BTreeMap, BTreeSet},
     ops::Bound,
@@ -15,6 +21,7 @@ use vs_core::{
 };
 
 use crate::{
+    access::sight::Sight,
     derive::policy::shrinkable_bytes,
     meta::{
         kv::TableError,
@@ -30,6 +37,10 @@ use crate::{
     },
     repair::scheme_policy::SchemeFacts,
 };
+use searchable::Wanted;
+
+pub use series::{Neighbours, SeriesSummary};
+pub use video::VideoSummary;
 
 /// [`ListPosition::key`].
 type AgeKey = (u64, u64, VideoId);
@@ -42,39 +53,6 @@ pub struct Catalog {
     assets: BTreeMap<AssetId, AssetRow>,
     trash: BTreeSet<(ClusterTime, VideoId)>,
     open_uploads: BTreeSet<UploadId>,
-}
-
-/// What a search needs to know of a video.
-#[derive(Debug, PartialEq, Eq)]
-pub struct VideoSummary {
-    pub asset: AssetId,
-    pub trashed_at: Option<ClusterTime>,
-    views: u64,
-    /// Title, description, file name and tags, folded, each on a line.
-    text: Box<str>,
-    trigrams: Trigrams,
-}
-
-/// A Bloom filter of the runs of three bytes in a text. With it a search reads few of the texts,
-/// which are scattered in memory.
-#[derive(Debug, Default, PartialEq, Eq)]
-struct Trigrams([u64; 4]);
-
-impl Trigrams {
-    fn of<'a>(texts: impl IntoIterator<Item = &'a String>) -> Self {
-        let mut filter = Self::default();
-        for run in texts.into_iter().flat_map(|text| text.as_bytes().windows(3)) {
-            // Fibonacci hashing reduces the run to 8 bits.
-            let bit =
-                u32::from_le_bytes([run[0], run[1], run[2], 0]).wrapping_mul(0x9e37_79b1) >> 24;
-            filter.0[bit as usize / 64] |= 1 << (bit % 64);
-        }
-        filter
-    }
-
-    fn may_contain(&self, wanted: &Self) -> bool {
-        self.0.iter().zip(wanted.0).all(|(has, wanted)| has & wanted == wanted)
-    }
 }
 
 /// The summary comes from the record of the asset, and the usage from those of its videos. They may
@@ -99,6 +77,9 @@ pub struct AssetSummary {
     pub shrinkable_bytes: u64,
     pub is_damaged: bool,
     pub is_misplaced: bool,
+    duration_ms: u64,
+    /// By the tags of its container.
+    recorded_ms: Option<u64>,
 }
 
 /// The videos of an asset.
@@ -107,6 +88,22 @@ pub struct AssetUsage {
     pub listed: u32,
     pub trashed: u32,
     pub views: u64,
+}
+
+impl AssetUsage {
+    fn add(&mut self, video: &VideoSummary) {
+        *self.count_of(video) += 1;
+        self.views = self.views.wrapping_add(video.views);
+    }
+
+    fn remove(&mut self, video: &VideoSummary) {
+        *self.count_of(video) -= 1;
+        self.views = self.views.wrapping_sub(video.views);
+    }
+
+    fn count_of(&mut self, video: &VideoSummary) -> &mut u32 {
+        if video.trashed_at.is_some() { &mut self.trashed } else { &mut self.listed }
+    }
 }
 
 #[allow(
@@ -171,15 +168,20 @@ impl Catalog {
         words: &[String],
         after: Option<ListPosition>,
     ) -> impl Iterator<Item = (VideoId, &VideoSummary)> {
-        let words: Vec<_> = words.iter().map(|word| fold(word)).collect();
+        let wanted = Wanted::new(words.iter().map(|word| fold(word)).collect());
         let start = after.map_or(Bound::Unbounded, |after| Bound::Excluded(after.key()));
         let videos =
             self.videos.range((start, Bound::Unbounded)).map(|((.., id), video)| (*id, video));
-        let wanted = Trigrams::of(&words);
-        videos.filter(move |(_, video)| {
-            video.trigrams.may_contain(&wanted)
-                && words.iter().all(|word| video.text.contains(word))
-        })
+        videos.filter(move |(_, video)| video.text.has(&wanted))
+    }
+
+    /// All videos, newest first, including those in the trash.
+    pub fn videos(&self) -> impl Iterator<Item = &VideoSummary> {
+        self.videos.values()
+    }
+
+    fn video(&self, id: VideoId) -> Option<&VideoSummary> {
+        self.videos.get(self.ages.get(&id)?)
     }
 
     /// The summary of an asset, if it is live.
@@ -191,6 +193,25 @@ impl Catalog {
     /// All live assets, in the order of their ids.
     pub fn assets(&self) -> impl Iterator<Item = (AssetId, &AssetSummary, AssetUsage)> {
         self.assets.iter().filter_map(|(id, row)| Some((*id, row.summary.as_ref()?, row.usage)))
+    }
+
+    /// The same as far as a caller sees their videos, so that no total gives a private one away.
+    pub fn assets_seen(
+        &self,
+        sight: &Sight,
+    ) -> impl Iterator<Item = (AssetId, &AssetSummary, AssetUsage)> {
+        let mut reduced = BTreeMap::new();
+        if !sight.sees_everything() {
+            for hidden in self.videos().filter(|video| !sight.sees_placed(video.placed())) {
+                let Some(row) = self.assets.get(&hidden.asset) else { continue };
+                reduced.entry(hidden.asset).or_insert(row.usage).remove(hidden);
+            }
+        }
+
+        self.assets().filter_map(move |(id, asset, usage)| match reduced.get(&id) {
+            Some(seen) => (seen.listed + seen.trashed > 0).then_some((id, asset, *seen)),
+            None => Some((id, asset, usage)),
+        })
     }
 
     /// The latest time at which a video that is in the trash was moved there.
@@ -211,39 +232,14 @@ impl Catalog {
         // Take back what the old record has added, then add the new one.
         if let Some(old) = self.ages.remove(&id).and_then(|age| self.videos.remove(&age)) {
             self.trash.remove(&(old.trashed_at.unwrap_or_default(), id));
-            self.change_asset(old.asset, |AssetRow { usage, .. }| {
-                if old.trashed_at.is_some() {
-                    usage.trashed -= 1
-                } else {
-                    usage.listed -= 1
-                }
-                usage.views = usage.views.wrapping_sub(old.views);
-            });
+            self.change_asset(old.asset, |row| row.usage.remove(&old));
         }
 
-        let Some(record @ &VideoRecord { asset, views, .. }) = record else { return };
-        let trashed_at = record.trashed.map(|trashed| trashed.at);
-        self.trash.extend(trashed_at.map(|at| (at, id)));
-        self.change_asset(asset, |AssetRow { usage, .. }| {
-            if trashed_at.is_some() {
-                usage.trashed += 1
-            } else {
-                usage.listed += 1
-            }
-            usage.views = usage.views.wrapping_add(views);
-        });
-
-        let mut text = format!("{}\n{}\n{}", record.title, record.description, record.file_name);
-        text.extend(record.tags.iter().flat_map(|(key, value)| ["\n", key, "=", value]));
+        let Some(record) = record else { return };
+        let summary = VideoSummary::new(record);
+        self.trash.extend(summary.trashed_at.map(|at| (at, id)));
+        self.change_asset(summary.asset, |row| row.usage.add(&summary));
         self.ages.insert(id, record.position().key());
-        let text = fold(&text);
-        let summary = VideoSummary {
-            asset,
-            trashed_at,
-            views,
-            trigrams: Trigrams::of([&text]),
-            text: text.into(),
-        };
         self.videos.insert(record.position().key(), summary);
     }
 
@@ -268,6 +264,8 @@ impl Catalog {
                     shrinkable_bytes: shrinkable_share(asset, physical_bytes),
                     is_damaged: asset.damaged,
                     is_misplaced: asset.has_misplaced_replicas(),
+                    duration_ms: asset.duration_ms(),
+                    recorded_ms: asset.recorded_ms(),
                 })
             }
             None => None,

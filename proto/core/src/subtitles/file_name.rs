@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use vs_core::{
+use crate::{
     manifest::Track,
     media::{
         details::{TrackDetails, TrackFlag},
@@ -20,7 +20,7 @@ const FLAG_WORDS: [(&str, TrackFlag); 6] = [
     ("commentary", TrackFlag::Commentary),
 ];
 /// Stands in place of a language, where a number could be taken for part of a title.
-pub(crate) const UNKNOWN_LANGUAGE: &str = "und";
+pub const UNKNOWN_LANGUAGE: &str = "und";
 /// After a language it stands for hearing impaired, and alone for Hindi.
 const HEARING_IMPAIRED_OR_HINDI: &str = "hi";
 /// Subtitles that are not forced. It sets no flag.
@@ -30,18 +30,18 @@ const NEGATION: &str = "non";
 
 /// What a name says of its subtitles.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct SubtitleName {
+pub struct SubtitleName {
     /// The code of three letters, or empty.
-    pub(crate) code: String,
-    pub(crate) language: Option<LanguageTag>,
-    pub(crate) flags: BTreeSet<TrackFlag>,
+    pub code: String,
+    pub language: Option<LanguageTag>,
+    pub flags: BTreeSet<TrackFlag>,
 }
 
 impl SubtitleName {
     /// Reads what stands between the name of a video and the extension, in lower case: `en.forced`.
     /// `None` if it has any other word, because the file then belongs to a video with a longer
     /// name.
-    pub(crate) fn parse_ending(ending: &str) -> Option<Self> {
+    pub fn parse_ending(ending: &str) -> Option<Self> {
         let mut name = Self::default();
         let mut has_language_word = false;
         for word in meaningful_words(ending.split('.')) {
@@ -57,7 +57,7 @@ impl SubtitleName {
     }
 
     /// Reads any name in lower case, such as `2_english`. The last language in it counts.
-    pub(crate) fn parse_any(stem: &str) -> Self {
+    pub fn parse_any(stem: &str) -> Self {
         let stem = with_hyphens_in_tags(stem);
         let words = meaningful_words(stem.split(['.', '_', ' ', '(', ')', '[', ']']));
 
@@ -85,7 +85,7 @@ impl SubtitleName {
     }
 
     /// Sets the language if the word is one.
-    pub(crate) fn take_language(&mut self, word: &str) -> bool {
+    pub fn take_language(&mut self, word: &str) -> bool {
         let Some(language) = LanguageTag::parse_common(word) else { return false };
 
         // The JSON key `language` has always had a bibliographic code as it was written.
@@ -112,7 +112,7 @@ impl SubtitleName {
         true
     }
 
-    pub(crate) fn details(&self) -> TrackDetails {
+    pub fn details(&self) -> TrackDetails {
         TrackDetails::new("", self.language.as_ref(), self.flags.clone())
     }
 }
@@ -161,7 +161,7 @@ fn with_hyphens_in_tags(stem: &str) -> String {
 }
 
 /// The ending that [`SubtitleName::parse_ending`] reads as this track, such as `.pt-BR.forced`.
-pub(crate) fn ending_for(track: &Track) -> String {
+pub fn ending_for(track: &Track) -> String {
     let word_for = |flag: &TrackFlag| FLAG_WORDS.iter().find(|(_, known)| known == flag);
     let flags = track.details.flags.iter().filter_map(word_for).map(|(word, _)| (*word).to_owned());
     let language = track.language_tag().map(|tag| tag.to_string());

@@ -5,6 +5,9 @@
 //! while, so it goes by dates: it has had all that its own backups hold, and all that was made
 //! before the last backup that it has restored.
 
+mod folders;
+pub(crate) mod watching;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use argon2::password_hash::phc::PasswordHash;
@@ -13,11 +16,12 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{AccountId, ClusterId},
+    library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::v1;
 use vsd_core::meta::{
-    AccountChanges, RestoreCommand, RestoredMedia, RestoredVideo, View,
+    AccountChanges, Command, RestoreCommand, RestoredMedia, RestoredVideo, View,
     table::{AccountRecord, Grant, Reason, Rejection, TokenRecord},
 };
 
@@ -31,7 +35,11 @@ pub(crate) struct BackupService {
     pub(crate) meta: Meta,
 }
 
-fn save_access(view: &View<'_>, after: Option<Hash>) -> Result<v1::SaveAccessResponse, Failure> {
+fn save_access(
+    view: &View<'_>,
+    request: &v1::SaveAccessRequest,
+) -> Result<v1::SaveAccessResponse, Failure> {
+    let after: Option<Hash> = page_start(&request.page_token)?;
     let saved_at_ms = wall_ms();
     let accounts = view.accounts()?;
     let names: BTreeMap<_, _> =
@@ -53,9 +61,11 @@ fn save_access(view: &View<'_>, after: Option<Hash>) -> Result<v1::SaveAccessRes
         links: tokens
             .iter()
             .filter_map(|token| saved_link(token, names.get(&token.account?)?))
+            .filter(|link| link.folder.is_empty() || request.with_folder_links)
             .collect(),
         next_page_token: last.map(|last| last.hash.to_string()).unwrap_or_default(),
         saved_at_ms,
+        folders: if after.is_none() { folders::save(view)? } else { Vec::new() },
     })
 }
 
@@ -70,12 +80,17 @@ fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
 }
 
 fn saved_link(token: &TokenRecord, account: &str) -> Option<v1::SavedLink> {
-    let Grant::Link { video, may_download } = token.grant else { return None };
+    let (video, folder) = match &token.grant {
+        Grant::Link { video, .. } => (video.to_string(), String::new()),
+        Grant::FolderLink { folder, .. } => (String::new(), folder.to_string()),
+        _ => return None,
+    };
     Some(v1::SavedLink {
         secret_sha256: token.hash.0.to_vec(),
         account: account.to_owned(),
-        video: video.to_string(),
-        download: may_download,
+        video,
+        folder,
+        download: token.grant.is_link_with_downloads(),
         label: token.label.clone(),
         created_at_ms: token.created_ms,
         expires_at_ms: token.expires_ms,
@@ -87,11 +102,10 @@ impl BackupService {
     pub(crate) async fn save_accounts_and_links(
         &self,
         call: &Call,
-        page_token: &str,
+        request: &v1::SaveAccessRequest,
     ) -> Result<v1::SaveAccessResponse, Failure> {
         call.audit("accounts and links");
-        let after = page_start(page_token)?;
-        save_access(&self.meta.read().await?.view(), after)
+        save_access(&self.meta.read().await?.view(), request)
     }
 
     /// Adds those of the saved accounts and links that this library has never had.
@@ -100,9 +114,11 @@ impl BackupService {
         call: &Call,
         request: v1::RestoreAccessRequest,
     ) -> Result<v1::RestoreAccessResponse, Failure> {
-        if request.accounts.len().max(request.links.len()) > PAGE_ITEMS_MAX as usize {
+        if request.accounts.len().max(request.links.len()).max(request.folders.len())
+            > PAGE_ITEMS_MAX as usize
+        {
             return Err(invalid(format!(
-                "one call restores at most {PAGE_ITEMS_MAX} accounts and as many links"
+                "one call restores at most {PAGE_ITEMS_MAX} each of accounts, links and folders"
             )));
         }
         let source: ClusterId =
@@ -113,7 +129,7 @@ impl BackupService {
         let known_until_ms = self.known_until_ms(&state.view(), source)?;
         let mut ids = account_ids(&state.view())?;
         let mut answer = v1::RestoreAccessResponse::default();
-        let mut commands = Vec::new();
+        let mut commands: Vec<Command> = Vec::new();
 
         for account in request.accounts {
             let name = account.name.clone();
@@ -125,9 +141,18 @@ impl BackupService {
                 answer.accounts_removed.push(name);
             } else {
                 let id = AccountId::from_random(rand::random());
-                commands.push(account_command(id, account)?);
+                commands.push(account_command(id, account)?.into());
                 ids.insert(name.clone(), id);
                 answer.accounts_added.push(name);
+            }
+        }
+
+        // The viewers come before the links, which they keep out of subfolders.
+        let rules = state.view().folder_rules()?;
+        for saved in request.folders.iter().filter(|saved| saved.set_at_ms > known_until_ms) {
+            if let Some(command) = folders::restore_command(saved, &rules, &ids) {
+                commands.push(command.into());
+                answer.folders_added += 1;
             }
         }
 
@@ -135,14 +160,15 @@ impl BackupService {
             let Some(account) = ids.get(&link.account) else { continue };
             let token = link_record(link, *account)?;
             if token.is_open_link(wall_ms()) && state.view().token(token.hash)?.is_none() {
-                commands.push(RestoreCommand::Link(token));
+                commands.push(RestoreCommand::Link(token).into());
                 answer.links_added += 1;
             }
         }
 
         // It comes last, so that a restore that was interrupted adds the rest.
         if request.is_last && request.saved_at_ms > known_until_ms {
-            commands.push(RestoreCommand::AccessDone { source, saved_ms: request.saved_at_ms });
+            commands
+                .push(RestoreCommand::AccessDone { source, saved_ms: request.saved_at_ms }.into());
         }
 
         if !request.dry_run && !commands.is_empty() {
@@ -197,14 +223,21 @@ impl BackupService {
         }
         viewers.extend(request.viewers.iter().filter_map(|name| ids.get(name)));
 
+        let owner = ids.get(&request.owner).copied().or(removed_owner);
+        let mut viewers = request.private.then_some(viewers);
+        if let Some(settings) = &request.settings {
+            let of_folders = state.view().folder_rules()?.viewers(&video.folder(), owner);
+            viewers = folders::own_viewers(viewers, settings, of_folders, &ids);
+        }
+
         let restored = RestoredVideo {
             video: video.id,
             created_ms: request.created_at_ms,
             file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
             views: request.views,
             viewed_ms: Some(request.viewed_at_ms).filter(|ms| *ms > 0),
-            owner: ids.get(&request.owner).copied().or(removed_owner),
-            viewers: request.private.then_some(viewers),
+            owner,
+            viewers,
             media: request.media.map(restored_media),
         };
         call.audit(format!("{} {}", video.id, request.owner));
@@ -248,12 +281,17 @@ fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreComm
 fn link_record(saved: &v1::SavedLink, account: AccountId) -> Result<TokenRecord, Failure> {
     let hash = vs_wire::hash_from_wire(&saved.secret_sha256)
         .map_err(|error| invalid(error.to_string()))?;
-    let video = saved
-        .video
-        .parse()
-        .map_err(|_| invalid(format!("`{}` is not a video's id", saved.video)))?;
 
-    let grant = Grant::Link { video, may_download: saved.download };
+    let may_download = saved.download;
+    let grant = if saved.folder.is_empty() {
+        let video = saved
+            .video
+            .parse()
+            .map_err(|_| invalid(format!("`{}` is not a video's id", saved.video)))?;
+        Grant::Link { video, may_download }
+    } else {
+        Grant::FolderLink { folder: FolderPath::parse(&saved.folder)?, may_download }
+    };
     Ok(TokenRecord {
         created_ms: saved.created_at_ms,
         expires_ms: saved.expires_at_ms,

@@ -1,0 +1,94 @@
+//! Folders, series and positions.
+
+use std::str::FromStr;
+
+use schemars::JsonSchema;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::folder::FolderPath,
+};
+use vs_wire::v1::{self, Shelf};
+
+use super::values::{non_empty, row};
+
+/// A list of videos that is asked for by its name.
+#[derive(Clone, Copy, Debug)]
+pub struct VideoList(pub Shelf);
+
+impl FromStr for VideoList {
+    type Err = Failure;
+
+    fn from_str(name: &str) -> Result<Self, Failure> {
+        match name {
+            "continue" => Ok(Self(Shelf::Continue)),
+            "next" => Ok(Self(Shelf::NextEpisodes)),
+            "recent" => Ok(Self(Shelf::RecentlyAdded)),
+            "recorded" => Ok(Self(Shelf::Recorded)),
+            _ => Err(Failure::new(ErrorCode::NotFound, "no such list")
+                .because("the lists are continue, next, recent and recorded")),
+        }
+    }
+}
+
+row! {
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Folder")]
+    pub struct FolderRow(folder: &v1::Folder) {
+        path: String = folder.path.clone(),
+        name: String = FolderPath::of_tag(&folder.path).name().to_owned(),
+        /// In it and below it.
+        videos: u64 = folder.videos,
+        /// The video whose poster stands for it.
+        cover_id: Option<String> = non_empty(&folder.cover),
+        /// Null unless it, or a folder around it, is limited to some accounts.
+        viewers: Option<Vec<String>> = folder.viewers.clone().map(|viewers| viewers.names),
+    }
+}
+
+row! {
+    #[derive(JsonSchema)]
+    #[schemars(rename = "RenamedFolder")]
+    pub struct RenamedFolderRow(path: &str, renamed: &v1::RenameFolderResponse) {
+        path: String = FolderPath::of_tag(path).to_string(),
+        moved: u64 = renamed.moved,
+        /// Videos of other accounts, which stay in the old folder.
+        left: u64 = renamed.left,
+    }
+}
+
+row! {
+    #[derive(JsonSchema)]
+    #[schemars(rename = "EffectOfViewers")]
+    pub struct FolderViewersRow(path: &str, effect: &v1::SetFolderViewersResponse) {
+        path: String = FolderPath::of_tag(path).to_string(),
+        /// How many videos it covers now.
+        videos: u64 = effect.videos,
+        warnings: Vec<String> = effect.warnings.clone(),
+    }
+}
+
+row! {
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Series")]
+    pub struct SeriesRow(series: &v1::Series) {
+        name: String = series.name.clone(),
+        seasons: u64 = series.seasons,
+        episodes: u64 = series.episodes,
+        /// How many of them the caller has watched.
+        watched: u64 = series.watched,
+        cover_id: Option<String> = non_empty(&series.cover),
+        /// The episode to play now. It is null once all are watched.
+        next_id: Option<String> = non_empty(&series.next),
+    }
+}
+
+row! {
+    /// Where the caller goes on in a video.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Position")]
+    pub struct PositionRow(position: &v1::Position) {
+        id: String = position.video.clone(),
+        position_ms: u64 = position.position_ms,
+        watched: bool = position.watched,
+    }
+}

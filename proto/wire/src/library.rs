@@ -1,0 +1,107 @@
+//! Conversions for folders, the facts of videos and the languages of viewers.
+
+use vs_core::library::{
+    folder::{FOLDER_TAG, FolderPath},
+    naming::VideoFacts,
+    watching::Languages,
+};
+
+use crate::v1::{self, entry::Item};
+
+impl v1::Video {
+    #[must_use]
+    pub fn folder(&self) -> FolderPath {
+        let tag = self.tags.iter().find(|tag| tag.key == FOLDER_TAG);
+        tag.map(|tag| FolderPath::of_tag(&tag.value)).unwrap_or_default()
+    }
+
+    /// Its title in a list of its series, where the name of that would only be repeated.
+    #[must_use]
+    pub fn title_in_series(&self) -> &str {
+        let rest = self.title.strip_prefix(&self.series).and_then(|rest| rest.strip_prefix(' '));
+        rest.unwrap_or(&self.title)
+    }
+}
+
+impl v1::BrowseRequest {
+    /// Asks for the start of a list.
+    #[must_use]
+    pub fn of(shelf: v1::Shelf, name: &str, limit: u32) -> Self {
+        Self { shelf: shelf.into(), name: name.to_owned(), limit, ..Self::default() }
+    }
+}
+
+impl v1::BrowseResponse {
+    /// Its entries, without those of a kind that this build does not know.
+    pub fn items(&self) -> impl Iterator<Item = &Item> {
+        self.entries.iter().filter_map(|entry| entry.item.as_ref())
+    }
+
+    pub fn videos(&self) -> impl Iterator<Item = &v1::Video> {
+        self.items().filter_map(|item| match item {
+            Item::Video(video) => Some(video),
+            Item::Folder(_) | Item::Series(_) => None,
+        })
+    }
+
+    pub fn folders(&self) -> impl Iterator<Item = &v1::Folder> {
+        self.items().filter_map(|item| match item {
+            Item::Folder(folder) => Some(folder),
+            Item::Video(_) | Item::Series(_) => None,
+        })
+    }
+
+    pub fn all_series(&self) -> impl Iterator<Item = &v1::Series> {
+        self.items().filter_map(|item| match item {
+            Item::Series(series) => Some(series),
+            Item::Video(_) | Item::Folder(_) => None,
+        })
+    }
+
+    /// The offset of the page after the one that began at `offset`, if there is one.
+    #[must_use]
+    pub fn next_offset(&self, offset: u64) -> Option<u64> {
+        let next = offset.saturating_add(self.entries.len() as u64);
+        (next < self.total).then_some(next)
+    }
+}
+
+impl From<v1::VideoFacts> for VideoFacts {
+    fn from(facts: v1::VideoFacts) -> Self {
+        Self {
+            source_folder: facts.source_folder.as_deref().map(FolderPath::of_tag),
+            is_title_set: facts.title_is_set,
+            series: facts.series,
+            season: facts.season,
+            episode: facts.episode,
+            year: facts.year,
+            recorded_ms: facts.recorded_at_ms,
+        }
+    }
+}
+
+impl From<VideoFacts> for v1::VideoFacts {
+    fn from(facts: VideoFacts) -> Self {
+        Self {
+            source_folder: facts.source_folder.map(|folder| folder.as_str().to_owned()),
+            title_is_set: facts.is_title_set,
+            series: facts.series,
+            season: facts.season,
+            episode: facts.episode,
+            year: facts.year,
+            recorded_at_ms: facts.recorded_ms,
+        }
+    }
+}
+
+impl From<v1::Languages> for Languages {
+    fn from(v1::Languages { audio, subtitles }: v1::Languages) -> Self {
+        Self { audio, subtitles }
+    }
+}
+
+impl From<Languages> for v1::Languages {
+    fn from(Languages { audio, subtitles }: Languages) -> Self {
+        Self { audio, subtitles }
+    }
+}

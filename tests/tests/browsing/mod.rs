@@ -1,0 +1,9 @@
+//! Folders, series and what was watched, on every surface that shows them.
+
+mod folder_access;
+mod folders;
+mod household;
+mod terminal;
+mod watch_folder;
+mod watching;
+mod webdav;

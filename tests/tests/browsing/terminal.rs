@@ -1,0 +1,77 @@
+//! The library in `vsplay`, read from the screen of a real terminal.
+
+use serde_json::json;
+use vs_tests::{Node, http, line::must, screen::Screen, wait::wait_for};
+
+use super::household::{SUBTITLES, titles, upload, write};
+
+const VIDEOS: [&str; 4] = [
+    "Bunny Tales/Season 1/S01E01.mp4",
+    "Bunny Tales/Season 1/S01E02.mp4",
+    "Bunny Tales/Season 1/S01E10.mp4",
+    "Films/Bunny Hill.mp4",
+];
+const VSPLAY: &str = "vsplay --audio off";
+/// At a quarter of the speed, a busy machine misses nothing that is shown.
+const SLOWLY: &str = "--speed 0.25";
+
+#[test]
+fn a_video_is_found_played_and_changed_without_an_id() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    upload(tools, &VIDEOS);
+    let screen = Screen::open(tools, 80, 24, &format!("{VSPLAY} {SLOWLY}"));
+    screen.shows(&["Series", "3 episodes", "Films/", "Recently added"]);
+
+    // Enter comes before the matches do, and must still mean the first of them.
+    screen.press(&["tales 10", "Enter"]);
+    screen.shows(&["Bunny Tales S01E10", "3 of 3"]);
+    screen.press(&["q"]);
+    screen.shows(&["Search: tales 10"]);
+
+    screen.press(&["/hill", "C-w", "C-t", "mood=calm", "Enter", "C-r", " é", "Enter"]);
+    screen.shows(&["✓ Bunny Hill é"]);
+    let video = tools.show("Bunny Hill é");
+    assert_eq!(json!([video["watched"], video["tags"]["mood"]]), json!([true, "calm"]));
+
+    screen.press(&["C-s"]);
+    screen.shows(&["/watch/"]);
+    screen.press(&["C-x"]);
+    screen.shows(&["is in the trash"]);
+    assert_eq!(titles(tools, &["--filter", "status=trashed"]), ["Bunny Hill é"]);
+    screen.press(&["C-z"]);
+    screen.shows(&["restored"]);
+
+    screen.press(&["Left", "q"]);
+    screen.shows(&["exit 0"]);
+}
+
+#[test]
+fn words_play_the_next_episode_and_the_one_after_follows_in_the_same_language() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    write(tools, "Bunny Tales/Season 1/S01E02.de.srt", SUBTITLES);
+    write(tools, "Bunny Tales/Season 1/S01E10.de.srt", SUBTITLES.replace("Abend", "Morgen"));
+    upload(tools, &VIDEOS);
+    must(tools, "video watched S01E01");
+
+    Screen::open(tools, 80, 24, "vsplay bunny").shows(&["Search: bunny", "Bunny Hill"]);
+    assert_ne!(tools.vsplay(&["bunny", "tales", "--headless"]).code, 0, "scripts get no search");
+
+    let screen = Screen::open(tools, 80, 24, &format!("{VSPLAY} bunny tales --start 6 {SLOWLY}"));
+    screen.shows(&["S01E02", "2 of 3"]);
+    screen.press(&["Space", "s"]);
+    screen.shows(&["Guten Abend"]);
+    screen.press(&["q"]);
+    screen.shows(&["exit 0"]);
+    assert_eq!(titles(tools, &["--list", "continue"]), ["Bunny Tales S01E02"]);
+    assert_eq!(http::get(node.addr(), "/languages").unwrap().json()["subtitles"], "de");
+
+    // Another machine has nothing but what the cluster knows.
+    let other = tools.other_user("other");
+    let screen = Screen::open(&other, 80, 24, &format!("{VSPLAY} bunny tales {SLOWLY}"));
+    screen.shows(&["S01E02", "Guten Abend"]);
+    screen.press(&["Right"]);
+    screen.shows(&["S01E10", "3 of 3", "Guten Morgen"]);
+    wait_for("the mark", || (tools.show("S01E02")["watched"] == true).then_some(()));
+}

@@ -1,0 +1,75 @@
+//! `/dav/` with rclone, cadaver and mpv.
+
+use std::fs;
+
+use vs_tests::{
+    Output, Tools,
+    line::must,
+    media::ffmpeg::ffmpeg,
+    program,
+    secured::{Library, PASSWORD, token_of},
+};
+
+use super::household::{SUBTITLES, upload, write, write_video};
+
+const ODD_NAME: &str = "Été & <co> 100%/a #1.mp4";
+
+/// Runs rclone with the library as `:webdav:`.
+fn rclone(library: &Library, user: &Tools, password: &str, args: &str) -> Output {
+    let url = format!("http://{}/dav/", library.tunnel.addr());
+    user.shell(&format!(
+        "rclone --retries 1 --low-level-retries 1 --webdav-url {url} --webdav-user ben \
+         --webdav-pass \"$(rclone obscure {password})\" {args}"
+    ))
+}
+
+#[test]
+fn clients_read_the_tree_that_their_account_sees() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let ben = library.add_user("ben", "viewer");
+    write(admin, "Films/Tide.de.srt", SUBTITLES);
+    let poster = write(admin, "Films/Tide-poster.jpg", "").display().to_string();
+    ffmpeg(&["-y", "-f", "lavfi", "-i", "testsrc=size=64x96", "-frames:v", "1", &poster]);
+    upload(admin, &["Films/Tide.mp4", ODD_NAME]);
+    let _ = admin.upload(&write_video(&ben, "own.mp4"), &["--private", "--folder", "Films"]);
+
+    for secret in [PASSWORD, &token_of(&ben)] {
+        let listed = rclone(&library, &ben, secret, "ls :webdav:").ok().out();
+        let mut names: Vec<_> =
+            listed.lines().filter_map(|line| Some(line.trim().split_once(' ')?.1)).collect();
+        names.sort_unstable();
+        assert_eq!(
+            names,
+            ["Films/Tide-poster.jpg", "Films/Tide.de.vtt", "Films/Tide.mp4", ODD_NAME]
+        );
+    }
+    let as_ben = |args| rclone(&library, &ben, PASSWORD, args);
+    let _ = as_ben("copy :webdav: copy").ok();
+    let _ = as_ben("check --download :webdav: copy").ok();
+    let original = fs::read(admin.home().join("videos").join(ODD_NAME)).expect("the file is there");
+    assert_eq!(
+        fs::read(ben.home().join("copy").join(ODD_NAME)).expect("the file is there"),
+        original
+    );
+    assert_eq!(as_ben("cat --offset 4 --count 4 :webdav:Films/Tide.mp4").ok().out(), "ftyp");
+
+    let addr = library.tunnel.addr();
+    fs::write(ben.home().join(".netrc"), format!("default login ben password {PASSWORD}\n"))
+        .expect("the file is there");
+    let mut cadaver = ben.shell_command(&format!("cadaver http://{addr}/dav/"));
+    let session =
+        program::run_with(&mut cadaver, b"cd Films\nls\ncat Tide.de.vtt\nrm Tide.mp4\n").out();
+    for expected in ["Tide-poster.jpg", "Guten Abend", "405"] {
+        assert!(session.contains(expected), "{expected}: {session}");
+    }
+
+    let url = format!("http://ben:{PASSWORD}@{addr}/dav/Films/Tide.mp4");
+    let _ = ben.shell(&format!("mpv --vo=image --no-audio --start=9 --frames=1 {url}")).ok();
+    assert!(ben.home().join("00000001.jpg").exists());
+
+    assert_eq!(library.ask_with(&token_of(&ben), "GET", "/dav/Films/own.mp4").status, 404);
+    rclone(&library, &ben, "not-the-password", "ls :webdav:").says(&["401"]);
+    must(admin, "user rm --yes ben");
+    as_ben("ls :webdav:").says(&["401"]);
+}

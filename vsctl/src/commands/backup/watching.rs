@@ -1,0 +1,121 @@
+//! Positions and preferred languages in a backup. Only an admin saves or restores them.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::watching::Languages,
+    limit::PAGE_ITEMS_MAX,
+};
+use vs_wire::v1;
+
+use super::{
+    access::is_admin,
+    folder::{Backup, FileMode, read_checked, write_checked},
+};
+use crate::app::App;
+
+const FILE: &str = "watching.json";
+/// The JSON key of the content in its file.
+const KEY: &str = "watching";
+/// The one viewer of a library without accounts goes by this name.
+const FIRST_VIEWER: &str = "admin";
+
+/// What one account has watched.
+#[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Watching {
+    languages: Languages,
+    /// By the id of the video.
+    positions: BTreeMap<String, Position>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+struct Position {
+    position_ms: u64,
+    watched: bool,
+    at_ms: u64,
+}
+
+/// By the name of the account. It is empty if nothing was watched.
+pub(super) fn read(backup: &Backup) -> Result<BTreeMap<String, Watching>, Failure> {
+    let path = backup.own_path(FILE);
+    if path.exists() { read_checked(&path, KEY) } else { Ok(BTreeMap::new()) }
+}
+
+/// Positions in videos that have left the library stay for as long as the backup has those videos.
+pub(super) async fn save(backup: &Backup, app: &App) -> Result<(), Failure> {
+    // A file that cannot be read is written again.
+    let mut earlier = read(backup).unwrap_or_default();
+    let mut saved = BTreeMap::new();
+    for account in viewers(app).await? {
+        let mut watching = earlier.remove(&account).unwrap_or_default();
+        watching
+            .positions
+            .retain(|id, _| id.parse().is_ok_and(|id| backup.records.contains_key(&id)));
+        match fetch_into(&mut watching, &account, app).await {
+            // An earlier release does not know the call, and remembers nothing.
+            Err(failure)
+                if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {}
+            fetched => fetched?,
+        }
+        saved.insert(account, watching);
+    }
+
+    saved.retain(|_, watching| *watching != Watching::default());
+    let path = backup.own_path(FILE);
+    if saved.is_empty() && !path.exists() {
+        return Ok(());
+    }
+    write_checked(&path, KEY, &saved, FileMode::OwnerOnly)
+}
+
+async fn fetch_into(watching: &mut Watching, account: &str, app: &App) -> Result<(), Failure> {
+    let mut page_token = String::new();
+    loop {
+        let request = v1::SaveWatchingRequest { account: account.to_owned(), page_token };
+        let page = app.query("SaveWatching", request, rpc!(backup.save_watching)).await?;
+        watching.languages = page.languages.unwrap_or_default().into();
+
+        let Some(last) = page.positions.last() else { return Ok(()) };
+        page_token = last.video.clone();
+        for v1::SavedPosition { video, position_ms, watched, at_ms } in page.positions {
+            watching.positions.insert(video, Position { position_ms, watched, at_ms });
+        }
+    }
+}
+
+/// To be called after the videos are restored, since positions in missing ones are ignored.
+pub(super) async fn restore(backup: &Backup, app: &App) -> Result<(), Failure> {
+    if app.dry_run || !backup.own_path(FILE).exists() || !is_admin(app).await? {
+        return Ok(());
+    }
+
+    let mut saved = read(backup)?;
+    for account in viewers(app).await? {
+        let Some(Watching { languages, positions }) = saved.remove(&account) else { continue };
+        let mut languages = Some(languages.into());
+        let mut positions =
+            positions.into_iter().map(|(video, Position { position_ms, watched, at_ms })| {
+                v1::SavedPosition { video, position_ms, watched, at_ms }
+            });
+
+        while languages.is_some() || positions.len() > 0 {
+            let request = v1::SavedWatching {
+                account: account.clone(),
+                languages: languages.take(),
+                positions: positions.by_ref().take(PAGE_ITEMS_MAX as usize).collect(),
+            };
+            app.query("RestoreWatching", request, rpc!(backup.restore_watching)).await?;
+        }
+    }
+    Ok(())
+}
+
+async fn viewers(app: &App) -> Result<Vec<String>, Failure> {
+    let listed =
+        app.query("ListAccounts", v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await?;
+    let names: Vec<_> = listed.items.into_iter().map(|account| account.name).collect();
+    Ok(if names.is_empty() { vec![FIRST_VIEWER.to_owned()] } else { names })
+}

@@ -1,0 +1,237 @@
+//! `vsctl folder …` and `vsctl mv`: list and rename folders, limit who sees them, and move videos.
+
+use clap::{ArgGroup, Args, Subcommand};
+use clap_complete::ArgValueCompleter;
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    library::folder::FolderPath,
+    text::{counted, sanitize},
+};
+use vs_json::{
+    library::{FolderRow, FolderViewersRow, RenamedFolderRow},
+    video::VideoRow,
+};
+use vs_wire::v1::{self, Shelf};
+
+use super::shelf::browse;
+use crate::{
+    app::App,
+    completion, output,
+    tables::{
+        library::{FOLDER_VIEWERS, FOLDERS, RENAMED_FOLDERS},
+        video::VIDEOS,
+    },
+};
+
+const AFTER_HELP: &str = "\
+Examples:
+  vsctl folder ls Shows
+  vsctl folder rename Clips Family/Clips";
+const LS_AFTER_HELP: &str = "\
+Examples:
+  vsctl folder ls
+  vsctl folder ls Shows --recursive
+
+`vsctl ls --folder PATH` lists the videos.";
+const RENAME_AFTER_HELP: &str = "\
+Examples:
+  vsctl folder rename Clips Family/Clips
+  vsctl folder rename Shows/Cost Shows/Coast --dry-run
+
+Viewers and links move with it. It asks first if more people would see a video.";
+const VIEWERS_AFTER_HELP: &str = "\
+Examples:
+  vsctl folder viewers Family ana,ben
+  vsctl folder viewers Family --everyone
+
+This also holds for subfolders, and for videos that are added later. A video
+that is private stays private. For an uploader it covers only their own videos.";
+const MV_AFTER_HELP: &str = "\
+Examples:
+  vsctl mv @last Holidays/2024
+  vsctl mv 8f3c2a1e 77aa01bc /
+
+It asks first if more people would see a video. To change a title: vsctl rename";
+
+/// List and rename folders, and choose who sees them
+#[derive(Debug, Subcommand)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) enum FolderCommand {
+    /// List folders, with the number of their videos
+    #[command(alias = "list", after_help = LS_AFTER_HELP)]
+    Ls {
+        /// The folder to look into
+        #[arg(default_value = "/")]
+        path: String,
+        /// Also list the folders within those
+        #[arg(short, long)]
+        recursive: bool,
+    },
+    /// Give a folder another name or place
+    #[command(alias = "mv", after_help = RENAME_AFTER_HELP)]
+    Rename {
+        /// Its path
+        from: String,
+        /// Its whole new path; an existing folder is merged with it
+        to: String,
+    },
+    Viewers(ViewersArgs),
+}
+
+/// Choose the accounts that see a folder
+#[derive(Args, Debug)]
+#[command(after_help = VIEWERS_AFTER_HELP, group = ArgGroup::new("audience").required(true))]
+#[command(override_usage = "vsctl folder viewers <PATH> <NAMES|--nobody|--everyone>")]
+pub(crate) struct ViewersArgs {
+    /// The folder; it need not have videos yet
+    path: String,
+    /// Only these accounts
+    #[arg(value_delimiter = ',', group = "audience")]
+    names: Vec<String>,
+    /// Only the owner of each video
+    #[arg(long, group = "audience")]
+    nobody: bool,
+    /// Every account
+    #[arg(long, group = "audience")]
+    everyone: bool,
+}
+
+/// Move videos into a folder
+#[derive(Args, Debug)]
+#[command(after_help = MV_AFTER_HELP)]
+pub(crate) struct MvArgs {
+    /// Ids, unique prefixes, exact titles or @last
+    #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
+    ids: Vec<String>,
+    /// An existing or a new folder; / is the top
+    folder: String,
+}
+
+/// Runs a subcommand of `vsctl folder`.
+pub(crate) async fn run(command: FolderCommand, app: &App) -> anyhow::Result<Exit> {
+    match command {
+        FolderCommand::Ls { path, recursive } => ls(&path, recursive, app).await?,
+        FolderCommand::Rename { from, to } => rename(from, to, app).await?,
+        FolderCommand::Viewers(args) => set_viewers(args, app).await?,
+    }
+    Ok(Exit::Ok)
+}
+
+async fn ls(path: &str, is_recursive: bool, app: &App) -> anyhow::Result<()> {
+    FOLDERS.check(&app.style)?;
+    let last_first = async |path: &str| {
+        let listed = browse(Shelf::Subfolders, path, 0, u32::MAX, app).await?;
+        let mut folders: Vec<_> = listed.folders().cloned().collect();
+        folders.reverse();
+        Ok::<_, Failure>(folders)
+    };
+
+    let mut rows = Vec::new();
+    let mut stack = last_first(path).await?;
+    while let Some(folder) = stack.pop() {
+        rows.push(FolderRow::new(&folder));
+        if is_recursive {
+            stack.extend(last_first(&folder.path).await?);
+        }
+    }
+
+    output::list(&app.style, &FOLDERS, &rows, None)?;
+    if rows.is_empty() && app.style.is_plain() {
+        app.print_message("no folders here; `vsctl ls --folder PATH` lists videos");
+    }
+    Ok(())
+}
+
+async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
+    RENAMED_FOLDERS.check(&app.style)?;
+    let request = v1::RenameFolderRequest { from, to, may_widen: false, dry_run: app.dry_run };
+    let renamed = asking_if_wider(app, async |may_widen| {
+        let request = v1::RenameFolderRequest { may_widen, ..request.clone() };
+        app.mutate_long_running("RenameFolder", request, rpc!(library.rename_folder)).await
+    })
+    .await?;
+
+    let videos = counted(renamed.moved, "video");
+    let what = sanitize(&format!("{} to {}, with {videos}", request.from, request.to));
+    app.print_change(&format!("rename {what}"), &format!("renamed {what}"));
+    if renamed.left > 0 {
+        let left = counted(renamed.left, "video");
+        app.print_message(&format!("! left in the old folder: {left} of other accounts"));
+    }
+    output::data(&app.style, &RENAMED_FOLDERS, &RenamedFolderRow::new(&request.to, &renamed))
+}
+
+async fn set_viewers(args: ViewersArgs, app: &App) -> anyhow::Result<()> {
+    FOLDER_VIEWERS.check(&app.style)?;
+    let audience = if args.everyone {
+        "every account".to_owned()
+    } else if args.nobody {
+        "the owners of its videos only".to_owned()
+    } else {
+        format!("the owners of its videos and {}", args.names.join(", "))
+    };
+
+    let request = v1::SetFolderViewersRequest {
+        folder: args.path.clone(),
+        viewers: (!args.everyone).then_some(v1::Viewers { names: args.names }),
+        dry_run: app.dry_run,
+    };
+    let effect = app.mutate("SetFolderViewers", request, rpc!(library.set_folder_viewers)).await?;
+
+    let videos = counted(effect.videos, "video");
+    let what = sanitize(&format!("{} ({videos}) visible to {audience}", args.path));
+    app.print_change(&format!("make {what}"), &format!("made {what}"));
+    for warning in &effect.warnings {
+        app.print_message(&format!("! {}", sanitize(warning)));
+    }
+    output::data(&app.style, &FOLDER_VIEWERS, &FolderViewersRow::new(&args.path, &effect))
+}
+
+/// Runs `vsctl mv`.
+pub(crate) async fn mv(MvArgs { ids, folder }: MvArgs, app: &App) -> anyhow::Result<Exit> {
+    VIDEOS.check(&app.style)?;
+    let typed = FolderPath::parse(&folder)?;
+    let mut videos = Vec::new();
+    for id in &ids {
+        videos.push(app.resolve_video(id).await?);
+    }
+
+    let request = v1::MoveVideosRequest { videos, folder, may_widen: false, dry_run: app.dry_run };
+    let moved = asking_if_wider(app, async |may_widen| {
+        let request = v1::MoveVideosRequest { may_widen, ..request.clone() };
+        app.mutate("MoveVideos", request, rpc!(library.move_videos)).await
+    })
+    .await?;
+
+    for video in &moved.videos {
+        app.print_change(
+            &sanitize(&format!("move {} to {typed}", video.title)),
+            &sanitize(&format!("moved {} to {}", video.title, video.folder())),
+        );
+    }
+    if !app.style.is_plain() {
+        let rows: Vec<_> = moved.videos.iter().map(VideoRow::new).collect();
+        output::list(&app.style, &VIDEOS, &rows, None)?;
+    }
+    Ok(Exit::Ok)
+}
+
+/// Makes a change that may move videos. If more people would see them, it asks, and then calls
+/// `change` again with `true`.
+pub(super) async fn asking_if_wider<T>(
+    app: &App,
+    change: impl AsyncFn(bool) -> Result<T, Failure>,
+) -> Result<T, Failure> {
+    let consequence = match Box::pin(change(false)).await {
+        Err(failure) if failure.code == ErrorCode::NotConfirmed => sanitize(&failure.what),
+        result => return result,
+    };
+
+    if app.dry_run {
+        app.print_message(&format!("! {consequence}"));
+    } else {
+        app.confirm(&format!("{consequence}; go on?")).await?;
+    }
+    Box::pin(change(true)).await
+}

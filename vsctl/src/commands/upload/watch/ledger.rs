@@ -1,0 +1,125 @@
+//! What `upload --watch` has sent to one library, as a file with one line of JSON for each entry.
+//!
+//! All watched folders share the file, so a folder may be renamed. Lines are only appended, and one
+//! that a crash has cut off is ignored.
+
+use std::{
+    collections::{HashMap, HashSet},
+    fs::{self, File, OpenOptions},
+    io::{self, Read, Write},
+    path::{Path, PathBuf},
+};
+
+use serde::{Deserialize, Serialize};
+use vs_client::cli::config_file::state_dir;
+use vs_core::error::{ErrorCode, Failure};
+
+use crate::commands::upload::source::FileVersion;
+
+/// One state of one file.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) struct FileState {
+    path: String,
+    pub(super) size_bytes: u64,
+    modified_ns: u64,
+}
+
+impl FileState {
+    pub(super) fn new(path: &Path, version: FileVersion) -> Self {
+        let path = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
+        Self {
+            path: path.to_string_lossy().into_owned(),
+            size_bytes: version.size,
+            modified_ns: version.modified_ns,
+        }
+    }
+}
+
+/// A file that must not be sent again.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Sent {
+    #[serde(flatten)]
+    pub(super) file: FileState,
+    pub(super) sha256: String,
+    /// The video that it is, or that it lies beside.
+    pub(super) video: String,
+}
+
+#[derive(Debug)]
+pub(super) struct Ledger {
+    path: PathBuf,
+    file: File,
+    /// The videos for which each file was sent. A poster may be that of several.
+    by_state: HashMap<FileState, Vec<String>>,
+    by_sha256: HashMap<String, Vec<String>>,
+    sizes: HashSet<u64>,
+}
+
+impl Ledger {
+    pub(super) fn open(cluster: &str) -> Result<Self, Failure> {
+        let folder = state_dir()?.join("watched");
+        let path = folder.join(format!("{cluster}.jsonl"));
+
+        let mut bytes = Vec::new();
+        let opened = fs::create_dir_all(&folder).and_then(|()| {
+            let mut file = OpenOptions::new().read(true).append(true).create(true).open(&path)?;
+            file.read_to_end(&mut bytes)?;
+            if bytes.last().is_some_and(|last| *last != b'\n') {
+                file.write_all(b"\n")?;
+            }
+            File::open(&folder)?.sync_all()?;
+            Ok(file)
+        });
+        let file = opened.map_err(|error| unusable(&path, &error))?;
+
+        let mut ledger = Self {
+            path,
+            file,
+            by_state: HashMap::new(),
+            by_sha256: HashMap::new(),
+            sizes: HashSet::new(),
+        };
+        for sent in bytes.split(|byte| *byte == b'\n').flat_map(serde_json::from_slice) {
+            ledger.remember(sent);
+        }
+        Ok(ledger)
+    }
+
+    pub(super) fn videos_of(&self, file: &FileState) -> &[String] {
+        self.by_state.get(file).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn videos_with_content(&self, sha256: &str) -> &[String] {
+        self.by_sha256.get(sha256).map_or(&[], Vec::as_slice)
+    }
+
+    /// Only a file of a known size can be a known one under another name or date.
+    pub(super) fn has_size(&self, bytes: u64) -> bool {
+        self.sizes.contains(&bytes)
+    }
+
+    /// Returns once the entry is durable.
+    pub(super) fn add(&mut self, sent: Sent) -> Result<(), Failure> {
+        let line = format!("{}\n", serde_json::json!(sent));
+        let written = self.file.write_all(line.as_bytes()).and_then(|()| self.file.sync_data());
+        written.map_err(|error| unusable(&self.path, &error))?;
+
+        self.remember(sent);
+        Ok(())
+    }
+
+    fn remember(&mut self, Sent { file, sha256, video }: Sent) {
+        self.sizes.insert(file.size_bytes);
+        self.by_state.entry(file).or_default().push(video.clone());
+        self.by_sha256.entry(sha256).or_default().push(video);
+    }
+}
+
+fn unusable(path: &Path, error: &io::Error) -> Failure {
+    Failure::new(
+        ErrorCode::LocalFile,
+        format!("cannot keep the list of sent files in {}", path.display()),
+    )
+    .because(error)
+    .hint("free some space there, or set XDG_STATE_HOME to a folder that you can write to")
+}

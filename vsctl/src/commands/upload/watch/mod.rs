@@ -1,0 +1,292 @@
+//! `vsctl upload -r DIR --watch`: keeps folders uploaded. It reads them again and again, which also
+//! works on network shares.
+//!
+//! Invariants:
+//! - Nothing is deleted, here or in the library.
+//! - Content that is in the [`Ledger`] is never sent again, so what was purged or removed stays away.
+//! - A video that the library has already is left as it is, even in the trash.
+
+mod ledger;
+
+use std::{
+    collections::{HashMap, HashSet},
+    path::Path,
+    time::{Duration, Instant},
+};
+
+use vs_client::{cli::print_failure, rpc};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    text::sanitize,
+};
+use vs_wire::v1;
+
+use super::{
+    batch::Batch,
+    details::fill_in,
+    files::{FolderOptions, Input, collect_inputs},
+    one_file::upload_file,
+    resume::delete_finished,
+    sidecars::{find::SidecarFile, nfo::find_nfo, read::read_sidecars},
+    source::{FileSource, is_open_for_writing},
+};
+use crate::app::App;
+use ledger::{FileState, Ledger, Sent};
+
+const SCAN_INTERVAL_MIN: Duration = Duration::from_secs(2);
+/// A large folder is read so seldom that this many times as long is spent waiting.
+const IDLE_PER_SCAN: u32 = 20;
+/// A file has stopped growing once it was seen unchanged for this long.
+const QUIET_TIME: Duration = Duration::from_secs(5);
+/// The wait before a file is tried again, after a failure that may pass and after any other.
+const RETRY_SOON: Duration = Duration::from_secs(15);
+const RETRY_LATE: Duration = Duration::from_secs(3600);
+/// What browsers and programs that copy call a file until it is whole.
+const UNFINISHED_EXTENSIONS: [&str; 7] =
+    ["part", "partial", "crdownload", "download", "tmp", "filepart", "!sync"];
+
+/// A file that belongs to a video.
+enum Companion<'a> {
+    Track(&'a SidecarFile),
+    Nfo,
+}
+
+struct Watcher<'a> {
+    batch: &'a Batch,
+    app: &'a App,
+    ledger: Ledger,
+    /// When each file that waits may be sent. Each round starts anew from `due_before`, so that
+    /// files that have changed or gone are forgotten.
+    due: HashMap<FileState, Instant>,
+    due_before: HashMap<FileState, Instant>,
+    /// When this round began. Its files were in their state by then, or are new.
+    round_began: Instant,
+    /// The warnings of the last round, which are not repeated.
+    warnings: HashSet<String>,
+}
+
+/// Runs until it is interrupted, or cannot write its ledger.
+pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> anyhow::Result<Exit> {
+    // A release without this call would take videos out of the trash.
+    let probe = v1::BrowseRequest::of(v1::Shelf::Continue, "", 1);
+    app.query("Browse", probe, rpc!(library.browse)).await?;
+
+    let mut watcher = Watcher {
+        batch,
+        app,
+        ledger: Ledger::open(&app.stale_status().await?.cluster_id)?,
+        due: HashMap::new(),
+        due_before: HashMap::new(),
+        round_began: Instant::now(),
+        warnings: HashSet::new(),
+    };
+    app.print_message("watching for new videos; Ctrl-C stops");
+    app.set_interrupt_message(Some("stopped watching; the same command goes on".to_owned()));
+
+    loop {
+        let inputs = watcher.scan(folders);
+        let scan_time = watcher.round_began.elapsed();
+        for input in &inputs {
+            Box::pin(watcher.keep_uploaded(input)).await?;
+        }
+        tokio::time::sleep(SCAN_INTERVAL_MIN.max(scan_time * IDLE_PER_SCAN)).await;
+    }
+}
+
+impl Watcher<'_> {
+    /// Begins a round, and lists the videos in the folders.
+    fn scan(&mut self, folders: &FolderOptions) -> Vec<Input> {
+        self.round_began = Instant::now();
+        self.due_before = std::mem::take(&mut self.due);
+
+        // It fails only if there is no video yet.
+        let roots = &self.batch.transfer.roots;
+        let found = collect_inputs(roots, None, folders).unwrap_or_default();
+        let mut warnings: HashSet<_> = found.warnings.into_iter().collect();
+        let gone = roots.iter().filter(|root| !root.is_dir());
+        warnings.extend(gone.map(|root| format!("{} is gone; waiting for it", root.display())));
+
+        let mut inputs = Vec::new();
+        for input in found.inputs {
+            match input {
+                Ok(input) => {
+                    warnings.extend(why_unreadable(&input));
+                    inputs.push(input);
+                }
+                Err((_, failure)) => _ = warnings.insert(failure.to_string()),
+            }
+        }
+        for new in warnings.difference(&self.warnings) {
+            self.app.print_message(&format!("! {}", sanitize(new)));
+        }
+        self.warnings = warnings;
+        inputs
+    }
+
+    async fn keep_uploaded(&mut self, input: &Input) -> anyhow::Result<()> {
+        let Input::File(path, sidecars) = input else { return Ok(()) };
+        let is_unfinished = UNFINISHED_EXTENSIONS
+            .iter()
+            .any(|name| path.extension().is_some_and(|own| own == *name));
+        let Some(state) = state_of(path).filter(|_| !is_unfinished) else { return Ok(()) };
+
+        let nfo = find_nfo(path);
+        let tracks = sidecars.iter().map(|file| (file.path.as_path(), Companion::Track(file)));
+        let companions: Vec<_> =
+            tracks.chain(nfo.as_deref().map(|path| (path, Companion::Nfo))).collect();
+
+        let Some(video) = self.ledger.videos_of(&state).first().cloned() else {
+            if self.is_due(path, &state) && !self.recognise(path, &state).await? {
+                let beside: Vec<_> = companions.iter().map(|(path, _)| *path).collect();
+                self.upload(input, state, &beside).await?;
+            }
+            return Ok(());
+        };
+
+        for (beside, companion) in companions {
+            if let Some(state) = state_of(beside)
+                && !self.ledger.videos_of(&state).contains(&video)
+                && self.is_due(beside, &state)
+                && let Some(sha256) = sha256_of(beside).await
+            {
+                self.add_companion(
+                    path,
+                    companion,
+                    Sent { file: state, sha256, video: video.clone() },
+                )
+                .await?;
+            }
+        }
+        Ok(())
+    }
+
+    fn is_due(&mut self, path: &Path, state: &FileState) -> bool {
+        let known = self.due_before.get(state).copied();
+        let due = self
+            .due
+            .entry(state.clone())
+            .or_insert(known.unwrap_or_else(|| Instant::now() + QUIET_TIME));
+        *due <= self.round_began && !is_open_for_writing(path)
+    }
+
+    /// Notes a file whose content was sent under another name or date. Returns whether it is one.
+    async fn recognise(&mut self, path: &Path, state: &FileState) -> Result<bool, Failure> {
+        if self.ledger.has_size(state.size_bytes)
+            && let Some(sha256) = sha256_of(path).await
+            && let Some(video) = self.ledger.videos_with_content(&sha256).first().cloned()
+        {
+            self.ledger.add(Sent { file: state.clone(), sha256, video })?;
+            return Ok(true);
+        }
+        Ok(false)
+    }
+
+    async fn upload(
+        &mut self,
+        input: &Input,
+        state: FileState,
+        beside: &[&Path],
+    ) -> anyhow::Result<()> {
+        // They are looked at first, so that a change during the upload counts as new.
+        let mut files = Vec::new();
+        for path in beside {
+            files.extend(state_of(path).zip(sha256_of(path).await));
+        }
+
+        let reporter = self.app.progress_reporter();
+        let outcome = upload_file(input, false, &self.batch.transfer, &reporter, self.app).await;
+        drop(reporter);
+
+        // The video comes last in the ledger: without it, its companions are not looked at.
+        if let Some((video, sha256)) = outcome.video_id().zip(outcome.sha256.clone()) {
+            files.push((state, sha256));
+            for (file, sha256) in files {
+                self.ledger.add(Sent { file, sha256, video: video.clone() })?;
+            }
+            delete_finished(outcome.record.as_slice());
+        } else if let Some(failure) = &outcome.failure {
+            self.try_later(state, failure);
+        }
+        self.batch.report(&outcome, false, self.app)
+    }
+
+    /// Sends a file that has come later than its video, unless its content was sent before.
+    async fn add_companion(
+        &mut self,
+        video_file: &Path,
+        companion: Companion<'_>,
+        sent: Sent,
+    ) -> Result<(), Failure> {
+        if !self.ledger.videos_with_content(&sent.sha256).contains(&sent.video) {
+            match Box::pin(self.send_companion(video_file, companion, &sent.video)).await {
+                Ok(added) if added.is_empty() => {}
+                Ok(added) => self.app.print_message(&sanitize(&format!(
+                    "✓ {}: added {added}",
+                    video_file.display()
+                ))),
+                // Its video was purged.
+                Err(failure) if failure.code == ErrorCode::NotFound => {}
+                Err(mut failure) => {
+                    failure.what = format!("{}: {}", video_file.display(), failure.what);
+                    print_failure(&failure, self.app.connection.color.value);
+                    self.try_later(sent.file, &failure);
+                    return Ok(());
+                }
+            }
+        }
+        self.ledger.add(sent)
+    }
+
+    /// Returns the names of what was added.
+    async fn send_companion(
+        &self,
+        video_file: &Path,
+        companion: Companion<'_>,
+        video: &str,
+    ) -> Result<String, Failure> {
+        let transfer = &self.batch.transfer;
+        let Companion::Track(file) = companion else {
+            let (found, warnings) = transfer.options.for_file(video_file, &transfer.roots);
+            for warning in warnings {
+                self.app.print_message(&format!("! {}", sanitize(&warning)));
+            }
+            return Ok(fill_in(video, &transfer.options, &found, self.app).await?.join(", "));
+        };
+
+        let read = read_sidecars(std::slice::from_ref(file), transfer.encoding).remove(0);
+        let read = read.map_err(|why| {
+            Failure::new(ErrorCode::Invalid, format!("{} was not stored", file.path.display()))
+                .because(why)
+        })?;
+        let request = v1::AddTrackRequest {
+            video: video.to_owned(),
+            sidecar: Some(read.message),
+            ..Default::default()
+        };
+        Ok(self.app.mutate("AddTrack", request, rpc!(meta.add_track)).await?.tracks.join(", "))
+    }
+
+    fn try_later(&mut self, state: FileState, failure: &Failure) {
+        let wait = if failure.code.is_retryable() { RETRY_SOON } else { RETRY_LATE };
+        self.due.insert(state, Instant::now() + wait);
+    }
+}
+
+/// A file that is empty or has gone needs no warning, since a sync leaves such files for a moment.
+fn why_unreadable(input: &Input) -> Option<String> {
+    let Input::File(path, _) = input else { return None };
+    let failure = FileSource::open(path).err()?;
+    let is_passing = matches!(failure.code, ErrorCode::NotFound | ErrorCode::MediaRejected);
+    (!is_passing).then(|| failure.to_string())
+}
+
+/// `None` for a file that is still empty, or has gone.
+fn state_of(path: &Path) -> Option<FileState> {
+    FileSource::open(path).ok().map(|file| FileState::new(path, file.version))
+}
+
+/// `None` for a file that changes meanwhile, or cannot be read.
+async fn sha256_of(path: &Path) -> Option<String> {
+    let hash = FileSource::open(path).ok()?.hash_whole(|_| {}).await.ok()??;
+    Some(hash.to_string())
+}

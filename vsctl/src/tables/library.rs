@@ -1,0 +1,71 @@
+//! Folders, series, and videos with how far they are watched.
+
+use serde_json::Value;
+use vs_json::{
+    library::{FolderRow, FolderViewersRow, RenamedFolderRow, SeriesRow},
+    video::VideoRow,
+};
+
+use super::video::show_id;
+use crate::output::{
+    human::{self, comma_separated, number},
+    schema::{Column, Schema, keys},
+    style::Style,
+};
+
+pub(crate) static FOLDERS: Schema = Schema {
+    id: "path",
+    keys: keys::<FolderRow>,
+    columns: &[
+        Column::text("path", "FOLDER"),
+        Column::number("videos", "VIDEOS"),
+        Column::custom("viewers", "VIEWERS", show_viewers),
+        Column::text("cover_id", "COVER").wide(),
+    ],
+};
+pub(crate) static RENAMED_FOLDERS: Schema =
+    Schema { id: "path", keys: keys::<RenamedFolderRow>, columns: &[] };
+pub(crate) static FOLDER_VIEWERS: Schema =
+    Schema { id: "path", keys: keys::<FolderViewersRow>, columns: &[] };
+
+pub(crate) static SERIES: Schema = Schema {
+    id: "name",
+    keys: keys::<SeriesRow>,
+    columns: &[
+        Column::text("name", "SERIES"),
+        Column::number("seasons", "SEASONS"),
+        Column::number("episodes", "EPISODES"),
+        Column::number("watched", "WATCHED"),
+        Column::text("next_id", "NEXT").wide(),
+    ],
+};
+
+pub(crate) static EPISODES: Schema = Schema {
+    id: "id",
+    keys: keys::<VideoRow>,
+    columns: &[
+        Column::custom("id", "ID", show_id),
+        Column::text("title", "TITLE"),
+        Column::duration("duration_ms", "LENGTH"),
+        Column::custom("watched", "WATCHED", show_progress),
+        Column::text("folder", "FOLDER"),
+        Column::time("recorded_at", "RECORDED").wide(),
+    ],
+};
+
+fn show_viewers(folder: &Value, _: &Style) -> String {
+    match folder["viewers"].as_array() {
+        None => "everyone".to_owned(),
+        Some(names) if names.is_empty() => "owners only".to_owned(),
+        Some(_) => comma_separated(folder, "viewers"),
+    }
+}
+
+/// `yes`, `no`, or the position.
+pub(crate) fn show_progress(video: &Value, _: &Style) -> String {
+    match number(video, "position_ms") {
+        0 if video["watched"] == true => "yes".to_owned(),
+        0 => "no".to_owned(),
+        position_ms => format!("up to {}", human::length(position_ms)),
+    }
+}

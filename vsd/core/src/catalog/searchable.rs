@@ -1,0 +1,57 @@
+//! Text that is searched for substrings, without an index.
+
+/// A text in the form in which it is compared.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Searchable {
+    text: Box<str>,
+    trigrams: Trigrams,
+}
+
+/// Words in the same form, all of which a text has to contain.
+#[derive(Debug)]
+pub(super) struct Wanted {
+    words: Vec<String>,
+    trigrams: Trigrams,
+}
+
+impl Searchable {
+    pub(super) fn new(text: String) -> Self {
+        Self { trigrams: Trigrams::of([&text]), text: text.into() }
+    }
+
+    pub(super) fn has(&self, wanted: &Wanted) -> bool {
+        self.trigrams.may_contain(&wanted.trigrams) && wanted.are_all_in(&self.text)
+    }
+}
+
+impl Wanted {
+    pub(super) fn new(words: Vec<String>) -> Self {
+        Self { trigrams: Trigrams::of(&words), words }
+    }
+
+    pub(super) fn are_all_in(&self, text: &str) -> bool {
+        self.words.iter().all(|word| text.contains(word))
+    }
+}
+
+/// A Bloom filter of the runs of three bytes in a text. With it a search reads few of the texts,
+/// which are scattered in memory.
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Trigrams([u64; 4]);
+
+impl Trigrams {
+    fn of<'a>(texts: impl IntoIterator<Item = &'a String>) -> Self {
+        let mut filter = Self::default();
+        for run in texts.into_iter().flat_map(|text| text.as_bytes().windows(3)) {
+            // Fibonacci hashing reduces the run to 8 bits.
+            let bit =
+                u32::from_le_bytes([run[0], run[1], run[2], 0]).wrapping_mul(0x9e37_79b1) >> 24;
+            filter.0[bit as usize / 64] |= 1 << (bit % 64);
+        }
+        filter
+    }
+
+    fn may_contain(&self, wanted: &Self) -> bool {
+        self.0.iter().zip(wanted.0).all(|(has, wanted)| has & wanted == wanted)
+    }
+}

@@ -1,0 +1,262 @@
+//! The lists that people browse: folders, series, what they have begun, and what is new.
+//!
+//! Each list is one pass over the catalog, and only the page that is asked for is sorted.
+//!
+//! Invariant: every list, count and cover is made of the videos that [`Shelves::shows`].
+
+use std::{
+    cmp::{Ordering, Reverse},
+    collections::HashMap,
+    ops::Range,
+};
+
+use vs_core::{
+    id::VideoId,
+    library::{folder::FolderPath, watching::is_begun},
+    natural::NaturalKey,
+    text::fold,
+};
+
+use super::{Catalog, SeriesSummary, VideoSummary};
+use crate::{
+    access::sight::Sight,
+    meta::table::{IngestStatus, Progress},
+};
+
+/// How far one viewer has come in each video that they have played.
+pub type History = HashMap<VideoId, Progress>;
+
+/// One list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Shelf {
+    /// Videos that are begun, the last played first.
+    Continue,
+    /// For each series that is being watched, the episode that comes next.
+    NextEpisodes,
+    RecentlyAdded,
+    /// What is no episode, by date of recording, the latest first.
+    Recorded,
+    /// The subfolders of a folder, and then its videos.
+    Folder(FolderPath),
+    /// The subfolders alone.
+    Subfolders(FolderPath),
+    AllSeries,
+    /// The episodes of the series with this name.
+    Series(String),
+    /// Series, and then videos, with all these words in their names.
+    Search(String),
+}
+
+/// One line of a list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Entry {
+    Folder(FolderSummary),
+    Series(SeriesSummary),
+    Video(VideoId),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FolderSummary {
+    pub path: FolderPath,
+    /// In it and below it.
+    pub videos: usize,
+    /// The video whose poster stands for it: the first by name that is ready.
+    pub cover: Option<VideoId>,
+}
+
+/// A part of a list.
+#[derive(Debug, Default)]
+pub struct ShelfPage {
+    pub entries: Vec<Entry>,
+    /// The length of the whole list.
+    pub total: usize,
+}
+
+/// Collects a [`ShelfPage`] from the sections of a list.
+pub(super) struct Pager {
+    wanted: Range<usize>,
+    page: ShelfPage,
+}
+
+impl Pager {
+    /// Appends a section to the list. No two of its items may be equal in `order`, or pages could
+    /// overlap.
+    pub(super) fn add<T>(
+        &mut self,
+        mut items: Vec<T>,
+        order: impl Fn(&T, &T) -> Ordering,
+        entry: impl Fn(T) -> Entry,
+    ) {
+        let start = self.wanted.start.saturating_sub(self.page.total);
+        let end = self.wanted.end.saturating_sub(self.page.total).min(items.len());
+        self.page.total += items.len();
+        if start >= end {
+            return;
+        }
+
+        // Two selections leave the wanted items in their range, so that only those are sorted.
+        items.select_nth_unstable_by(end - 1, &order);
+        items[..end].select_nth_unstable_by(start, &order);
+        items[start..end].sort_unstable_by(&order);
+        self.page.entries.extend(items.drain(start..end).map(entry));
+    }
+
+    pub(super) fn add_by_name(&mut self, videos: Vec<&VideoSummary>) {
+        self.add(videos, |a, b| a.cmp_by_name(b), |video| Entry::Video(video.id));
+    }
+
+    /// Adds videos with a time each, the latest first.
+    fn add_by_time(&mut self, videos: impl Iterator<Item = (u64, VideoId)>) {
+        self.add(videos.map(Reverse).collect(), Ord::cmp, |Reverse((_, id))| Entry::Video(id));
+    }
+}
+
+/// What is directly in a folder.
+#[derive(Debug, Default)]
+pub struct FolderContents<'a> {
+    /// In no particular order.
+    pub subfolders: Vec<FolderSummary>,
+    /// Newest first.
+    pub videos: Vec<&'a VideoSummary>,
+}
+
+/// The catalog as one caller sees it.
+#[derive(Clone, Copy, Debug)]
+pub struct Shelves<'a> {
+    pub catalog: &'a Catalog,
+    pub sight: &'a Sight,
+    /// Only [some lists](Shelf::needs_history) read it.
+    pub history: &'a History,
+}
+
+impl Shelf {
+    /// Whether the list depends on what was watched.
+    #[must_use]
+    pub fn needs_history(&self) -> bool {
+        matches!(
+            self,
+            Self::Continue
+                | Self::NextEpisodes
+                | Self::AllSeries
+                | Self::Series(_)
+                | Self::Search(_)
+        )
+    }
+}
+
+impl<'a> Shelves<'a> {
+    /// The entries of a list that have these positions.
+    #[must_use]
+    pub fn page(&self, shelf: &Shelf, wanted: Range<usize>) -> ShelfPage {
+        let mut pager = Pager { wanted, page: ShelfPage::default() };
+        match shelf {
+            Shelf::Continue => pager.add_by_time(self.begun()),
+            Shelf::NextEpisodes => pager.add_by_time(self.next_episodes()),
+            Shelf::RecentlyAdded => {
+                let videos = self.videos().map(|video| video.id).enumerate().collect();
+                pager.add(videos, Ord::cmp, |(_, id)| Entry::Video(id));
+            }
+            Shelf::Recorded => pager.add_by_time(self.recorded()),
+            Shelf::Folder(path) | Shelf::Subfolders(path) => {
+                let FolderContents { subfolders, videos } = self.contents(path);
+                let keyed = |folder: FolderSummary| (NaturalKey::of(folder.path.name()), folder);
+                pager.add(
+                    subfolders.into_iter().map(keyed).collect(),
+                    |(a_key, a), (b_key, b)| (a_key, &a.path).cmp(&(b_key, &b.path)),
+                    |(_, folder)| Entry::Folder(folder),
+                );
+                if matches!(shelf, Shelf::Folder(_)) {
+                    pager.add_by_name(videos);
+                }
+            }
+            Shelf::AllSeries => self.add_series(&mut pager, self.videos(), |_| true),
+            Shelf::Series(name) => pager.add_by_name(self.episodes(&NaturalKey::of(name))),
+            Shelf::Search(text) => self.add_matches(&mut pager, text),
+        }
+        pager.page
+    }
+
+    /// Whether the caller sees a video, and it is not in the trash.
+    pub(super) fn shows(&self, video: &VideoSummary) -> bool {
+        video.trashed_at.is_none() && self.sight.sees_placed(video.placed())
+    }
+
+    /// Newest first.
+    pub(super) fn videos(self) -> impl Iterator<Item = &'a VideoSummary> {
+        self.catalog.videos().filter(move |video| self.shows(video))
+    }
+
+    pub(super) fn video(&self, id: VideoId) -> Option<&'a VideoSummary> {
+        self.catalog.video(id).filter(|video| self.shows(video))
+    }
+
+    pub(super) fn is_ready(&self, video: &VideoSummary) -> bool {
+        self.catalog.asset(video.asset).is_some_and(|asset| asset.status == IngestStatus::Ready)
+    }
+
+    pub(super) fn is_begun(&self, video: &VideoSummary) -> bool {
+        let Some(progress) = self.history.get(&video.id) else { return false };
+        let asset = self.catalog.asset(video.asset);
+        asset.is_some_and(|asset| is_begun(progress.position_ms, asset.duration_ms))
+    }
+
+    fn begun(&self) -> impl Iterator<Item = (u64, VideoId)> {
+        self.history.iter().filter_map(|(id, progress)| {
+            let is_listed = progress.position_ms > 0 && self.is_begun(self.video(*id)?);
+            is_listed.then_some((progress.at_ms, *id))
+        })
+    }
+
+    fn recorded(&self) -> impl Iterator<Item = (u64, VideoId)> {
+        self.videos().filter(|video| video.sequence.is_none()).map(|video| {
+            let by_container = self.catalog.asset(video.asset).and_then(|asset| asset.recorded_ms);
+            (video.dates.best_ms(by_container).unwrap_or(0), video.id)
+        })
+    }
+
+    /// The folder that a typed path means: itself, or else the only one that differs from it just in
+    /// case or Unicode form. `None` if the caller sees no video there.
+    #[must_use]
+    pub fn find_folder(&self, typed: &FolderPath) -> Option<FolderPath> {
+        if typed.is_top() || self.videos().any(|video| typed.contains(&video.folder)) {
+            return Some(typed.clone());
+        }
+
+        let depth = typed.names().count();
+        let wanted = fold(typed.as_str());
+        let mut found = self
+            .videos()
+            .map(|video| video.folder.names().take(depth).collect::<Vec<_>>().join("/"))
+            .filter(|path| fold(path) == wanted);
+        let first = found.next()?;
+        found.all(|other| other == first).then(|| FolderPath::of_tag(&first))
+    }
+
+    #[must_use]
+    pub fn contents(&self, path: &FolderPath) -> FolderContents<'a> {
+        let mut videos = Vec::new();
+        let mut below: HashMap<&str, (usize, Option<&VideoSummary>)> = HashMap::new();
+        for video in self.videos() {
+            match path.way_to(&video.folder) {
+                None => {}
+                Some("") => videos.push(video),
+                Some(way) => {
+                    let name = way.split_once('/').map_or(way, |(name, _)| name);
+                    let (count, cover) = below.entry(name).or_default();
+                    *count += 1;
+                    let is_first = cover.is_none_or(|cover| video.cmp_by_name(cover).is_lt());
+                    if is_first && self.is_ready(video) {
+                        *cover = Some(video);
+                    }
+                }
+            }
+        }
+
+        let subfolders = below.into_iter().map(|(name, (videos, cover))| FolderSummary {
+            path: path.join(name),
+            videos,
+            cover: cover.map(|video| video.id),
+        });
+        FolderContents { subfolders: subfolders.collect(), videos }
+    }
+}

@@ -1,0 +1,94 @@
+//! Positions and languages of viewers. They are no events, and change no revision.
+
+use vs_core::{id::VideoId, library::watching::Languages, limit::CAPTION_CHARS_MAX};
+
+use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
+use crate::meta::{
+    kv::KvStore,
+    table::{
+        rejection::{Reason, Subject},
+        videos::Videos,
+        watching::{
+            PROGRESS_BATCH_MAX, Progress, ProgressByVideo, Progresses, ViewerId, ViewerLanguages,
+        },
+    },
+    table_def::{key, page},
+};
+
+/// The most positions that go with one video or account. Nobody can read the further ones of an
+/// account, and they go with their videos.
+const FORGOTTEN_MAX: usize = 20_000;
+
+impl ApplyContext<'_, '_> {
+    pub(super) fn progress_put(
+        &mut self,
+        reports: &[(ViewerId, VideoId, Progress)],
+    ) -> Result<(), ApplyError> {
+        check_count(Subject::Videos, reports.len(), PROGRESS_BATCH_MAX)?;
+
+        for &(viewer, video, progress) in reports {
+            let has_video = self.txn.get(&key::<Videos>(&video))?.is_some();
+            if !has_video || !self.has_viewer(viewer)? {
+                continue;
+            }
+
+            let stored = self.view().progress(viewer, video)?;
+            if stored.is_none() {
+                self.txn.put::<ProgressByVideo>(&(video, viewer), &());
+            }
+            if stored.is_none_or(|stored| stored.at_ms < progress.at_ms) {
+                self.txn.put::<Progresses>(&(viewer, video), &progress);
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn languages_set(
+        &mut self,
+        viewer: ViewerId,
+        languages: &Languages,
+    ) -> Result<(), ApplyError> {
+        if !self.has_viewer(viewer)? {
+            return reject(Reason::NoAccount);
+        }
+        for language in languages.audio.iter().chain(&languages.subtitles) {
+            check_text(Subject::PreferredLanguage, language, CAPTION_CHARS_MAX)?;
+        }
+
+        self.txn.put::<ViewerLanguages>(&viewer, languages);
+        Ok(())
+    }
+
+    /// Removes everybody's positions in a video that is purged.
+    pub(super) fn forget_video(&mut self, video: VideoId) -> Result<(), ApplyError> {
+        let prefix = key::<ProgressByVideo>(&video);
+        for ((_, viewer), ()) in page::<ProgressByVideo>(self.txn, &prefix, None, FORGOTTEN_MAX)? {
+            self.forget(viewer, video);
+        }
+        Ok(())
+    }
+
+    /// Removes the positions and languages of an account that is removed.
+    pub(super) fn forget_viewer(&mut self, viewer: ViewerId) -> Result<(), ApplyError> {
+        // An older node deletes nothing, and all nodes have to write the same (CON-2).
+        if !self.view().upgrade()?.has_library_commands() {
+            return Ok(());
+        }
+
+        let prefix = key::<Progresses>(&viewer);
+        for ((_, video), _) in page::<Progresses>(self.txn, &prefix, None, FORGOTTEN_MAX)? {
+            self.forget(viewer, video);
+        }
+        self.txn.delete::<ViewerLanguages>(&viewer);
+        Ok(())
+    }
+
+    fn forget(&mut self, viewer: ViewerId, video: VideoId) {
+        self.txn.delete::<Progresses>(&(viewer, video));
+        self.txn.delete::<ProgressByVideo>(&(video, viewer));
+    }
+
+    fn has_viewer(&self, viewer: ViewerId) -> Result<bool, ApplyError> {
+        Ok(viewer == ViewerId::FIRST || self.view().account(viewer.0)?.is_some())
+    }
+}

@@ -1,0 +1,210 @@
+//! Lists folders, series and what the caller is watching.
+
+use prost::Message;
+use tokio::task::block_in_place;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    library::folder::FolderPath,
+    limit::TITLE_CHARS_MAX,
+};
+use vs_wire::v1::{self, entry::Item};
+use vsd_core::{
+    access::{caller::Caller, sight::Sight},
+    catalog::{
+        SeriesSummary,
+        shelves::{Entry, FolderSummary, History, Shelf, Shelves},
+    },
+    meta::View,
+};
+
+use super::{
+    describe::{DescribeContext, viewer_names},
+    find::find_playable,
+    list::PAGE_BYTES_MAX,
+    service::Library,
+};
+use crate::{meta::StateRead, rpc::check_limit};
+
+impl Library {
+    /// A part of one list.
+    pub(crate) async fn browse(
+        &self,
+        caller: &Caller,
+        request: v1::BrowseRequest,
+    ) -> Result<v1::BrowseResponse, Failure> {
+        let start = usize::try_from(request.offset).unwrap_or(usize::MAX);
+        let wanted = start..start.saturating_add(check_limit(request.limit)?);
+        let mut shelf = shelf_of(&request)?;
+
+        let (_, age_ms) = self.meta.read_with(request.consistency()).await?;
+        let history = match caller.viewer().filter(|_| shelf.needs_history()) {
+            Some(viewer) => block_in_place(|| self.positions.history(viewer))?,
+            None => History::new(),
+        };
+
+        let mut answer = v1::BrowseResponse { age_ms, ..Default::default() };
+        let read_page = |shelves: Shelves<'_>| {
+            match &mut shelf {
+                Shelf::Folder(path) | Shelf::Subfolders(path) => {
+                    *path = shelves.find_folder(path).ok_or_else(|| no_folder(path))?;
+                    answer.folder = path.as_str().to_owned();
+                }
+                Shelf::Series(name) => {
+                    let series = shelves.series(name).ok_or_else(|| no_series(name))?;
+                    answer.series = Some(series_to_wire(series));
+                }
+                _ => {}
+            }
+            Ok(shelves.page(&shelf, wanted))
+        };
+        let (state, page) = self.with_shelves(caller, &history, read_page).await?;
+
+        answer.total = page.total as u64;
+        answer.entries = self.describe_entries(&state.view(), caller, page.entries)?;
+        Ok(answer)
+    }
+
+    /// The episodes around a video, by this node's state.
+    pub(crate) async fn neighbours(
+        &self,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<v1::Neighbours, Failure> {
+        let id = find_playable(&self.meta.local().view(), caller, name)?.id;
+        let (state, found) = self
+            .with_shelves(caller, &History::new(), |shelves| Ok(shelves.neighbours(id)))
+            .await?;
+        let Some(found) = found else { return Ok(v1::Neighbours::default()) };
+
+        let view = state.view();
+        let context = self.describe_context(&view, caller)?;
+        let describe = |id| self.describe_listed(&view, id, &context);
+        Ok(v1::Neighbours {
+            number: found.number as u64,
+            count: found.count as u64,
+            previous: found.previous.map(describe).transpose()?,
+            next: found.next.map(describe).transpose()?,
+        })
+    }
+
+    /// The folder that a typed path means, by this node's state.
+    pub(crate) async fn find_folder(
+        &self,
+        caller: &Caller,
+        typed: &FolderPath,
+    ) -> Result<Option<FolderPath>, Failure> {
+        let find = |shelves: Shelves<'_>| Ok(shelves.find_folder(typed));
+        Ok(self.with_shelves(caller, &History::new(), find).await?.1)
+    }
+
+    /// Reads the catalog as the caller sees it. Also returns the state that it is of.
+    pub(super) async fn with_shelves<T>(
+        &self,
+        caller: &Caller,
+        history: &History,
+        read: impl FnOnce(Shelves<'_>) -> Result<T, Failure>,
+    ) -> Result<(StateRead, T), Failure> {
+        let (state, catalog) = self.meta.catalog().await?;
+        let sight = Sight::new(&state.view(), caller)?;
+        let found = block_in_place(|| read(Shelves { catalog: &catalog, sight: &sight, history }))?;
+        Ok((state, found))
+    }
+
+    fn describe_entries(
+        &self,
+        view: &View<'_>,
+        caller: &Caller,
+        entries: Vec<Entry>,
+    ) -> Result<Vec<v1::Entry>, Failure> {
+        let context = self.describe_context(view, caller)?;
+        let mut described = Vec::new();
+        let mut bytes = 0;
+
+        for entry in entries {
+            let item = match entry {
+                Entry::Folder(folder) => Item::Folder(folder_to_wire(view, &folder, &context)?),
+                Entry::Series(series) => Item::Series(series_to_wire(series)),
+                Entry::Video(id) => Item::Video(self.describe_listed(view, id, &context)?),
+            };
+            let entry = v1::Entry { item: Some(item) };
+            bytes += entry.encoded_len();
+            described.push(entry);
+            if bytes > PAGE_BYTES_MAX {
+                break;
+            }
+        }
+        Ok(described)
+    }
+
+    /// `id` is from the catalog of this state.
+    fn describe_listed(
+        &self,
+        view: &View<'_>,
+        id: VideoId,
+        context: &DescribeContext<'_>,
+    ) -> Result<v1::Video, Failure> {
+        let record = view.video(id)?.ok_or_else(|| {
+            Failure::new(ErrorCode::Internal, format!("video {id} is in the catalog only"))
+        })?;
+        Ok(self.describe(view, &record, context)?.0)
+    }
+}
+
+fn shelf_of(request: &v1::BrowseRequest) -> Result<Shelf, Failure> {
+    let name = request.name.clone();
+    if name.chars().nth(TITLE_CHARS_MAX).is_some() {
+        let what = format!("a name or a search has at most {TITLE_CHARS_MAX} characters");
+        return Err(Failure::new(ErrorCode::Invalid, what));
+    }
+
+    Ok(match request.shelf() {
+        v1::Shelf::RecentlyAdded => Shelf::RecentlyAdded,
+        v1::Shelf::Continue => Shelf::Continue,
+        v1::Shelf::NextEpisodes => Shelf::NextEpisodes,
+        v1::Shelf::Recorded => Shelf::Recorded,
+        v1::Shelf::Folder => Shelf::Folder(FolderPath::of_tag(&name)),
+        v1::Shelf::Subfolders => Shelf::Subfolders(FolderPath::of_tag(&name)),
+        v1::Shelf::AllSeries => Shelf::AllSeries,
+        v1::Shelf::Series => Shelf::Series(name),
+        v1::Shelf::Search => Shelf::Search(name),
+    })
+}
+
+fn folder_to_wire(
+    view: &View<'_>,
+    folder: &FolderSummary,
+    context: &DescribeContext<'_>,
+) -> Result<v1::Folder, Failure> {
+    // The rules of other uploaders are about videos that the caller may not know of.
+    let viewers = context.rules.viewers(&folder.path, context.caller.account());
+    Ok(v1::Folder {
+        path: folder.path.as_str().to_owned(),
+        videos: folder.videos as u64,
+        cover: id_text(folder.cover),
+        viewers: viewers.map(|ids| viewer_names(view, &ids)).transpose()?,
+    })
+}
+
+fn series_to_wire(series: SeriesSummary) -> v1::Series {
+    v1::Series {
+        name: series.name,
+        seasons: series.seasons as u64,
+        episodes: series.episodes as u64,
+        watched: series.watched as u64,
+        cover: id_text(series.cover),
+        next: id_text(series.next),
+    }
+}
+
+fn id_text(id: Option<VideoId>) -> String {
+    id.map(|id| id.to_string()).unwrap_or_default()
+}
+
+pub(crate) fn no_folder(path: &FolderPath) -> Failure {
+    Failure::new(ErrorCode::NotFound, format!("no folder `{path}`")).hint("vsctl folder ls")
+}
+
+fn no_series(name: &str) -> Failure {
+    Failure::new(ErrorCode::NotFound, format!("no series `{name}`")).hint("vsctl series ls")
+}

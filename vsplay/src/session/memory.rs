@@ -1,0 +1,80 @@
+//! Tells the cluster where the viewer is, and which languages they have chosen.
+
+use std::time::Duration;
+
+use tokio_util::task::AbortOnDropHandle;
+use vs_client::rpc;
+use vs_core::{
+    library::watching::{Languages, SUBTITLES_OFF},
+    manifest::{Track, TrackKind},
+};
+use vs_wire::v1;
+
+use crate::{
+    playback::{engine::Engine, positions},
+    tracks::find_track,
+};
+
+const LANGUAGES_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// What one run has to remember. Playing never waits for it.
+#[derive(Debug, Default)]
+pub(super) struct Memory {
+    /// What was chosen in this run. A track without a language is known by its name.
+    pub(super) chosen: Languages,
+    /// What the cluster was not told yet.
+    unsent: Languages,
+    sending: Option<AbortOnDropHandle<()>>,
+}
+
+impl Memory {
+    /// Notes the audio or the subtitles that the user has asked for by this name.
+    pub(super) fn choose(&mut self, tracks: &[Track], kind: TrackKind, name: &str) {
+        let track = find_track(tracks, kind, name).ok().filter(|_| name != SUBTITLES_OFF);
+        let language = track.and_then(|at| tracks[at].language_tag()).map(|tag| tag.to_string());
+        let chosen = Some(language.clone().unwrap_or_else(|| name.to_owned()));
+
+        if kind == TrackKind::Audio {
+            self.unsent.audio = language;
+            self.chosen.audio = chosen;
+        } else {
+            self.unsent.subtitles = if name == SUBTITLES_OFF { chosen.clone() } else { language };
+            self.chosen.subtitles = chosen;
+        }
+    }
+
+    /// Begins to store the position, and any new choice of languages.
+    pub(super) fn save(&mut self, engine: &mut Engine) {
+        let video = engine.manifest.id;
+        let position = engine.player.position();
+        let duration_us = engine.tracks.iter().map(|track| track.duration_us).max().unwrap_or(0);
+        if let Err(error) = positions::save(video, position, Duration::from_micros(duration_us)) {
+            engine.add_log_line(&format!("cannot save the position: {error}"));
+        }
+
+        // An earlier release remembers nothing, so the file stays.
+        if engine.manifest.languages.is_none() {
+            return;
+        }
+        let cluster = engine.cluster.clone();
+        let languages = std::mem::take(&mut self.unsent);
+        self.sending = Some(AbortOnDropHandle::new(tokio::spawn(async move {
+            positions::send(cluster.clone(), video, position, None).await;
+            if languages != Languages::default() {
+                let request = v1::Languages::from(languages);
+                let sent = cluster.query(LANGUAGES_TIMEOUT, request, rpc!(library.set_languages));
+                if let Err(failure) = sent.await {
+                    tracing::debug!(%failure, "the languages hold for this run only");
+                }
+            }
+        })));
+    }
+
+    /// Waits until what was saved last has arrived, or has timed out.
+    pub(super) async fn settle(&mut self) {
+        if let Some(sending) = self.sending.take() {
+            // A panic has ended the program before this.
+            let _ = sending.await;
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! Decides what the words on the command line mean: names of videos, or a search.
+
+use vs_client::{cli::LAST_VIDEO, rpc};
+use vs_core::{error::ErrorCode, id::VideoId, natural::without_case_and_accents};
+use vs_wire::v1::{self, Shelf};
+
+use crate::playback::open::{ANSWER_TIMEOUT, Library};
+
+/// So many matches are looked through for one with exactly the typed name.
+const MATCHES_MAX: u32 = 100;
+
+/// What a run begins with.
+#[derive(Debug)]
+pub(super) enum Start {
+    Play(Vec<String>),
+    /// The library, or the matches of these words in it.
+    Browse(Option<String>),
+}
+
+pub(super) async fn interpret(library: &Library) -> Start {
+    let options = &library.options;
+    let words = &options.videos;
+    let as_names = Start::Play(words.clone());
+
+    let is_exact = |word: &String| word == LAST_VIDEO || word.parse::<VideoId>().is_ok();
+    if !options.is_interactive || options.folder.is_some() || words.iter().any(is_exact) {
+        return as_names;
+    }
+    if words.is_empty() {
+        return Start::Browse(None);
+    }
+
+    // If the search fails or finds nothing, opening the names says what is wrong.
+    let typed = words.join(" ");
+    let search = v1::BrowseRequest::of(Shelf::Search, &typed, MATCHES_MAX);
+    let Ok(matches) = library.browse(search).await else { return as_names };
+    if matches.total == 0 || all_name_videos(library, words).await {
+        return as_names;
+    }
+
+    match only_match(&matches, &typed) {
+        Some(video) => Start::Play(vec![video.clone()]),
+        None => Start::Browse(Some(typed)),
+    }
+}
+
+async fn all_name_videos(library: &Library, words: &[String]) -> bool {
+    for word in words {
+        let request = v1::GetVideoRequest {
+            video: word.clone(),
+            consistency: library.consistency().into(),
+            measure: false,
+        };
+        let found = library.cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.get_video)).await;
+        if found.is_err_and(|failure| {
+            matches!(failure.code, ErrorCode::NotFound | ErrorCode::Ambiguous)
+        }) {
+            return false;
+        }
+    }
+    true
+}
+
+/// The id of the video that the words must mean: the next episode of the only series, or the only
+/// video. A whole name also counts as the only match.
+fn only_match<'a>(matches: &'a v1::BrowseResponse, typed: &str) -> Option<&'a String> {
+    let is_typed = |name: &str| without_case_and_accents(name) == without_case_and_accents(typed);
+    let series = matches
+        .all_series()
+        .filter(|series| matches.total == series.episodes + 1 || is_typed(&series.name));
+    let videos = matches.videos().filter(|video| matches.total == 1 || is_typed(&video.title));
+
+    let mut meant = series.map(|series| &series.next).chain(videos.map(|video| &video.id));
+    meant.next().filter(|id| !id.is_empty() && meant.next().is_none())
+}
