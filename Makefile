@@ -8,7 +8,7 @@
 #   make check                  format, lints, and the tests that start no cluster
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab
-#   make browsers               Chromium, ffplay and mpv against the gateway: all real media, a 5 GB upload
+#   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
 #   make packages               the ways to install, in a fresh Debian root under systemd; needs root
@@ -23,7 +23,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-tests build test-build clean
+.PHONY: deb packages check-config release help demo install mixed test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -32,6 +32,7 @@ RELEASE_CARGO = export VS_ROCKSDB=source && $(CARGO)
 export RUSTC_WRAPPER ?= $(CURDIR)/.dev/rustc-wrapper.sh
 RUN_TESTS = $(CARGO) run --quiet --profile test --package vs-test-runner --
 BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
+IN_ASSETS = cd vsd/src/gateway/assets && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
 BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js
 
 help:
@@ -39,6 +40,9 @@ help:
 
 need:
 	@.dev/need.sh
+
+need-lint:
+	@.dev/need.sh lint
 
 need-tests: need
 	@.dev/need.sh tests
@@ -87,13 +91,17 @@ check: need lint
 	@$(RUN_TESTS) --quick $(ARGS) $(ONLY)
 
 browsers: need-tests test-build
+	@.dev/need.sh browsers
 	@VS_BROWSERS=all $(BROWSER_TESTS)
 
-lint: need
+lint: need-lint
+	@$(IN_ASSETS) biome check --error-on-warnings
+	@$(IN_ASSETS) tsc
 	@$(CARGO) fmt --all --check
 	@$(CARGO) clippy --workspace --all-targets -- -D warnings
 
-fix: need
+fix: need-lint
+	@$(IN_ASSETS) biome check --write
 	@$(CARGO) fmt --all
 	@$(CARGO) clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd::gateway::routes:: vs-tests::repository::drift:: vs-tests::formats::

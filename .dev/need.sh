@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks build and test dependencies. Installs missing packages if permitted, otherwise prints the commands.
-# With `tests`, also what the tests need. Tests whose optional tool cannot be installed are skipped.
+# With `lint`, `tests` or `browsers`, also what those need. Tests whose optional tool cannot be installed are skipped.
 set -euo pipefail
 
 packages=()
@@ -20,13 +20,20 @@ if [ "${1:-}" = tests ]; then
   command -v cadaver >/dev/null || packages+=(cadaver)
   command -v pulseaudio >/dev/null || packages+=(pulseaudio)
   command -v parec >/dev/null || packages+=(pulseaudio-utils)
-  command -v node >/dev/null || packages+=(nodejs)
-  command -v npm >/dev/null || packages+=(npm)
 
   command -v faketime >/dev/null || optional+=(faketime)
   command -v zsh >/dev/null || optional+=(zsh)
   command -v fish >/dev/null || optional+=(fish)
   [ -x /sbin/mkfs.btrfs ] || optional+=(btrfs-progs)
+fi
+if [ -n "${1:-}" ]; then
+  command -v node >/dev/null || packages+=(nodejs)
+  command -v npm >/dev/null || packages+=(npm)
+fi
+if [ "${1:-}" = browsers ]; then
+  command -v firefox-esr >/dev/null || packages+=(firefox-esr)
+  command -v WebKitWebDriver >/dev/null || packages+=(webkit2gtk-driver gstreamer1.0-libav gstreamer1.0-plugins-bad)
+  command -v xvfb-run >/dev/null && command -v xauth >/dev/null || packages+=(xvfb xauth)
 fi
 
 # Fails if this user may not install packages, or if installing fails.
@@ -55,7 +62,7 @@ if ! command -v cargo >/dev/null; then
   exit 1
 fi
 
-if [ "${1:-}" = tests ]; then
+if [ -n "${1:-}" ]; then
   if ! printf 'v18.19\n%s\n' "$(node --version)" | sort --version-sort --check=quiet; then
     echo "missing: Node.js 18.19 or later. Install it from https://nodejs.org" >&2
     exit 1

@@ -56,13 +56,16 @@ complete -c vsctl -n "__fish_vsctl_needs_command" -l dry-run -d 'Show what would
 complete -c vsctl -n "__fish_vsctl_needs_command" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_needs_command" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_needs_command" -s V -l version -d 'Print version'
-complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "upload" -d 'Upload videos'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "upload" -d 'Upload videos, with the subtitles and posters beside them'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "find" -d 'Find videos by title, description, tags or file name'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "mv" -d 'Move videos into a folder'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "folder" -d 'List and rename folders, and choose who sees them'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "series" -d 'List series and their episodes'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "rename" -d 'Give a video another title'
-complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "edit" -d 'Change a video\'s title, description or tags'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "tag" -d 'Tag a video, or list all tags'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "trash" -d 'List the trash, or move videos to it'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "restore" -d 'Take videos out of the trash'
@@ -77,7 +80,7 @@ complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "events" -d 'Show what h
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "backup" -d 'Copy the library into a folder, and get it back'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "login" -d 'Log in to a library, with a token or a password'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "logout" -d 'End the session, and forget the token'
-complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "share" -d 'Print a link that plays one video'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "share" -d 'Print a link that plays a video or a folder'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "user" -d 'Manage accounts and their roles'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "token" -d 'Make and revoke tokens for programs'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "audit" -d 'Show who changed what, and who was refused'
@@ -108,6 +111,7 @@ complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "help" -d 'Print this me
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l title -d 'The video\'s title [default: from the file\'s path]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l description -d 'What the video is about' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l tag -d 'A tag; may be repeated' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l folder -d 'Put the videos into this folder' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l id-file -d 'Write the ids of the videos to this file' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l renditions -d 'auto, or sizes like 720p,360p' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l keep-original -d 'Keep the file downloadable' -r -f -a "true\t''
@@ -147,6 +151,7 @@ json\t'An object a second'
 none\t''"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l private -d 'Other accounts do not see it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s r -l recursive -d 'Upload the videos in folders'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l watch -d 'Keep uploading what is added to them'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l no-resume -d 'Start over instead of resuming an earlier upload'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l continue-on-error -d 'Go on with other files when one fails'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l stale -d 'Allow stale reads from the answering node'
@@ -161,6 +166,8 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l dry-run -d 'Show 
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l filter -d 'List only videos for which all of these hold' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l folder -d 'Only videos in this folder or below it' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l list -d 'continue, next, recent or recorded' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
@@ -198,6 +205,8 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -l dry-run -d 'Show what
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l filter -d 'List only videos for which all of these hold' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l folder -d 'Only videos in this folder or below it' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l list -d 'continue, next, recent or recorded' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l page-token -d 'Continue from the previous page\'s `next` token' -r
@@ -297,6 +306,238 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -l no-input -d 'Never pr
 complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rm" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand mv" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -f -a "ls" -d 'List folders, with the number of their videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -f -a "rename" -d 'Give a folder another name or place'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -f -a "viewers" -d 'Choose the accounts that see a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and not __fish_seen_subcommand_from ls rename viewers help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -s r -l recursive -d 'Also list the folders within those'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from rename" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l nobody -d 'Only the owner of each video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l everyone -d 'Every account'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from viewers" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List folders, with the number of their videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from help" -f -a "rename" -d 'Give a folder another name or place'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from help" -f -a "viewers" -d 'Choose the accounts that see a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand folder; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -f -a "ls" -d 'List the series, or the episodes of one in order'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and not __fish_seen_subcommand_from ls help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the series, or the episodes of one in order'
+complete -c vsctl -n "__fish_vsctl_using_subcommand series; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand rename" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rename" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand rename" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -332,6 +573,11 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l title -d 'The new t
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l description -d 'The new description; empty removes it' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l tag -d 'Set a tag; may be repeated' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l untag -d 'Remove a tag; may be repeated' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l series -d 'The series that it belongs to; empty for none' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l season -d 'Its season; 0 for a special' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l episode -d 'Its number in that season' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l year -d 'The year in which it was made' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l recorded -d 'When it was recorded, as in 2024-07-14' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -l if-revision -d 'Refuse unless the video is at this revision' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand edit" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -921,6 +1167,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l no-input -d 'Neve
 complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand logout" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l folder -d 'This folder, also videos that are added later' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l expires -d 'After this time, or never' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -l label -d 'Whom it is for [default: the title]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand share; and not __fish_seen_subcommand_from ls revoke help" -s C -l context -d 'Use this context of the configuration file' -r
@@ -1024,43 +1271,44 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List links'
 complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from help" -f -a "revoke" -d 'End a link at once'
 complete -c vsctl -n "__fish_vsctl_using_subcommand share; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "ls" -d 'List the accounts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "add" -d 'Add an account; a viewer unless --role says otherwise'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "set" -d 'Change role, password or quota'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "rm" -d 'Remove an account with its tokens and links; its videos stay'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "passwd" -d 'Change your own password, and end your other sessions'
-complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add set rm passwd help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -f -a "ls" -d 'List the accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -f -a "add" -d 'Add an account; a viewer unless --role says otherwise'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -f -a "invite" -d 'Print a link with which somebody chooses their password'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -f -a "set" -d 'Change role, password or quota'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -f -a "rm" -d 'Remove an account with its tokens and links; its videos stay'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -f -a "passwd" -d 'Change your own password, and end your other sessions'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and not __fish_seen_subcommand_from ls add invite set rm passwd help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -1130,6 +1378,38 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from add" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l expires -d 'After this time, or never' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from invite" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from set" -l role -d 'What it may do' -r -f -a "viewer\t''
 uploader\t''
 operator\t''
@@ -1233,6 +1513,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "add" -d 'Add an account; a viewer unless --role says otherwise'
+complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "invite" -d 'Print a link with which somebody chooses their password'
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "set" -d 'Change role, password or quota'
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Remove an account with its tokens and links; its videos stay'
 complete -c vsctl -n "__fish_vsctl_using_subcommand user; and __fish_seen_subcommand_from help" -f -a "passwd" -d 'Change your own password, and end your other sessions'
@@ -1449,48 +1730,51 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the audit log, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand audit; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "ls" -d 'List videos, newest first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "edit" -d 'Change a video\'s title, description or tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "restore" -d 'Take videos out of the trash'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "purge" -d 'Remove videos for good; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "reprocess" -d 'Make the tracks of videos anew from their originals'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "viewers" -d 'Choose the accounts that see a video'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "owner" -d 'Give a video to another account'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "ls" -d 'List videos, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "restore" -d 'Take videos out of the trash'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "reprocess" -d 'Make the tracks of videos anew from their originals'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "viewers" -d 'Choose the accounts that see a video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "owner" -d 'Give a video to another account'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "watched" -d 'Mark videos as watched by you, or not'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and not __fish_seen_subcommand_from ls show edit rm restore purge reprocess viewers owner watched help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l filter -d 'List only videos for which all of these hold' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l folder -d 'Only videos in this folder or below it' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l list -d 'continue, next, recent or recorded' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from ls" -l page-token -d 'Continue from the previous page\'s `next` token' -r
@@ -1563,6 +1847,11 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l description -d 'The new description; empty removes it' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l tag -d 'Set a tag; may be repeated' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l untag -d 'Remove a tag; may be repeated' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l series -d 'The series that it belongs to; empty for none' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l season -d 'Its season; 0 for a special' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l episode -d 'Its number in that season' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l year -d 'The year in which it was made' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l recorded -d 'When it was recorded, as in 2024-07-14' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -l if-revision -d 'Refuse unless the video is at this revision' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from edit" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -1784,15 +2073,48 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from owner" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l not -d 'Mark them as not watched, and forget your positions'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from watched" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "edit" -d 'Change a video\'s title, description or tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Take videos out of the trash'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "purge" -d 'Remove videos for good; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "reprocess" -d 'Make the tracks of videos anew from their originals'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "viewers" -d 'Choose the accounts that see a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "owner" -d 'Give a video to another account'
+complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "watched" -d 'Mark videos as watched by you, or not'
 complete -c vsctl -n "__fish_vsctl_using_subcommand video; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -5484,55 +5806,62 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l no-input -d 'Nev
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "upload" -d 'Upload videos'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "ls" -d 'List videos, newest first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "find" -d 'Find videos by title, description, tags or file name'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rename" -d 'Give a video another title'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "edit" -d 'Change a video\'s title, description or tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "tag" -d 'Tag a video, or list all tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "trash" -d 'List the trash, or move videos to it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "restore" -d 'Take videos out of the trash'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "purge" -d 'Remove videos for good; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "top" -d 'Watch nodes, jobs, videos and events live'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "doctor" -d 'Check cluster, nodes and disks, and say what to do'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logs" -d 'Show the last log lines of all nodes, or of one'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "events" -d 'Show what has happened in the cluster'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "backup" -d 'Copy the library into a folder, and get it back'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "login" -d 'Log in to a library, with a token or a password'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logout" -d 'End the session, and forget the token'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "share" -d 'Print a link that plays one video'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "user" -d 'Manage accounts and their roles'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "token" -d 'Make and revoke tokens for programs'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "audit" -d 'Show who changed what, and who was refused'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "video" -d 'Edit, restore and purge videos'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "track" -d 'Add and remove renditions, subtitles and posters'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "session" -d 'List, resume and cancel uploads in flight'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "chunk" -d 'List, show and verify the chunks that a node holds'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "node" -d 'List, add, drain and remove nodes'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "layout" -d 'Show and plan how data is placed on nodes'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "cluster" -d 'Show Raft members, transfer leadership, take snapshots'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "redundancy" -d 'Show and set how videos are replicated or erasure-coded'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "scrub" -d 'Verify all chunks on a node\'s disks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "repair" -d 'Repair missing and damaged chunks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rebalance" -d 'Move data to match the current layout, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "settings" -d 'Show and change cluster-wide settings'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "lab" -d 'Inject faults, compare schedulers, watch consensus'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "bench" -d 'Measure the cluster against its targets'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "config" -d 'Show and change vsctl\'s own configuration'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "context" -d 'Name clusters and choose between them'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "completions" -d 'Print a completion script for your shell'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "man" -d 'Write the manual pages into a folder'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "version" -d 'Print the version, with commit and date'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "consistency" -d 'A topic of `vsctl help`'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "options" -d 'A topic of `vsctl help`: the options of all commands'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "upload" -d 'Upload videos, with the subtitles and posters beside them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "ls" -d 'List videos, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "find" -d 'Find videos by title, description, tags or file name'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "mv" -d 'Move videos into a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "folder" -d 'List and rename folders, and choose who sees them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "series" -d 'List series and their episodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rename" -d 'Give a video another title'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "tag" -d 'Tag a video, or list all tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "trash" -d 'List the trash, or move videos to it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "restore" -d 'Take videos out of the trash'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "top" -d 'Watch nodes, jobs, videos and events live'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "doctor" -d 'Check cluster, nodes and disks, and say what to do'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logs" -d 'Show the last log lines of all nodes, or of one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "events" -d 'Show what has happened in the cluster'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "backup" -d 'Copy the library into a folder, and get it back'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "login" -d 'Log in to a library, with a token or a password'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logout" -d 'End the session, and forget the token'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "share" -d 'Print a link that plays a video or a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "user" -d 'Manage accounts and their roles'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "token" -d 'Make and revoke tokens for programs'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "audit" -d 'Show who changed what, and who was refused'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "video" -d 'Edit, restore and purge videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "track" -d 'Add and remove renditions, subtitles and posters'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "session" -d 'List, resume and cancel uploads in flight'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "chunk" -d 'List, show and verify the chunks that a node holds'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "node" -d 'List, add, drain and remove nodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "layout" -d 'Show and plan how data is placed on nodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "cluster" -d 'Show Raft members, transfer leadership, take snapshots'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "redundancy" -d 'Show and set how videos are replicated or erasure-coded'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "scrub" -d 'Verify all chunks on a node\'s disks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "repair" -d 'Repair missing and damaged chunks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rebalance" -d 'Move data to match the current layout, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "settings" -d 'Show and change cluster-wide settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "lab" -d 'Inject faults, compare schedulers, watch consensus'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "bench" -d 'Measure the cluster against its targets'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "config" -d 'Show and change vsctl\'s own configuration'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "context" -d 'Name clusters and choose between them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "completions" -d 'Print a completion script for your shell'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "man" -d 'Write the manual pages into a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "version" -d 'Print the version, with commit and date'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "consistency" -d 'A topic of `vsctl help`'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "options" -d 'A topic of `vsctl help`: the options of all commands'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from folder" -f -a "ls" -d 'List folders, with the number of their videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from folder" -f -a "rename" -d 'Give a folder another name or place'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from folder" -f -a "viewers" -d 'Choose the accounts that see a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from series" -f -a "ls" -d 'List the series, or the episodes of one in order'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
@@ -5540,6 +5869,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "revoke" -d 'End a link at once'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "ls" -d 'List the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "add" -d 'Add an account; a viewer unless --role says otherwise'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "invite" -d 'Print a link with which somebody chooses their password'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "set" -d 'Change role, password or quota'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "rm" -d 'Remove an account with its tokens and links; its videos stay'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "passwd" -d 'Change your own password, and end your other sessions'
@@ -5549,13 +5879,14 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from audit" -f -a "ls" -d 'List the audit log, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "edit" -d 'Change a video\'s title, description or tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "restore" -d 'Take videos out of the trash'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "purge" -d 'Remove videos for good; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "reprocess" -d 'Make the tracks of videos anew from their originals'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "viewers" -d 'Choose the accounts that see a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "owner" -d 'Give a video to another account'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "watched" -d 'Mark videos as watched by you, or not'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "ls" -d 'List the tracks of a video'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "add" -d 'Make renditions, or add subtitles or a poster'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "rm" -d 'Remove a track; asks first unless it is a rendition'

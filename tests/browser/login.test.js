@@ -39,6 +39,7 @@ scenario('a viewer logs in, watches and logs out, and a link plays without an ac
     await assertPlays(page);
     assert.equal(await page.evaluate(() => document.cookie), '', 'no script can read the session');
 
+    await page.getByText('Menu').click();
     await page.getByRole('button', { name: 'Log out eva' }).click();
     await page.waitForURL('**/login');
     await page.goto(`https://${node.addr}/watch/${id}`);

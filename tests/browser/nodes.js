@@ -66,13 +66,23 @@ async function freeAddr() {
 
 export class Node {
   // Joins `first`, or begins a library.
-  static async create(first) {
+  static async create(first, ...settings) {
     const addr = await freeAddr();
     const node = Object.assign(new Node(), { addr, url: `http://${addr}` });
     const dir = join(folder, `n${nodes.push(node)}`);
     node.args = ['--data-dir', dir, '--set', `node.marker_dir=${dir}-marker`];
+    node.args.push(...settings.flatMap((setting) => ['--set', setting]));
+    node.dir = dir;
     await node.start(first ? ['--join', first.addr] : ['--bootstrap']);
     return node;
+  }
+
+  // A library with accounts, whose `url` is its port without TLS, as in a household.
+  static async withAccounts() {
+    const web = await freeAddr();
+    const node = await Node.create(undefined, `gateway.http_listen=${web}`);
+    await node.vsctl('cluster', 'secure', '--yes');
+    return Object.assign(node, { url: `http://${web}` });
   }
 
   async start(args = []) {

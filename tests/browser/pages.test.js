@@ -22,7 +22,7 @@ async function sha256(stream) {
 }
 
 async function submit(page, file) {
-  await page.getByLabel('Video file').setInputFiles(file);
+  await page.getByLabel('Choose videos').setInputFiles(file);
   await page.getByRole('button', { name: 'Upload' }).click();
 }
 
@@ -33,7 +33,7 @@ async function submitUpTo(page, file, limit) {
     window.offsets = [];
     window.fetch = (url, options) => {
       const offset = options.headers['Upload-Offset'];
-      if (offset !== undefined) offsets.push(offset);
+      if (offset !== undefined) offsets.push(Number(offset));
       return send(url, options).finally(() => offset > limit && released);
     };
   }, limit);
@@ -75,8 +75,8 @@ scenario('without script: upload, edit, search, trash, restore, status', {}, () 
   await page.goto(node.url);
   await click('link', 'Upload the first one');
   await submit(page, await clock('holiday.mp4', 4));
-  await page.getByText('Edit').click();
-  await page.getByLabel('Title').fill(title);
+  await click('link', 'Edit');
+  await page.getByLabel('Title', { exact: true }).fill(title);
   await click('button', 'Save');
   await page.getByRole('heading', { name: title }).waitFor();
   await search('winter');
@@ -84,10 +84,15 @@ scenario('without script: upload, edit, search, trash, restore, status', {}, () 
   await search('summer');
   await until('the poster', () => page.locator('.poster img').evaluate((image) => image.naturalWidth));
   await click('link', title);
-  await page.getByText('Edit').click();
+  await click('link', 'Edit');
   await click('button', 'Move to the trash');
   await click('button', 'Restore');
   await page.locator('video').waitFor();
+  await page.getByText('Menu').click();
   await click('link', 'Status');
+  await page.getByText('Your videos exist once, on one machine, and there is no backup.').waitFor();
   await page.getByText('n1 leads').waitFor();
+  await node.vsctl('backup', 'create', 'backup');
+  await node.upload(await clock('newer.mp4', 2));
+  await page.getByText('and does not have 1 newer video.').waitFor();
 }));

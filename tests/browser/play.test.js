@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FULL_ONLY, Node, clip, clock, folder, remux } from './nodes.js';
-import { PLAYERS, openOutside, scenario, watch } from './players.js';
+import { PLAYERS, choose, openOutside, scenario, watch } from './players.js';
 
 const SYNC_MS = 40;
 const withBothPlayers = (t, name, options, body) =>
@@ -10,7 +10,7 @@ const withBothPlayers = (t, name, options, body) =>
 
 async function chooseWidth(player, page, width) {
   if (player === 'hls.js') {
-    await page.getByLabel('Quality').selectOption(await page.locator('option', { hasText: `${width}×` }).textContent());
+    await choose(page, 'Quality', await page.locator('option', { hasText: `${width}×` }).textContent());
   } else {
     await page.evaluate((width) => {
       dash.setRepresentationForTypeById('video', dash.getRepresentationsByType('video').find((one) => one.width === width).id);
@@ -94,9 +94,9 @@ scenario('languages', { concurrency: 2 }, async (t) => {
   const mixed = await node.upload(await remux('codecs.mkv', '-i languages.mkv -map 0 -c copy -c:a:1 libopus -ar:a:1 48000'));
   await t.test('a language in another codec can be chosen', () => watch('hls.js', node, mixed, async (page) => {
     await page.evaluate(() => (video.currentTime = 20));
-    await page.getByLabel('Subtitles').selectOption('German');
+    await choose(page, 'Subtitles', 'German');
     for (const [language, hertz] of [['German', 880], ['English', 440]]) {
-      await page.getByLabel('Audio').selectOption(language);
+      await choose(page, 'Audio', language);
       // While the old player fades, 880 Hz and silence sound like 440 Hz.
       await page.evaluate((wanted) => probe.until(() => video.played.length && probe.hears(wanted)), hertz);
       assert(await page.evaluate(() => video.currentTime >= 20), 'it goes on where it was');
@@ -109,7 +109,7 @@ scenario('languages', { concurrency: 2 }, async (t) => {
     await page.evaluate(() => probe.until(() => probe.hears(440)));
     assert(await page.evaluate(() => [...video.textTracks].every((track) => track.mode !== 'showing')));
     if (player === 'hls.js') {
-      for (const menu of ['Audio', 'Subtitles']) await page.getByLabel(menu).selectOption('German');
+      for (const menu of ['Audio', 'Subtitles']) await choose(page, menu, 'German');
     } else {
       await page.evaluate(() => {
         dash.setCurrentTrack(dash.getTracksFor('audio').find((track) => track.lang === 'de'));

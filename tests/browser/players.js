@@ -10,12 +10,14 @@ export const PLAYERS = ['hls.js', 'dash.js'];
 const paths = ['chromium', 'chromium-browser'].flatMap((name) => process.env.PATH.split(':').map((dir) => join(dir, name)));
 let browser;
 
+export const launch = () => chromium.launch({
+  executablePath: paths.find(existsSync) ?? assert.fail('chromium is not on PATH'),
+  args: ['--disable-gpu', '--disable-quic', '--disable-audio-output', '--autoplay-policy=no-user-gesture-required'],
+});
+
 // A test with a browser. Its nodes are killed at its end.
 export const scenario = (name, options, body) => test(name, options, async (t) => {
-  browser = await chromium.launch({
-    executablePath: paths.find(existsSync) ?? assert.fail('chromium is not on PATH'),
-    args: ['--disable-gpu', '--disable-quic', '--disable-audio-output', '--autoplay-policy=no-user-gesture-required'],
-  });
+  browser = await launch();
   await body(t).finally(() => Promise.all([browser.close(), killNodes()]));
 });
 
@@ -40,6 +42,25 @@ export const watch = (player, node, id, body) => visit({ bypassCSP: player === '
   assert.deepEqual(await page.evaluate(() => probe.errors), []);
   return result;
 });
+
+/**
+ * A menu of the player, with the settings opened for it.
+ *
+ * @param {import('playwright-core').Page} page
+ * @param {string} name
+ */
+export async function menu(page, name) {
+  // By keyboard, since the button fades out while a video plays.
+  if (await page.locator('#choices').isHidden()) await page.getByRole('button', { name: 'Settings' }).press('Enter');
+  return page.getByRole('combobox', { name, exact: true });
+}
+
+/**
+ * @param {import('playwright-core').Page} page
+ * @param {string} name
+ * @param {string} option
+ */
+export const choose = async (page, name, option) => (await menu(page, name)).selectOption(option);
 
 // Each program must decode these kinds of tracks. ffplay exits with 0 whatever happens, so its filters tell.
 export async function openOutside(url, kinds) {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Node, folder, remux } from './nodes.js';
-import { scenario, visit, watch } from './players.js';
+import { choose, menu, scenario, visit, watch } from './players.js';
 
 /** @typedef {import('playwright-core').Page} Page */
 
@@ -64,20 +64,13 @@ const uploadAndLoop = async (node, file, body) => watch('hls.js', node, await no
 });
 
 /**
- * By its role, since the text of a label includes that of its options.
- *
- * @param {Page} page
- * @param {string} name
- */
-const menu = (page, name) => page.getByRole('combobox', { name, exact: true });
-
-/**
  * @param {Page} page
  * @param {string} name
  */
 async function optionsOf(page, name) {
-  await menu(page, name).waitFor();
-  return menu(page, name).locator('option').allTextContents();
+  const found = await menu(page, name);
+  await found.waitFor();
+  return found.locator('option').allTextContents();
 }
 
 /**
@@ -114,7 +107,7 @@ scenario('tracks and chapters on the page', { concurrency: 2 }, async (t) => {
       assert.deepEqual(await optionsOf(page, 'Audio'), ['English, Film', 'English, Commentary']);
       await hear(page, 900);
 
-      await menu(page, 'Audio').selectOption('English, Commentary');
+      await choose(page, 'Audio', 'English, Commentary');
       await hear(page, 300);
     });
   });
@@ -127,7 +120,7 @@ scenario('tracks and chapters on the page', { concurrency: 2 }, async (t) => {
       assert.deepEqual(await optionsOf(page, 'Subtitles'), ['Off', 'English', 'English, SDH', 'English, Forced']);
       await see(page, ['This is en.forced']);
 
-      await menu(page, 'Subtitles').selectOption('English, SDH');
+      await choose(page, 'Subtitles', 'English, SDH');
       await see(page, ['This is en.sdh']);
     });
   });
@@ -143,11 +136,11 @@ scenario('tracks and chapters on the page', { concurrency: 2 }, async (t) => {
       const isAnyShowing = await page.evaluate(() => [...video.textTracks].some((track) => track.mode === 'showing'));
       assert(!isAnyShowing, 'German subtitles show with English audio');
 
-      await menu(page, 'Audio').selectOption('German');
+      await choose(page, 'Audio', 'German');
       await hear(page, 300);
       await see(page, ['Ausgang']);
 
-      await menu(page, 'Audio').selectOption('English');
+      await choose(page, 'Audio', 'English');
       await see(page, []);
     });
   });
@@ -162,7 +155,7 @@ scenario('tracks and chapters on the page', { concurrency: 2 }, async (t) => {
       assert.deepEqual(await optionsOf(page, 'Audio'), ['English, Film', label]);
       assert.equal(await page.locator('b', { hasText: 'live' }).count(), 0, 'the title has become markup');
 
-      await menu(page, 'Audio').selectOption(label);
+      await choose(page, 'Audio', label);
       await hear(page, 300);
     });
   });
@@ -184,7 +177,7 @@ scenario('tracks and chapters on the page', { concurrency: 2 }, async (t) => {
         return probe.until(() => !video.seeking);
       });
       for (const [option, start] of [[`0:02 ${long}`, 2], ['0:00 Arrival', 0]]) {
-        await menu(page, 'Chapter').selectOption(option);
+        await choose(page, 'Chapter', option);
         await page.evaluate((start) => probe.until(() => !video.seeking && Math.abs(video.currentTime - start) < 0.25), start);
       }
     });

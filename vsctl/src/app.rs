@@ -16,6 +16,7 @@ use vs_client::{
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    limit::LIBRARY_VERSION,
     text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
@@ -278,6 +279,11 @@ impl App {
     /// What the answering node knows of the cluster.
     pub(crate) async fn status(&self) -> Result<v1::StatusResponse, Failure> {
         self.status_with(self.consistency()).await
+    }
+
+    /// Whether the cluster has reached [`LIBRARY_VERSION`]. Any account may ask this.
+    pub(crate) async fn has_library_version(&self) -> Result<bool, Failure> {
+        Ok(self.stale_status().await?.cluster_version >= LIBRARY_VERSION)
     }
 
     /// The status without asking a quorum, for what does not change, such as the id of the cluster.

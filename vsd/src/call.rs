@@ -8,6 +8,7 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
+use axum::http::uri::Authority;
 use vsd_core::access::caller::Caller;
 
 use crate::raft::propose::CommandOrigin;
@@ -20,6 +21,10 @@ pub(crate) struct Call {
     pub(crate) from: Option<IpAddr>,
     /// Whether the caller uses TLS, to this node or to the proxy in front of it.
     pub(crate) uses_tls: bool,
+    /// Whether it came to `gateway.http_listen`.
+    pub(crate) is_on_web_port: bool,
+    /// The host and port that the caller has asked for.
+    pub(crate) host: Option<Authority>,
     /// `/s/SECRET`, if the request came by a link.
     pub(crate) link: Option<String>,
     /// Its place in a client's session, by which a repeated change is applied once (CON-3).
@@ -34,6 +39,8 @@ impl Default for Call {
             caller: Caller::Nobody,
             from: None,
             uses_tls: false,
+            is_on_web_port: false,
+            host: None,
             link: None,
             origin: CommandOrigin::Anonymous,
             subject: Arc::default(),
@@ -45,6 +52,11 @@ impl Call {
     /// A call whose caller is not known yet.
     pub(crate) fn arriving(from: IpAddr, uses_tls: bool) -> Self {
         Self { from: Some(from), uses_tls, ..Self::default() }
+    }
+
+    /// Whether it may set a password: over TLS, or at the port without TLS from a private network.
+    pub(crate) fn may_set_password(&self) -> bool {
+        self.uses_tls || (self.is_on_web_port && self.from.is_some_and(is_private))
     }
 
     /// Puts the call into the audit log, with what it changes. Call this before the change. The
@@ -67,5 +79,21 @@ impl Call {
     /// such a command again when the leader changes.
     pub(crate) fn repeatable(&self) -> Self {
         self.with_origin(CommandOrigin::Node)
+    }
+}
+
+/// Whether an address cannot be reached from the internet.
+pub(crate) fn is_private(ip: IpAddr) -> bool {
+    match ip.to_canonical() {
+        IpAddr::V4(ip) => {
+            // VPNs such as Tailscale use the range of RFC 6598.
+            let is_shared = matches!(ip.octets(), [100, 64..128, ..]);
+            ip.is_private()
+                || ip.is_loopback()
+                || ip.is_link_local()
+                || ip.is_documentation()
+                || is_shared
+        }
+        IpAddr::V6(ip) => ip.is_loopback() || ip.is_unique_local() || ip.is_unicast_link_local(),
     }
 }

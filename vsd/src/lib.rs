@@ -36,6 +36,7 @@ mod steps;
 mod storage;
 mod system;
 mod testing;
+mod thumbnails;
 mod tls;
 mod upload;
 

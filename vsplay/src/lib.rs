@@ -40,9 +40,13 @@ const WORKERS: usize = 2;
 pub fn main() -> ExitCode {
     let began = Instant::now();
     clap_complete::CompleteEnv::with_factory(command).complete();
+
     // Without a terminal there is no library to show, so a bare `vsplay` prints its help.
-    let command = command().arg_required_else_help(!session::has_terminal());
-    let matches = match cli::parse(command) {
+    if std::env::args_os().len() == 1 && !session::has_terminal() {
+        eprint!("{}", command().render_help());
+        return cli::exit_code(ErrorCode::Invalid.exit_status());
+    }
+    let matches = match cli::parse(command()) {
         Ok(matches) => matches,
         Err(status) => return status,
     };

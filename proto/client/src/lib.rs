@@ -11,3 +11,4 @@ pub mod connect;
 pub mod faulty_link;
 
 pub mod read;
+pub mod sidecar;

@@ -55,6 +55,8 @@ pub const DEFAULT_PORT: u16 = 7400;
 /// Metadata commands of this and later versions wait until the cluster has their version, so that
 /// the old release can be installed again until then.
 pub const FIRST_HELD_VERSION: u32 = 8;
+/// The command version that has folders with viewers, facts of videos, positions and invitations.
+pub const LIBRARY_VERSION: u32 = 10;
 
 /// Most chapters of a video. Further ones are left out.
 pub const CHAPTERS_MAX: usize = 500;

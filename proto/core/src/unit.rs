@@ -125,6 +125,16 @@ pub fn format_hms(duration: Duration) -> String {
     format!("{:02}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60)
 }
 
+/// The length of a video as players write it: `9:56` or `1:30:00`.
+#[must_use]
+pub fn format_length(ms: u64) -> String {
+    let seconds = ms / 1000;
+    match seconds / 3600 {
+        0 => format!("{}:{:02}", seconds / 60, seconds % 60),
+        hours => format!("{hours}:{:02}:{:02}", seconds / 60 % 60, seconds % 60),
+    }
+}
+
 /// Formats an age in its largest unit, like `3m ago` or `just now`.
 #[must_use]
 pub fn human_ago(ago: Duration) -> String {

@@ -134,6 +134,8 @@ row! {
         warnings: Vec<String> = session.warnings.clone(),
         /// What is still to be done although the video is ready.
         notices: Vec<String> = session.notices.clone(),
+        /// Whether the library had this file already.
+        deduplicated: bool = session.deduplicated,
     }
 }
 

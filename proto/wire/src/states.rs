@@ -100,6 +100,7 @@ named_states! {
         Session = "session",
         Join = "join",
         Link = "link",
+        Invitation = "invitation",
     }
 }
 

@@ -40,7 +40,7 @@ fn a_private_video_changes_nothing_that_others_can_read() {
     let read_all = || {
         let read = |path| library.ask_with(&token_of(&ben), "GET", path);
         let mut seen = paths.map(|path| read(path).text()).to_vec();
-        seen.push(read("/health").json()["videos"].to_string());
+        seen.push(read("/health").json()["totals"]["videos"].to_string());
         seen.push(vsctl(&ben, "status -o json").ok().json()["videos"].to_string());
         seen.push(vsctl(&ben, "tag").ok().out());
         seen
@@ -98,12 +98,19 @@ fn viewers_and_links_follow_a_folder_and_a_wider_move_asks_first() {
         ("tag first folder=Open", "every account"),
         ("folder rename Home/2024 Open", "every account"),
         ("mv beside Home", "link"),
+        ("folder rename Familiar Family", "no longer"),
     ] {
         assert_eq!(vsctl(&ana, wider).says(&[who]).code, NOT_CONFIRMED, "{wider}");
     }
     assert_eq!(titles(&cleo, &by_title), ["beside", "foreign"]);
 
+    // Neither the old path, nor another spelling, nor the trash is a way out.
+    must(&ana, "mv beside Home --yes");
+    must(&ana, "rm beside");
+    upload(&ana, &["Family/synced.mp4", "HOME/shouted.mp4"]);
+    assert_eq!(titles(&cleo, &by_title), ["foreign"]);
+
     must(&ana, "mv first / --yes");
-    assert_eq!(titles(&cleo, &by_title), ["beside", "first", "foreign"]);
+    assert_eq!(titles(&cleo, &by_title), ["first", "foreign"]);
     assert!(!link_gets("first", "master.m3u8"));
 }

@@ -1,9 +1,11 @@
 //! The library in `vsplay`, read from the screen of a real terminal.
 
+use std::fs;
+
 use serde_json::json;
 use vs_tests::{Node, http, line::must, screen::Screen, wait::wait_for};
 
-use super::household::{SUBTITLES, titles, upload, write};
+use super::household::{SUBTITLES, id_of, titles, upload, write};
 
 const VIDEOS: [&str; 4] = [
     "Bunny Tales/Season 1/S01E01.mp4",
@@ -20,8 +22,15 @@ fn a_video_is_found_played_and_changed_without_an_id() {
     let node = Node::start(&[]);
     let tools = node.tools();
     upload(tools, &VIDEOS);
+
+    // An earlier release has left this position in a file.
+    let positions = tools.home().join("state/v-stack/positions");
+    fs::create_dir_all(&positions).expect("the folder is made");
+    fs::write(positions.join(id_of(tools, "S01E02")), "7000").expect("the file is written");
+
     let screen = Screen::open(tools, 80, 24, &format!("{VSPLAY} {SLOWLY}"));
     screen.shows(&["Series", "3 episodes", "Films/", "Recently added"]);
+    wait_for("the position", || (tools.show("S01E02")["position_ms"] == 7000).then_some(()));
 
     // Enter comes before the matches do, and must still mean the first of them.
     screen.press(&["tales 10", "Enter"]);
@@ -35,7 +44,7 @@ fn a_video_is_found_played_and_changed_without_an_id() {
     assert_eq!(json!([video["watched"], video["tags"]["mood"]]), json!([true, "calm"]));
 
     screen.press(&["C-s"]);
-    screen.shows(&["/watch/"]);
+    screen.shows(&["http://", "/watch/"]);
     screen.press(&["C-x"]);
     screen.shows(&["is in the trash"]);
     assert_eq!(titles(tools, &["--filter", "status=trashed"]), ["Bunny Hill é"]);
@@ -65,7 +74,7 @@ fn words_play_the_next_episode_and_the_one_after_follows_in_the_same_language() 
     screen.press(&["q"]);
     screen.shows(&["exit 0"]);
     assert_eq!(titles(tools, &["--list", "continue"]), ["Bunny Tales S01E02"]);
-    assert_eq!(http::get(node.addr(), "/languages").unwrap().json()["subtitles"], "de");
+    assert_eq!(http::get(node.addr(), "/languages").expect("it answers").json()["subtitles"], "de");
 
     // Another machine has nothing but what the cluster knows.
     let other = tools.other_user("other");

@@ -23,13 +23,16 @@ fn a_watched_folder_sends_whole_files_once_and_brings_nothing_back() {
     let bytes = video_bytes(tools, "growing");
     let (first_half, second_half) = bytes.split_at(bytes.len() / 2);
     let growing = write(tools, "growing.mp4", first_half);
-    let mut writer = fs::OpenOptions::new().append(true).open(&growing).unwrap();
 
     let watcher = watch();
     await_title("z1");
     assert_eq!(titles(tools, &["--sort", "title"]), ["deleted", "purged", "trashed", "z1"]);
-    writer.write_all(second_half).unwrap();
-    drop(writer);
+    fs::OpenOptions::new()
+        .append(true)
+        .open(&growing)
+        .expect("the file can be changed")
+        .write_all(second_half)
+        .expect("the file can be changed");
     await_title("growing");
     watcher.kill();
     assert_eq!(tools.download("growing", &tools.home().join("back.mp4")), sha256(&growing));
@@ -37,8 +40,8 @@ fn a_watched_folder_sends_whole_files_once_and_brings_nothing_back() {
     must(tools, "rm trashed");
     must(tools, "purge --yes purged");
     must(tools, "track rm --yes z1 s0");
-    fs::remove_file(deleted).unwrap();
-    fs::rename(&purged, purged.with_file_name("renamed.mp4")).unwrap();
+    fs::remove_file(deleted).expect("the file can be changed");
+    fs::rename(&purged, purged.with_file_name("renamed.mp4")).expect("the file can be changed");
     write(tools, "z1.de.srt", SUBTITLES);
     write(tools, "growing.de.srt", SUBTITLES);
     write_video(tools, "z2.mp4");

@@ -54,17 +54,24 @@ fn each_account_has_its_own_lists_and_a_backup_brings_them_back() {
         for list in ["continue", "next"] {
             assert!(library.admin().ls(&["--list", list]).is_empty(), "{list}");
         }
-        assert!(library.add_user("cleo", "viewer").ls(&[]).is_empty(), "the folder is limited");
     };
     check(&library, &ben);
 
-    await_stored(&library.node);
+    wait_for("the positions to be stored", || {
+        let metrics = library.ask_with(&token_of(admin), "GET", "/metrics").text();
+        metrics.contains("\nvsd_positions_waiting 0").then_some(())
+    });
     let backup = admin.home().join("backup").display().to_string();
     let _ = admin.vsctl(&["backup", "create", &backup]).ok();
     let restored = Library::start(&[]);
     let ben = restored.add_user("ben", "viewer");
     let _ = restored.admin().vsctl(&["backup", "restore", "--yes", &backup]).ok();
     check(&restored, &ben);
+
+    let cleo = restored.add_user("cleo", "viewer");
+    assert!(cleo.ls(&[]).is_empty(), "the folder is limited");
+    must(restored.admin(), "folder viewers Shows --everyone");
+    assert_eq!(cleo.ls(&[]).len(), 3, "the limit was the folder's, and not each video's");
 }
 
 #[test]

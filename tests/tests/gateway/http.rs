@@ -127,6 +127,28 @@ fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
         .collect()
 }
 
+/// A body that a route of JSON accepts. `None` if it needs accounts, or an upload that is open.
+fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
+    let json = match (method, path) {
+        (_, "/folders/viewers" | "/uploads/{id}/finish") => return None,
+        (_, "/videos/{id}/tracks") => {
+            let poster = get(node, "/videos/Film/thumbnail").body;
+            let boundary = FORM.1.rsplit('=').next()?;
+            let head =
+                format!("--{boundary}\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n");
+            let end = format!("\r\n--{boundary}--\r\n");
+            return Some([head.as_bytes(), &poster, end.as_bytes()].concat());
+        }
+        (_, "/folders/move") => r#"{"videos":["Film"],"folder":"Shows/New"}"#,
+        (_, "/folders/rename") => r#"{"from":"Shows","to":"Series"}"#,
+        ("PUT", _) => r#"{"position_ms":500}"#,
+        ("PATCH", "/languages") => r#"{"audio":"de"}"#,
+        ("PATCH", _) => r#"{"description":"new"}"#,
+        _ => "",
+    };
+    Some(json.into())
+}
+
 #[test]
 fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
     let node = Node::start(&[]);
@@ -137,6 +159,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
     ));
     let upload = location(&expect(202, &node, "POST", "/upload", &[FORM], &form("Film", &file)));
     let video = await_video(&node, &upload, &file);
+    expect(200, &node, "PATCH", &video, &[], br#"{"series":"Coast","folder":"Shows"}"#);
     let api = parsed(&get(&node, "/openapi.json"));
     wait_for("a job to list", || {
         (parsed(&get(&node, "/jobs"))["items"][0]["state"] == "done").then_some(())
@@ -150,11 +173,13 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         if path.ends_with("/restore") {
             expect(200, &node, "DELETE", &video, &[], &[]);
         }
-        let body = if method == "PATCH" { r#"{"description":"new"}"# } else { "" };
+        let Some(body) = sample_body(&node, &method, path) else { continue };
+        let url = url.replace("/series/{name}", "/series/Coast").replace("{name}", "recent");
+        let headers = if path.ends_with("/tracks") { &[FORM][..] } else { &[] };
         assert_conforms(
             &api,
             schema,
-            &parsed(&expect(200, &node, &method, &url, &[], body.as_bytes())),
+            &parsed(&expect(200, &node, &method, &url, headers, &body)),
             path,
         );
         if method == "DELETE" {

@@ -95,6 +95,16 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl node add", "", End::RunsOn),
     ("vsctl job watch", "ID=$(vsctl job ls --all -q | head -1)", End::RunsOn),
     ("vsctl track", "vsctl upload large.mp4", End::Succeeds),
+    ("vsctl upload -r ~/Phone", "mkdir Phone", End::RunsOn),
+    ("vsctl upload clip.mp4", "cp bunny.mp4 clip.mp4", End::Succeeds),
+    ("vsctl series ls Coast", "vsctl video edit $ID --series Coast", End::Succeeds),
+    (
+        "vsctl folder viewers Family ana",
+        "vsctl user ls | grep ben || vsctl user add ben",
+        End::Succeeds,
+    ),
+    ("vsctl share --folder", "vsctl mv $ID Family", End::Succeeds),
+    ("vsplay bunny tales", "vsctl rename $ID 'Bunny Tales'", End::Draws),
     ("vsctl top", "", End::Draws),
     ("vsctl logs", "", End::RunsOn),
     ("vsctl events", "", End::RunsOn),
@@ -122,6 +132,7 @@ const NAMES: &[(&str, &str)] = &[
     ("--user vsd", "--user $(id -un)"),
     ("vsd dev", "vsd dev --port $PORT"),
     ("0.0.0.0:7400", "0.0.0.0:$PORT"),
+    ("0.0.0.0:7480", "127.0.0.1:0"),
     ("10.0.0.11:7400", "$N1"),
     ("10.0.0.12:7400", "$N2"),
     ("10.0.0.13:7400", "$N3"),
@@ -215,7 +226,7 @@ impl Scene {
         let _ = tools
             .shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(",")))
             .ok();
-        if mentions(&["token", "login", "cluster secure"]) {
+        if mentions(&["token", "login", "invite", "cluster secure"]) {
             let _ =
                 tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
         }
@@ -335,6 +346,7 @@ test_pages! {
     readme: "README.md",
     architecture: "man/guide/architecture.md",
     backup: "man/guide/backup.md",
+    browsing: "man/guide/browsing.md",
     contributing: "man/guide/contributing.md",
     decisions: "man/guide/decisions.md",
     failures: "man/guide/failures.md",
@@ -347,6 +359,7 @@ test_pages! {
     tracks: "man/guide/tracks.md",
     monitoring: "man/guide/monitoring.md",
     operations: "man/guide/operations.md",
+    pages: "man/guide/pages.md",
     performance: "man/guide/performance.md",
     player: "man/guide/player.md",
     remote: "man/guide/remote.md",

@@ -50,6 +50,14 @@ const LS_KEYS: &[&str] = &[
     "missing_ms",
     "last_viewed_at",
     "recorded_at",
+    "folder",
+    "series",
+    "season",
+    "episode",
+    "year",
+    "private",
+    "position_ms",
+    "watched",
 ];
 const NODE_KEYS: &[&str] = &[
     "id",

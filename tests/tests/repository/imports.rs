@@ -15,8 +15,9 @@ const LAYERS: &[(&str, &[&str])] = &[
         "vsd/core/src",
         &[
             "testing",
-            "access",
             "catalog",
+            "access",
+            "recorded",
             "repair",
             "encode",
             "stream",
@@ -44,6 +45,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "operations",
             "access",
             "admin",
+            "thumbnails",
             "encode",
             "library",
             "join",
@@ -66,19 +68,30 @@ const LAYERS: &[(&str, &[&str])] = &[
             "logging",
             "metrics",
             "config",
-            "recorded",
             "system",
             "steps",
         ],
     ),
     (
         "vsctl/src",
-        &["cli", "bench", "lab", "commands", "help", "completion", "tables", "app", "output"],
+        &[
+            "cli",
+            "bench",
+            "lab",
+            "commands",
+            "help",
+            "completion",
+            "tables",
+            "vsplay",
+            "app",
+            "output",
+        ],
     ),
     (
         "vsplay/src",
         &[
             "session",
+            "browser",
             "ui",
             "web",
             "external",
@@ -93,7 +106,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "options",
         ],
     ),
-    ("proto/client/src", &["cli", "read", "faulty_link", "connect"]),
+    ("proto/client/src", &["cli", "read", "sidecar", "faulty_link", "connect"]),
 ];
 /// Crates without folders of their own: only circles are looked for.
 const FLAT: &[&str] = &["vsplay/core/src", "proto/core/src", "proto/json/src"];

@@ -261,6 +261,9 @@ fn assert_promises(served: &[(&str, String)]) {
         "POST /login",
         "POST /logout",
         "GET /assets/{version}/{file}",
+        "GET /assets/{version}/{folder}/{file}",
+        "GET /welcome/{secret}",
+        "POST /welcome/{secret}",
         "/vs.v1.Access/Login",
     ];
     assert_eq!(of("nobody").collect::<BTreeSet<_>>(), probes.into_iter().chain(login).collect());
@@ -269,7 +272,17 @@ fn assert_promises(served: &[(&str, String)]) {
         .filter(|route| !["/", "GET ", "HEAD "].iter().any(|start| route.starts_with(start)));
     assert_eq!(
         changes.collect::<BTreeSet<_>>(),
-        ["POST /login", "POST /logout", "POST /videos/{id}/views"].into()
+        [
+            "POST /login",
+            "POST /logout",
+            "POST /password",
+            "POST /welcome/{secret}",
+            "POST /videos/{id}/views",
+            "PUT /videos/{id}/position",
+            "PATCH /languages",
+            "POST /selection"
+        ]
+        .into()
     );
 
     for (route, lowest) in [
@@ -622,7 +635,7 @@ fn a_browser_logs_in_and_out_and_other_sites_cannot_use_its_session() {
         refused,
     ];
     assert_answers(&pages[0], 200, "Log out eva");
-    assert_answers(&pages[1], 403, "needs the role operator");
+    assert_answers(&pages[1], 403, "ask the person who runs");
     assert!(pages[0].header("cache-control").is_some_and(|caching| caching.contains("private")));
     for page in pages {
         assert!(

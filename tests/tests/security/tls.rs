@@ -30,7 +30,7 @@ use vs_tests::{
     media::{Clip, numbered},
     program::{self, vsd},
     repo,
-    secured::{Issued, Library, log_in, secure, token_of},
+    secured::{Issued, Library, PASSWORD, Tunnel, log_in, secure, token_of},
     storage::{Video, await_healthy},
     wait::{TIMEOUT, wait_for},
 };
@@ -86,7 +86,7 @@ fn a_first_start_on_a_network_is_encrypted_and_tells_how_to_log_in() {
     let (mut node, tools) = node_on("0.0.0.0", folder.path());
     node.restart();
     assert_requires_tls(tools.endpoint());
-    for secret in ["admin.token", "tls.toml"] {
+    for secret in ["admin.token", "admin.link", "tls.toml"] {
         let mode = fs::metadata(node.data_dir().join(secret))
             .expect("the file exists")
             .permissions()
@@ -107,13 +107,26 @@ fn a_first_start_on_a_network_is_encrypted_and_tells_how_to_log_in() {
     handshake(tools.endpoint(), &text(&node.data_dir().join("authority.pem")))
         .expect("others can trust the authority");
 
+    let link = text(&node.data_dir().join("admin.link"));
+    let welcome = &link.trim()[link.find("/welcome/").expect("it is an invitation")..];
+    let browser = Tunnel::to(tools.endpoint(), token.trim(), b"");
+    let choose = |form: &str| {
+        http::ask(browser.addr(), "POST", welcome, &[], form.as_bytes()).expect("it answers").status
+    };
+    let form = format!("password={PASSWORD}&again={PASSWORD}");
+    assert_eq!(["password=short&again=short", &form, &form].map(choose), [400, 303, 409]);
+    let recorded = node.log() + &tools.shell("vsctl audit ls -o jsonl").ok().out();
+    assert!(!recorded.contains(&welcome["/welcome/".len()..]), "{recorded}");
+    tools.shell("vsctl share @last").ok().says(&["gateway.http_listen"]);
+
     // neither a restart nor `insecure` opens it again, or makes a second admin token
     node.kill();
     fs::remove_file(node.data_dir().join("admin.token")).expect("the file is removed");
     node.add_setting("node.insecure=true");
     node.restart();
     assert_requires_tls(tools.endpoint());
-    assert_eq!(tools.shell("vsctl token ls -o jsonl").ok().json_lines().len(), 1);
+    let tokens = tools.shell("vsctl token ls -o jsonl").ok().json_lines();
+    assert_eq!(tokens.iter().map(|token| &token["kind"]).collect::<Vec<_>>(), ["session", "api"]);
     assert!(!node.data_dir().join("admin.token").exists());
 }
 

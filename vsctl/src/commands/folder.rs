@@ -39,7 +39,8 @@ Examples:
   vsctl folder rename Clips Family/Clips
   vsctl folder rename Shows/Cost Shows/Coast --dry-run
 
-Viewers and links move with it. It asks first if more people would see a video.";
+Viewers and links follow it, and the old path keeps its viewers too. It asks
+first if that changes who sees a video.";
 const VIEWERS_AFTER_HELP: &str = "\
 Examples:
   vsctl folder viewers Family ana,ben

@@ -283,7 +283,8 @@ mod tests {
         let keys = "id title status duration_ms views scheme logical_bytes physical_bytes \
                     created_at tracks description tags file_name revision note purge_at asset \
                     sha256 source redundancy width height missing_ms file_modified_at \
-                    last_viewed_at owner viewers hidden_tracks recorded_at chapters warnings";
+                    last_viewed_at owner viewers hidden_tracks recorded_at chapters warnings \
+                    folder series season episode year private position_ms watched";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -5,7 +5,10 @@ use std::path::Path;
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use serde_json::Value;
-use vs_client::rpc;
+use vs_client::{
+    rpc,
+    sidecar::{encoding::parse_encoding, is_text_subtitles},
+};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::JobId,
@@ -15,10 +18,7 @@ use vs_core::{
 use vs_json::{values::non_empty, video::TrackRow};
 use vs_wire::v1;
 
-use super::{
-    job,
-    upload::sidecars::{find::is_text_subtitles, parse_encoding, read::read_sidecar},
-};
+use super::{job, upload::sidecars::read::read_sidecar};
 use crate::{
     app::App,
     completion,

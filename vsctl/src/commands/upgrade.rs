@@ -40,7 +40,7 @@ row! {
         newest_version: u32 = newest(status),
         nodes: Map<String, Value> = nodes(status),
         can_go_back: bool =
-            newest(status) == status.cluster_version + 1 && newest(status) >= FIRST_HELD_VERSION,
+            can_go_back(status),
         raised_at: Option<Timestamp> = timestamp(status.raised_at_ms),
     }
 }
@@ -49,6 +49,16 @@ static UPGRADE: Schema = Schema { id: "cluster_version", keys: keys::<UpgradeRow
 
 fn newest(status: &v1::UpgradeStatus) -> u32 {
     status.node_versions.values().copied().max().unwrap_or(0)
+}
+
+fn can_go_back(status: &v1::UpgradeStatus) -> bool {
+    // The first release that held an upgrade held the one to its own version.
+    let lowest = if newest(status) == FIRST_HELD_VERSION {
+        FIRST_HELD_VERSION - 1
+    } else {
+        FIRST_HELD_VERSION
+    };
+    (lowest..newest(status)).contains(&status.cluster_version)
 }
 
 fn nodes(status: &v1::UpgradeStatus) -> Map<String, Value> {

@@ -14,7 +14,7 @@ use vs_wire::v1;
 use super::{
     access::{owner, viewers},
     folder::asking_if_wider,
-    ls, reprocess, series, show,
+    ls, reprocess, show,
     space::reclaim_time,
 };
 use crate::{
@@ -73,7 +73,7 @@ pub(crate) enum VideoCommand {
     Reprocess(reprocess::ReprocessArgs),
     Viewers(viewers::ViewersArgs),
     Owner(owner::OwnerArgs),
-    Watched(series::WatchedArgs),
+    Watched(WatchedArgs),
 }
 
 impl VideoCommand {
@@ -81,6 +81,23 @@ impl VideoCommand {
     pub(crate) fn waits(&self) -> bool {
         matches!(self, Self::Reprocess(args) if !args.no_wait)
     }
+}
+
+const WATCHED_AFTER_HELP: &str = "\
+Examples:
+  vsctl video watched @last
+  vsctl series ls -q \"Bunny Tales\" | xargs vsctl video watched --not";
+
+/// Mark videos as watched by you, or not
+#[derive(Args, Debug)]
+#[command(after_help = WATCHED_AFTER_HELP)]
+pub(crate) struct WatchedArgs {
+    /// Ids, unique prefixes, exact titles or @last
+    #[arg(value_name = "ID", required = true, add = ArgValueCompleter::new(completion::videos))]
+    ids: Vec<String>,
+    /// Mark them as not watched, and forget your positions
+    #[arg(long)]
+    not: bool,
 }
 
 /// Change a video's title, description, tags or series
@@ -160,7 +177,7 @@ pub(crate) async fn run(command: VideoCommand, app: &App) -> anyhow::Result<Exit
         VideoCommand::Purge(args) => purge(args, app).await,
         VideoCommand::Reprocess(args) => reprocess::run(args, app).await,
         VideoCommand::Viewers(args) => viewers::run(args, app).await,
-        VideoCommand::Watched(args) => series::mark_watched(args, app).await,
+        VideoCommand::Watched(args) => mark_watched(args, app).await,
         VideoCommand::Owner(args) => owner::run(args, app).await,
     }
 }
@@ -326,4 +343,31 @@ pub(super) async fn for_each_video(
         output::list(&app.style, &VIDEOS, &done, None)?;
     }
     exit_for_batch(failures, done.len(), app)
+}
+
+/// Runs `vsctl video watched`.
+async fn mark_watched(args: WatchedArgs, app: &App) -> anyhow::Result<Exit> {
+    let watched = !args.not;
+    for_each_video(&args.ids, app, async |video| {
+        if !app.dry_run {
+            let request = v1::SetPositionRequest {
+                video: video.clone(),
+                watched: Some(watched),
+                ..Default::default()
+            };
+            app.query("SetPosition", request, rpc!(library.set_position)).await?;
+        }
+
+        let request = v1::GetVideoRequest { video, ..Default::default() };
+        let detail = app.query("GetVideo", request, rpc!(meta.get_video)).await?;
+        let video = detail.video.unwrap_or_default();
+        let what = format!(
+            "{} as {}",
+            sanitize(&video.title),
+            if watched { "watched" } else { "not watched" }
+        );
+        app.print_change(&format!("mark {what}"), &format!("marked {what}"));
+        Ok(video)
+    })
+    .await
 }

@@ -8,6 +8,7 @@
 pub(crate) mod formats;
 pub(crate) mod human;
 pub(crate) mod progress;
+pub(crate) mod qr;
 pub(crate) mod schema;
 pub(crate) mod style;
 pub(crate) mod table;

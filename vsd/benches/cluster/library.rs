@@ -32,6 +32,8 @@ use crate::{
 
 /// Snapshot interval during the fill. A snapshot every 3,000 videos would dominate the time.
 const FILL_SNAPSHOT_ENTRIES: &str = "metadata.snapshot_entries=200000";
+/// The videos have no chunks, so a worker would only fail to probe them and to make thumbnails.
+const WITHOUT_WORKER: &str = "node.roles=metadata,storage,uploader,gateway";
 /// Poll interval during startup.
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
@@ -55,7 +57,7 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>, videos: u64) -> BenchResult<()
     let dir = lab.root.join(format!("library-{videos}"));
     let ids = fill(lab, &dir, videos)?;
     let video = *ids.first().ok_or("no videos")?;
-    let server = Server::vsd(&dir, &[])?;
+    let server = Server::vsd(&dir, &["--set", WITHOUT_WORKER])?;
     let mut large = LargeLibrary { runtime: lab.runtime, server, video };
     large.start_ms()?;
     snapshots(lab, &large, &dir)?;
@@ -83,7 +85,10 @@ fn report_own(lab: &mut BenchContext<'_>, what: &str, unit: &str, ours: &Samples
 
 /// Makes the library in `dir`.
 fn fill(lab: &BenchContext<'_>, dir: &Path, count: u64) -> BenchResult<Vec<VideoId>> {
-    let mut server = Server::vsd(dir, &["--bootstrap", "--set", FILL_SNAPSHOT_ENTRIES])?;
+    let mut server = Server::vsd(
+        dir,
+        &["--bootstrap", "--set", FILL_SNAPSHOT_ENTRIES, "--set", WITHOUT_WORKER],
+    )?;
     server.start()?;
     server.await_ready()?;
     let began = Instant::now();

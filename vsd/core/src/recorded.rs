@@ -1,13 +1,9 @@
-//! When a video was recorded, by the tags of its container or by the name of its file.
-
-use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
+//! When a video was recorded, by what was set or by the name and the date of its file.
 
 use crate::meta::table::VideoRecord;
 
-/// 1971-01-01. A clock that was never set gives 1904 or 1970.
-const EARLIEST_MS: u64 = 365 * 86_400_000;
 /// Other numbers of eight digits in a name are no dates.
-const YEARS_IN_NAMES: std::ops::RangeInclusive<i16> = 1971..=2099;
+const YEARS_IN_NAMES: std::ops::RangeInclusive<u64> = 1971..=2099;
 
 /// What the record of a video says of its date of recording, in wall time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,26 +27,16 @@ impl RecordingDates {
     }
 }
 
-/// The first of these tags that is a time. One without an offset counts as UTC.
-#[must_use]
-pub fn from_tags(tags: &[String]) -> Option<u64> {
-    let parse = |tag: &str| {
-        let with_offset = tag.parse::<Timestamp>().ok();
-        with_offset.or_else(|| as_utc(tag.parse().ok()?))
-    };
-    tags.iter().find_map(|tag| wall_ms(parse(tag.trim())?))
-}
-
 /// The time in a name such as `VID_20240714_101502.mp4` or `2024-07-14 10.15.02.mkv`. A name has no
 /// time zone, so it counts as UTC.
 fn from_file_name(name: &str) -> Option<u64> {
     let is_digit = |c: char| c.is_ascii_digit();
     let starts = name.match_indices(is_digit).filter(|(at, _)| !name[..*at].ends_with(is_digit));
-    starts.map(|(at, _)| &name[at..]).find_map(|rest| wall_ms(as_utc(leading_time(rest)?)?))
+    starts.map(|(at, _)| &name[at..]).find_map(leading_time)
 }
 
 /// The date that a text begins with, and its time of day if one follows.
-fn leading_time(text: &str) -> Option<DateTime> {
+fn leading_time(text: &str) -> Option<u64> {
     let numbers: Vec<_> =
         text.split(|c: char| !c.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
     // `2019.S01E01` is an episode.
@@ -75,39 +61,42 @@ fn leading_time(text: &str) -> Option<DateTime> {
         _ => String::new(),
     };
 
-    let time: DateTime = format!("{date}T{clock}").parse().or_else(|_| date.parse()).ok()?;
-    YEARS_IN_NAMES.contains(&time.year()).then_some(time)
+    let days = days_since_1970(date.parse().ok()?)?;
+    let seconds = clock.parse().ok().and_then(seconds_of_day).unwrap_or(0);
+    Some((days * 86_400 + seconds) * 1_000)
 }
 
-fn as_utc(time: DateTime) -> Option<Timestamp> {
-    TimeZone::UTC.to_timestamp(time).ok()
+/// `date` has the digits `YYYYMMDD`. Within [`YEARS_IN_NAMES`], every fourth year is a leap year.
+fn days_since_1970(date: u64) -> Option<u64> {
+    let [year, month, day] = [date / 10_000, date / 100 % 100, date % 100];
+    let days_in = |month| match month {
+        2 => 28 + u64::from(year % 4 == 0),
+        4 | 6 | 9 | 11 => 30,
+        1..=12 => 31,
+        _ => 0,
+    };
+    if !YEARS_IN_NAMES.contains(&year) || !(1..=days_in(month)).contains(&day) {
+        return None;
+    }
+
+    let before_year = (year - 1970) * 365 + (year - 1969) / 4;
+    Some(before_year + (1..month).map(days_in).sum::<u64>() + day - 1)
 }
 
-fn wall_ms(time: Timestamp) -> Option<u64> {
-    u64::try_from(time.as_millisecond()).ok().filter(|ms| *ms >= EARLIEST_MS)
+/// `clock` has the digits `HHMMSS`.
+fn seconds_of_day(clock: u64) -> Option<u64> {
+    let [hour, minute, second] = [clock / 10_000, clock / 100 % 100, clock % 100];
+    (hour < 24 && minute < 60 && second < 60).then_some(hour * 3_600 + minute * 60 + second)
 }
 
 #[cfg(test)]
 mod tests {
+    use jiff::Timestamp;
+
     use super::*;
 
     fn text(ms: Option<u64>) -> Option<String> {
         Some(Timestamp::from_millisecond(ms?.try_into().ok()?).ok()?.to_string())
-    }
-
-    #[test]
-    fn the_first_tag_that_is_a_real_time_counts() {
-        let tags = [
-            "1904-01-01T00:00:00.000000Z",
-            "1970-01-01T00:00:05Z",
-            "soon",
-            "2024-07-14T10:15:02+0200",
-        ];
-        assert_eq!(
-            text(from_tags(&tags.map(str::to_owned))).as_deref(),
-            Some("2024-07-14T08:15:02Z")
-        );
-        assert_eq!(from_tags(&[tags[0].to_owned()]), None);
     }
 
     #[test]
@@ -120,6 +109,8 @@ mod tests {
             ("VID-20240714-WA0001.mp4", Some("2024-07-14T00:00:00Z")),
             ("News.2024.03.14.720p.mkv", Some("2024-03-14T00:00:00Z")),
             ("VID_20241345_101502.mp4", None),
+            ("VID_20230229.mp4", None),
+            ("VID_20250101_250000.mp4", Some("2025-01-01T00:00:00Z")),
             ("31120101.mp4", None),
             ("Coast.2019.S01E01.1080p.mkv", None),
         ] {

@@ -41,6 +41,8 @@ pub struct Timing {
     pub encode_retry: Duration,
     /// The first pause before a video is probed again whose probe has failed.
     pub probe_retry: Duration,
+    /// The shortest pause between two searches for videos without a thumbnail.
+    pub thumbnail_scan: Duration,
 }
 
 impl Timing {
@@ -57,6 +59,7 @@ impl Timing {
         spool_scan: Duration::from_secs(30),
         encode_retry: Duration::from_secs(5),
         probe_retry: Duration::from_secs(3_600),
+        thumbnail_scan: Duration::from_secs(3),
     };
 
     /// `down_after` stays well above the time after which a node is suspect: a busy machine must
@@ -74,5 +77,7 @@ impl Timing {
         spool_scan: Duration::from_secs(3),
         encode_retry: Duration::from_millis(500),
         probe_retry: Duration::from_secs(3),
+        // Tests upload thousands of videos that nobody looks at. They get thumbnails on demand.
+        thumbnail_scan: Duration::from_secs(3_600),
     };
 }

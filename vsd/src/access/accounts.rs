@@ -58,7 +58,7 @@ pub(crate) async fn change_account(
     request: v1::AccountRequest,
 ) -> Result<v1::Account, Failure> {
     let v1::AccountRequest { name, role, password, quota_bytes, dry_run } = request;
-    if password.is_some() && !call.uses_tls {
+    if password.is_some() && !call.may_set_password() {
         return Err(
             Failure::new(ErrorCode::Conflict, "passwords need TLS").hint("vsctl cluster secure")
         );

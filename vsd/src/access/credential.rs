@@ -117,7 +117,7 @@ impl Credential {
     fn can_carry(self, grant: &Grant) -> bool {
         let is_link = grant.is_link();
         match self {
-            Self::Bearer(_) => !is_link,
+            Self::Bearer(_) => !is_link && *grant != Grant::Invitation,
             Self::Cookie(_) => *grant == Grant::Session,
             Self::Link(_) => is_link,
             Self::Password { .. } => false,

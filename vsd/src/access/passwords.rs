@@ -35,7 +35,7 @@ use crate::{
 };
 
 pub(crate) const SESSION_LIFETIME: Duration = Duration::from_secs(30 * 86_400);
-const PASSWORD_CHARS: std::ops::RangeInclusive<usize> = 8..=1_024;
+pub(crate) const PASSWORD_CHARS: std::ops::RangeInclusive<usize> = 8..=1_024;
 /// An account takes more failures than one address can cause, so that a single stranger cannot lock
 /// it.
 const ACCOUNT_FACTOR: u64 = 4;
@@ -88,23 +88,7 @@ impl Passwords {
         label: &str,
     ) -> Result<(), Failure> {
         let account = self.verify(meta, call, name, password).await?;
-
-        let expires_ms = Some(wall_ms() + as_millis(SESSION_LIFETIME));
-        let session = TokenRecord {
-            expires_ms,
-            ..TokenRecord::new(hash, Grant::Session, Some(account.id), label)
-        };
-        let state = meta.change_as_node(AccessCommand::TokenAdd(session)).await?;
-
-        // A change of the password ends only the sessions that exist then. If one came between the
-        // check and the new session, that session has to be revoked here.
-        if state.view().account(account.id)?.and_then(|now| now.password_hash)
-            != account.password_hash
-        {
-            meta.change_as_node(AccessCommand::TokenRevoke { hash }).await?;
-            return Err(wrong_password());
-        }
-        Ok(())
+        open_session(meta, &account, hash, label).await
     }
 
     /// Takes as long, and says the same, whether or not the account exists.
@@ -161,6 +145,30 @@ impl Passwords {
             counts.map(|(name, count)| (name, count.load(Relaxed))),
         );
     }
+}
+
+/// Opens a session for somebody who has shown that they know the password in `account`.
+pub(super) async fn open_session(
+    meta: &Meta,
+    account: &AccountRecord,
+    hash: Hash,
+    label: &str,
+) -> Result<(), Failure> {
+    let expires_ms = Some(wall_ms() + as_millis(SESSION_LIFETIME));
+    let session = TokenRecord {
+        expires_ms,
+        ..TokenRecord::new(hash, Grant::Session, Some(account.id), label)
+    };
+    let state = meta.change_as_node(AccessCommand::TokenAdd(session)).await?;
+
+    // A change of the password ends only the sessions that exist then. If one came between the
+    // check and the new session, that session has to be revoked here.
+    if state.view().account(account.id)?.and_then(|now| now.password_hash) != account.password_hash
+    {
+        meta.change_as_node(AccessCommand::TokenRevoke { hash }).await?;
+        return Err(wrong_password());
+    }
+    Ok(())
 }
 
 /// The hash of the account's password. One that cannot be parsed counts as no password.

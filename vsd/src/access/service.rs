@@ -1,54 +1,82 @@
 //! Who a caller is, logging in, and giving a library its first account.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
+    token::Secret,
 };
-use vs_wire::v1;
-use vsd_core::{access::caller::Caller, meta::table::TlsStage};
+use vs_wire::v1::{self, create_token_request::Grant};
+use vsd_core::meta::table::TlsStage;
 
 use super::{
     accounts::{AccountAction, change_account},
     passwords::Passwords,
     switch,
     tokens::{self, secret_hash},
+    web_address::{LinkBase, WebAddress},
 };
 use crate::{
     call::Call,
     library::service::Library,
     meta::{CommandOrigin, handle::Meta},
+    system::as_millis,
 };
 
 /// The operations of `access` that need more than the metadata.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct AccessService {
     pub(crate) meta: Meta,
     pub(crate) library: Library,
     pub(crate) passwords: Arc<Passwords>,
-    /// Where browsers reach the library.
-    pub(crate) web_url: String,
+    pub(crate) web_address: WebAddress,
 }
 
 impl AccessService {
+    /// What the links begin with that this caller hands to others.
+    pub(crate) fn link_base(&self, call: &Call) -> LinkBase {
+        self.web_address.link_base(call, self.meta.tls().authority().is_some())
+    }
+
+    /// Makes a link or an invitation for a page, which cannot draw a secret itself.
+    pub(crate) async fn issue(
+        &self,
+        call: &Call,
+        grant: Grant,
+        lifetime: Option<Duration>,
+        label: String,
+    ) -> Result<(v1::TokenInfo, Secret), Failure> {
+        let secret = Secret(rand::random());
+        let request = v1::CreateTokenRequest {
+            secret_sha256: secret.hash().0.to_vec(),
+            lifetime_ms: lifetime.map(as_millis),
+            grant: Some(grant),
+            label,
+            ..Default::default()
+        };
+        Ok((tokens::create(&self.meta, &self.library, call, request).await?, secret))
+    }
+
     /// The cluster, how far it is with TLS, and the caller's token. `new_token` is one that this
     /// call has made, and takes the place of that.
     pub(crate) fn identity(
         &self,
-        caller: &Caller,
+        call: &Call,
         new_token: Option<Hash>,
     ) -> Result<v1::Identity, Failure> {
         let state = self.meta.local();
         let view = state.view();
+        let LinkBase { url, caveat } = self.link_base(call);
         let mut identity = v1::Identity {
             cluster_id: self.meta.inner.peers.me().cluster.to_string(),
             tls: "off".to_owned(),
-            web_url: self.web_url.clone(),
+            web_url: url,
+            web_warning: caveat.map(|caveat| caveat.to_string()).unwrap_or_default(),
             ..Default::default()
         };
 
-        if let Some(hash) = new_token.or(tokens::token_in_use(caller))
+        if let Some(hash) = new_token.or(tokens::token_in_use(&call.caller))
             && let Some(token) = view.token(hash)?
         {
             identity.token = Some(tokens::to_wire(&view, &token)?);
@@ -80,7 +108,7 @@ impl AccessService {
 
         let goal = if request.prepare { TlsStage::Dialing } else { TlsStage::Required };
         switch::secure(&self.meta, admin_token, goal).await?;
-        self.identity(&call.caller, admin_token)
+        self.identity(call, admin_token)
     }
 
     /// Opens a session of `vsctl`, for the secret whose hash it sends.
@@ -93,7 +121,7 @@ impl AccessService {
         self.passwords
             .login(&self.meta, call, &request.name, request.password, hash, "vsctl")
             .await?;
-        self.identity(&call.caller, Some(hash))
+        self.identity(call, Some(hash))
     }
 
     /// Gives the caller's account a new password, if the caller knows the current one.

@@ -1,13 +1,12 @@
 //! Takes this node through the stages of TLS.
 
-use std::{io::IsTerminal, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 use uuid::Uuid;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     id::{AccountId, NodeId},
-    text::shell_quote_path,
     token::{Secret, Token},
 };
 use vs_wire::v1;
@@ -16,16 +15,15 @@ use vsd_core::meta::{
     table::{Grant, SecurityRecord, TlsStage, TokenRecord},
 };
 
+use super::first_login;
 use crate::{
     config::Config,
     join::request::source_ip,
     meta::{admission::JOIN_HINT, handle::Meta},
     raft::peers::call_addr,
-    storage::identity::write_secret,
     tls::node::TLS_FILE,
 };
 
-pub(crate) const ADMIN_TOKEN_FILE: &str = "admin.token";
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const FETCH_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -140,27 +138,9 @@ async fn first_start(config: &Config, meta: &Meta) -> Result<(), Failure> {
     let authority = meta.tls().ensure_authority(meta.node())?;
     let token = Token { cluster, authority, secret: Secret(rand::random()) };
 
-    let root = &config.node.data_dir;
-    let login = format!("vsctl login {}", config.node.advertised_addr());
-
-    if std::io::stderr().is_terminal() {
-        eprintln!(
-            "\nThis library uses TLS. Its admin token is shown once:\n\n  {}\n\nPaste it \
-             into: {login}\n",
-            token.reveal()
-        );
-    } else {
-        let written = write_secret(root, ADMIN_TOKEN_FILE, &(token.reveal() + "\n"));
-        written.map_err(|error| {
-            Failure::new(ErrorCode::DataDir, "cannot write the admin token").because(error)
-        })?;
-        tracing::warn!(
-            "this library uses TLS; log in with: {login} --token-file {}",
-            shell_quote_path(&root.join(ADMIN_TOKEN_FILE))
-        );
-    }
-
-    secure(meta, Some(token.secret.hash()), TlsStage::Required).await
+    first_login::show_token(config, &token)?;
+    secure(meta, Some(token.secret.hash()), TlsStage::Required).await?;
+    first_login::invite_owner(config, meta, &token).await
 }
 
 /// Keeps this node at the cluster's TLS stage, and renews its certificate.

@@ -48,6 +48,7 @@ pub(super) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenI
             "session",
             account.as_ref().map(|account| names(&account.role.scopes())).unwrap_or_default(),
         ),
+        Grant::Invitation => ("invitation", vec!["password".to_owned()]),
         Grant::Join { is_reusable, .. } => {
             ("join", vec![if *is_reusable { "reusable" } else { "once" }.to_owned()])
         }
@@ -120,7 +121,7 @@ pub(super) fn token_in_use(caller: &Caller) -> Option<Hash> {
     caller.holder().map(|holder| holder.token.hash)
 }
 
-/// Makes an API token, a join token or a link. The client has chosen the secret and sends its hash.
+/// Makes a token, a link or an invitation. The client has chosen the secret and sends its hash.
 pub(crate) async fn create(
     meta: &Meta,
     library: &Library,
@@ -140,6 +141,10 @@ pub(crate) async fn create(
         Asked::Join(join) => {
             caller.require(Need::Scope(Scope::Admin))?;
             (Grant::Join { is_reusable: join.reusable, used_by: None }, caller.account())
+        }
+        Asked::Invitation(invitation) => {
+            caller.require(Need::Scope(Scope::Admin))?;
+            (Grant::Invitation, Some(find_account(&view, &invitation.account)?.id))
         }
         Asked::Link(link) => {
             let video = find_own_video(&view, caller, &link.video)?;
@@ -166,8 +171,9 @@ pub(crate) async fn create(
         }
     };
 
-    // A link ends with the token that has made it.
-    let notes_maker = grant.is_link() && view.upgrade()?.has_link_makers();
+    // A link or an invitation ends with the token that has made it.
+    let notes_maker =
+        (grant.is_link() || grant == Grant::Invitation) && view.upgrade()?.has_link_makers();
     let now_ms = wall_ms();
     let token = TokenRecord {
         expires_ms: request.lifetime_ms.map(|ms| now_ms.saturating_add(ms)),

@@ -11,6 +11,7 @@ use crate::{
     meta::handle::Meta,
     repair::service::RepairService,
     storage::store::ChunkStore,
+    thumbnails::service::Thumbnails,
     upload::sessions::Uploader,
 };
 
@@ -20,6 +21,7 @@ pub(crate) struct Services {
     pub(crate) library: Library,
     pub(crate) reader: Arc<NodeReader>,
     pub(crate) derived_chunks: DerivedChunks,
+    pub(crate) thumbnails: Arc<Thumbnails>,
     pub(crate) uploader: Uploader,
     pub(crate) repair: RepairService,
     pub(crate) maintenance: MaintenanceService,

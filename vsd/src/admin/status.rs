@@ -61,6 +61,7 @@ impl Services {
             cluster_id: view.cluster()?.map(|cluster| cluster.id.to_string()).unwrap_or_default(),
             nodes: self.meta.node_infos(&view)?,
             version: env!("CARGO_PKG_VERSION").to_owned(),
+            cluster_version: view.upgrade()?.version,
             started_at_ms: self.started_ms,
             ..v1::StatusResponse::default()
         };

@@ -6,7 +6,7 @@ use vs_core::{error::Failure, id::NodeId};
 use vsd_core::{access::caller::Caller, meta::table::Role};
 
 use crate::{
-    access::{passwords::Passwords, service::AccessService},
+    access::{passwords::Passwords, service::AccessService, web_address::WebAddress},
     admin::services::Services,
     cluster::chunks::ChunkSender,
     config::Config,
@@ -55,16 +55,15 @@ pub(super) fn routers(
         meta: services.meta.clone(),
         passwords: passwords.clone(),
         library: services.library.clone(),
-        web_url: config.web_url(),
+        web_address: WebAddress::new(config),
     };
     let operations =
         OperationsService { config: config.clone(), services: services.clone(), upgrade };
     let faults = FaultService::new(services.node, services.store.clone(), faults.cloned());
-    let grpc = grpc::router::router(services.clone(), access, operations, faults)?;
+    let grpc = grpc::router::router(services.clone(), access.clone(), operations.clone(), faults)?;
 
     let is_gateway = config.node.roles.contains(&Role::Gateway);
-    let gateway =
-        is_gateway.then(|| Arc::new(Gateway::new(config, services.clone(), passwords.clone())));
+    let gateway = is_gateway.then(|| Arc::new(Gateway::new(access, operations)));
 
     let scrape =
         Scrape { counters, services: services.clone(), passwords, gateway: gateway.clone() };
@@ -115,6 +114,7 @@ impl Scrape {
             services.uploader.metrics(to);
             services.reader.metrics(to);
             services.library.positions.metrics(to);
+            services.thumbnails.metrics(to);
             counters.reserve.metrics(to);
             counters.gc.metrics(to);
             counters.repair_sender.metrics("repair", to);

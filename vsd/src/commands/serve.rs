@@ -34,7 +34,7 @@ use crate::{
         injector::{FaultInjector, fault_injector},
     },
     ffmpeg::runner::FfmpegRunner,
-    gateway::state::chunk_cache_bytes,
+    gateway::state::{chunk_cache_bytes, small_cache_bytes},
     gc::collector::GarbageCollector,
     join::{
         chunk_dirs::{NodeRegistration, open_storage_dirs},
@@ -72,6 +72,7 @@ use crate::{
         exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal, wall_ms,
     },
     testing::timing::timing_from_environment,
+    thumbnails::{files::ThumbnailFiles, pictures::Pictures, service::Thumbnails},
     tls::node::NodeTls,
     upload::sessions::{Uploader, UploaderOptions},
 };
@@ -237,9 +238,7 @@ struct RunningNode {
     send_last_report: watch::Sender<bool>,
     /// Notified when the cluster knows of a fault in a directory that this node opened as healthy.
     restart_needed: Arc<Notify>,
-    /// They follow the cluster to TLS and to its next version, build the catalog before
-    /// somebody waits for it, and commit positions.
-    background: [AbortOnDropHandle<()>; 4],
+    background: [AbortOnDropHandle<()>; 5],
     positions: Arc<Positions>,
 }
 
@@ -270,6 +269,7 @@ impl RunningNode {
         let store = Arc::new(store);
         meta.set_node_info_source(local_node_info(&store, reserve, config));
 
+        let files = ThumbnailFiles::open(&config.node.data_dir, keys.current().cloned());
         let uploader =
             Uploader::start(uploader_options(config, data, &store, keys), meta.clone()).await?;
         let maintenance = MaintenanceService::start(
@@ -293,6 +293,9 @@ impl RunningNode {
             library: library.clone(),
             reader: reader.clone(),
         };
+        let pictures = Pictures::new(worker_tools.ffmpeg.clone(), small_cache_bytes(config));
+        let thumbnails =
+            Thumbnails::new(meta.clone(), library.clone(), reader.clone(), pictures, files);
         let encoding = EncodeTasks::start(worker_tools, &uploader.options().roles);
 
         let services = Services {
@@ -301,6 +304,7 @@ impl RunningNode {
             maintenance: maintenance.clone(),
             repair: RepairService { meta: meta.clone(), node, repairer },
             derived_chunks: DerivedChunks::new(library.clone(), reader.clone()),
+            thumbnails: Arc::new(thumbnails),
             library,
             reader,
             uploader: uploader.clone(),
@@ -318,18 +322,9 @@ impl RunningNode {
             gate: Arc::downgrade(gate),
         };
         let positions = services.library.positions.clone();
+        let background = spawn_background(&config, &services, upgrade.clone());
         let routers =
-            routers(&config, services, gate.passwords.clone(), upgrade.clone(), counters, faults)?;
-
-        let following = switch::keep_following(config, meta.clone());
-        let meta_of_catalog = meta.clone();
-        let build_catalog = async move { drop(meta_of_catalog.catalog().await) };
-        let background = [
-            tokio::spawn(upgrade.run()),
-            tokio::spawn(following),
-            tokio::spawn(build_catalog),
-            tokio::spawn(positions.clone().run()),
-        ];
+            routers(&config, services, gate.passwords.clone(), upgrade, counters, faults)?;
 
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
@@ -353,7 +348,7 @@ impl RunningNode {
             send_last_report,
             restart_needed,
             positions,
-            background: background.map(AbortOnDropHandle::new),
+            background,
         };
         Ok((running, routers))
     }
@@ -400,6 +395,24 @@ impl RunningNode {
             tracing::warn!("the metadata did not close in time; acknowledged changes are safe");
         }
     }
+}
+
+/// Starts the tasks that follow the cluster to TLS and to its next version, build the catalog before
+/// somebody waits for it, commit positions, and make thumbnails.
+fn spawn_background(
+    config: &Arc<Config>,
+    services: &Services,
+    upgrade: Arc<UpgradeTimer>,
+) -> [AbortOnDropHandle<()>; 5] {
+    let meta = services.meta.clone();
+    let tasks = [
+        tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
+        tokio::spawn(upgrade.run()),
+        tokio::spawn(async move { drop(meta.catalog().await) }),
+        tokio::spawn(services.library.positions.clone().run()),
+        tokio::spawn(services.thumbnails.clone().run()),
+    ];
+    tasks.map(AbortOnDropHandle::new)
 }
 
 /// Waits until a leader has sent the beginning of the log.

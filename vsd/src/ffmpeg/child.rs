@@ -25,16 +25,14 @@ use tokio::{
     time::timeout,
 };
 use vs_core::error::{ErrorCode, Failure};
-use vsd_core::{
-    recorded,
-    upload::{
-        ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion},
-        host::ProcessError,
-        probe::PROBE_ARGS,
-        track_plan::{MediaPlan, plan_media},
-    },
+use vsd_core::upload::{
+    ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion},
+    host::ProcessError,
+    probe::PROBE_ARGS,
+    track_plan::{MediaPlan, plan_media},
 };
 
+use super::recorded;
 use crate::config::MediaConfig;
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other

@@ -4,4 +4,5 @@
 
 pub(crate) mod child;
 pub(crate) mod loopback;
+mod recorded;
 pub(crate) mod runner;

@@ -41,8 +41,8 @@ use crate::{
 };
 
 /// Any other name is refused: a mistyped `private` must not publish the video.
-const TEXT_FIELDS: [&str; 6] =
-    ["private", "title", "description", "tags", "renditions", "redundancy"];
+const TEXT_FIELDS: [&str; 7] =
+    ["private", "title", "description", "tags", "folder", "renditions", "redundancy"];
 const FIELD_BYTES_MAX: usize = 64 << 10;
 /// The parser holds all that it has not understood.
 const HELD_BYTES_MAX: usize = 16 * APPEND_BYTES_MAX;
@@ -98,7 +98,7 @@ pub(super) async fn upload(
     form.fields.insert("filename".to_owned(), file.file_name().unwrap_or_default().to_owned());
 
     let mut upload =
-        gateway.services.uploader.begin_handle(&call, begin_request(&form.fields)).await?;
+        gateway.services.uploader.begin_handle(&call, begin_request(&form.fields)?).await?;
     if let Err(problem) = receive(&mut upload, form, file).await {
         // Nobody can resume a form. If the abort fails too, the upload expires.
         let _ = upload.abort().await;
@@ -127,10 +127,10 @@ async fn receive(
         return Err(invalid_form("it has more than one file").into());
     }
     if form.fields != fields_before_file {
-        upload.amend(begin_request(&form.fields)).await?;
+        upload.amend(begin_request(&form.fields)?).await?;
     }
 
-    Ok(upload.finish(size).await?)
+    Ok(upload.finish(size, Vec::new()).await?)
 }
 
 impl Form {

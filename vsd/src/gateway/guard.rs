@@ -17,12 +17,13 @@ use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 use vsd_core::access::caller::Caller;
 
+use super::web::parts::errors::problem_page;
 use crate::{
     call::Call,
     config::Config,
     http::{
         problem::Problem,
-        request::{header_text, host_of, name_of},
+        request::{header_text, host_of, name_of, wants_page},
     },
 };
 
@@ -169,6 +170,10 @@ pub(super) async fn guard(
     };
 
     let mut response = match readers {
+        // Nobody is known on this page, so it has no links into the library.
+        Err(failure) if wants_page(request.headers()) => {
+            problem_page(&Call::default(), &failure.into())
+        }
         Err(failure) => Problem::from(failure).into_response(),
         Ok(Readers::ThisSite) => next.run(request).await,
         Ok(Readers::Origin(origin)) => {

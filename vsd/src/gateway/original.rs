@@ -16,7 +16,10 @@ use vs_core::{
     text::sanitize,
 };
 
-use super::{media::Media, state::Shared, thumbnails::image_type};
+use super::{
+    state::{Gateway, Shared},
+    thumbnails::image_type,
+};
 use crate::{
     call::Call,
     http::{
@@ -24,6 +27,7 @@ use crate::{
         request::InPath,
         response::typed,
     },
+    library::media::Media,
     storage::conditional::{RequestedRange, requested_range, unmet_condition},
 };
 
@@ -38,11 +42,12 @@ pub(super) async fn stream(
     let track = media
         .first(TrackKind::Original)
         .ok_or_else(|| not_found("original").because("it was not kept"))?;
-    send_file(&media, track, &media.manifest().video.file_name, &method, &headers).await
+    send_file(&gateway, &media, track, &media.manifest().video.file_name, &method, &headers).await
 }
 
 /// Answers a `GET` or a `HEAD` with the original, subtitles or the poster.
 pub(super) async fn send_file(
+    gateway: &Gateway,
     media: &Arc<Media>,
     track: &Track,
     file_name: &str,
@@ -57,7 +62,7 @@ pub(super) async fn send_file(
     let response = if method == Method::HEAD {
         [(header::CONTENT_LENGTH, track.bytes)].into_response()
     } else {
-        send_range(media, track, headers).await?
+        send_range(gateway, media, track, headers).await?
     };
     if !response.status().is_success() {
         return Ok(response);
@@ -77,16 +82,21 @@ pub(super) async fn send_file(
     Ok(typed(media_type, (etag, described, response)))
 }
 
-async fn send_range(media: &Arc<Media>, track: &Track, headers: &HeaderMap) -> Reply {
+async fn send_range(
+    gateway: &Gateway,
+    media: &Arc<Media>,
+    track: &Track,
+    headers: &HeaderMap,
+) -> Reply {
     let length = track.bytes;
     Ok(match requested_range(headers, track.sha256, usize::try_from(length).map_err(invalid)?) {
-        RequestedRange::All => media.send(length, media.read(track, 0..length)).await?,
+        RequestedRange::All => gateway.send(media, length, media.read(track, 0..length)).await?,
         RequestedRange::Part(range) => {
             let start = range.start as u64;
             let end = range.end as u64;
             let content_range =
                 [(header::CONTENT_RANGE, format!("bytes {start}-{}/{length}", end - 1))];
-            let body = media.send(end - start, media.read(track, start..end)).await?;
+            let body = gateway.send(media, end - start, media.read(track, start..end)).await?;
             (StatusCode::PARTIAL_CONTENT, content_range, body).into_response()
         }
         RequestedRange::Unsatisfiable => {

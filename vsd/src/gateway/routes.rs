@@ -24,13 +24,13 @@ use vsd_core::{access::routes::Need, meta::table::Scope};
 
 use super::{
     cluster, dav, events, folders, form,
-    guard::{API_VERSION, guard},
+    guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
-    lists, original,
+    lists, original, sidecars,
     state::Gateway,
     streams::{self, DASH, HLS},
     thumbnails, tus, uploads, videos, watching,
-    web::{frame, library, login, shared, status, upload, watch},
+    web::{self, parts::errors::problems_as_pages},
 };
 use crate::{
     http::{
@@ -50,53 +50,13 @@ const READ: Need = Need::Scope(Scope::Read);
 const UPLOAD: Need = Need::Scope(Scope::Upload);
 const OPERATE: Need = Need::Scope(Scope::Operate);
 
-const HTML: &str = "text/html";
 const ANY_TYPE: &str = "*/*";
-const URL_ENCODED: &str = "application/x-www-form-urlencoded";
 const ORIGINAL_TYPES: [&str; 3] = ["video/*", "audio/*", "application/octet-stream"];
 
 static OPENAPI: LazyLock<String> =
     LazyLock::new(|| format!("{:#}\n", openapi::describe(&all_specs(), API_VERSION)));
 
 type Routes = Vec<Route<Arc<Gateway>>>;
-
-fn page_routes() -> Routes {
-    vec![
-        Route::new("GET /", READ, library::page)
-            .summary("The library page")
-            .query::<library::Shown>()
-            .gives(HTML),
-        Route::new("GET /watch/{id}", Need::Play, watch::page)
-            .summary("The page of a video")
-            .gives(HTML),
-        Route::new("POST /watch/{id}", UPLOAD, watch::change)
-            .summary("Its forms: save, trash or restore")
-            .takes::<watch::PageForm>(URL_ENCODED)
-            .answers(StatusCode::SEE_OTHER, "Back to the page"),
-        Route::new("GET /shared", Need::Play, shared::page)
-            .summary("The page of a link to a folder")
-            .query::<shared::Shown>()
-            .gives(HTML),
-        Route::new("GET /login", Need::Nothing, login::page).summary("The log-in page").gives(HTML),
-        Route::new("POST /login", Need::Nothing, login::login)
-            .summary("Log in")
-            .takes::<login::LoginForm>(URL_ENCODED)
-            .answers(StatusCode::SEE_OTHER, "Sets the session cookie")
-            .answers(StatusCode::UNAUTHORIZED, "Wrong name or password")
-            .answers(StatusCode::TOO_MANY_REQUESTS, "Too many wrong passwords"),
-        Route::new("POST /logout", Need::Nothing, login::logout)
-            .summary("End the session")
-            .answers(StatusCode::SEE_OTHER, "To the log-in page"),
-        Route::new("GET /status", OPERATE, status::page).summary("The status page").gives(HTML),
-        Route::new("GET /upload", UPLOAD, upload::page)
-            .summary("The upload page")
-            .query::<upload::Posted>()
-            .gives(HTML),
-        Route::new("GET /assets/{version}/{file}", Need::Nothing, frame::asset)
-            .summary("Style sheet, scripts and icon")
-            .gives(ANY_TYPE),
-    ]
-}
 
 fn video_routes() -> Routes {
     vec![
@@ -121,6 +81,10 @@ fn video_routes() -> Routes {
         Route::new("POST /videos/{id}/restore", UPLOAD, videos::restore)
             .summary("Take it out of the trash")
             .gives_json::<Video>(),
+        Route::new("POST /videos/{id}/tracks", UPLOAD, sidecars::add)
+            .summary("Add subtitles or a poster")
+            .takes::<sidecars::SidecarForm>("multipart/form-data")
+            .gives_json::<VideoDetail>(),
         Route::new("GET /videos/{id}/views", READ, videos::views)
             .summary("Its views, and the bytes that this node has served since its start")
             .gives_json::<Views>(),
@@ -189,6 +153,9 @@ fn playback_routes() -> Routes {
         Route::new("GET /videos/{id}/thumbnail", Need::Play, thumbnails::poster)
             .summary("Its poster")
             .gives("image/*"),
+        Route::new("GET /videos/{id}/thumbnail.jpg", Need::Play, thumbnails::thumbnail)
+            .summary("The same as a JPEG of at most 640 pixels, for lists")
+            .gives("image/jpeg"),
         Route::new("GET /videos/{id}/thumbnail.ppm", READ, thumbnails::terminal_poster)
             .summary("The same in a few pixels, for terminals")
             .query::<thumbnails::TerminalSize>()
@@ -244,6 +211,10 @@ fn upload_routes() -> Routes {
             .headers(&[tus::RESUMABLE, tus::OFFSET, tus::CHECKSUM])
             .takes::<form::FileBytes>(tus::BYTES_TYPE)
             .answers(StatusCode::NO_CONTENT, "Upload-Offset counts the durable bytes"),
+        Route::new("POST /uploads/{id}/finish", UPLOAD, sidecars::finish_upload)
+            .summary("In place of the last PATCH: its last bytes, with subtitles and a poster")
+            .takes::<sidecars::SidecarForm>("multipart/form-data")
+            .gives_json::<sidecars::FinishedUpload>(),
         Route::new("DELETE /uploads/{id}", UPLOAD, tus::terminate.layer(check_tus()))
             .summary("tus: cancel it")
             .headers(&[tus::RESUMABLE])
@@ -282,7 +253,7 @@ fn cluster_routes() -> Routes {
 
 fn routes() -> Routes {
     let groups = [
-        page_routes(),
+        web::routes::all(),
         video_routes(),
         library_routes(),
         playback_routes(),
@@ -321,9 +292,11 @@ pub(crate) fn refusals(gateway: Arc<Gateway>) -> Router {
 }
 
 fn with_guard(router: Router<Arc<Gateway>>, gateway: Arc<Gateway>) -> Router {
+    let cluster = gateway.services.meta.watch_cluster_state();
+    let names = AllowedNames::new(&gateway.operations.config, cluster);
     router
-        .layer(from_fn(frame::problems_as_pages))
-        .layer(from_fn_with_state(gateway.names.clone(), guard))
+        .layer(from_fn(problems_as_pages))
+        .layer(from_fn_with_state(Arc::new(names), guard))
         .with_state(gateway)
 }
 

@@ -1,45 +1,48 @@
 //! What the routes of one gateway share.
 
 use std::{
-    hash::Hash,
     sync::{
         Arc,
         atomic::{AtomicU64, Ordering::Relaxed},
     },
+    time::Duration,
 };
 
-use axum::extract::State;
-use bytes::Bytes;
-use moka::{
-    future::{Cache, CacheBuilder},
-    policy::EvictionPolicy,
+use axum::{
+    body::Body,
+    extract::State,
+    http::header,
+    response::{IntoResponse, Response},
 };
+use futures::{StreamExt, TryStreamExt, stream};
+use moka::{future::Cache, policy::EvictionPolicy};
 use tokio::sync::Semaphore;
 use vs_core::{
     error::Failure,
     id::{AssetId, Version, VideoId},
-    manifest::TrackKind,
 };
+use vs_wire::v1;
 use vsd_core::access::caller::Caller;
 
-use super::{guard::AllowedNames, media::Media};
 use crate::{
-    access::passwords::Passwords,
+    access::service::AccessService,
     admin::services::Services,
     config::Config,
-    ffmpeg::runner::FfmpegRunner,
     library::{
-        lookup::{LibraryState, PlayableVideo},
+        lookup::LibraryState,
+        media::{ByteStream, Media},
         reader::OPEN_VIDEO_TTL,
         service::Library,
     },
     metrics::Metrics,
+    operations::service::OperationsService,
 };
 
 /// Thumbnails and indexes each get this part of the cache.
 const SMALL_CACHE_DIVISOR: u64 = 8;
 const COUNTED_VIDEOS_MAX: u64 = 10_000;
-const THUMBNAILS_AT_ONCE: usize = 2;
+/// The checks of a node write to its disks, so the status page does not repeat them each second.
+const NODE_CHECKS_TTL: Duration = Duration::from_secs(300);
 const EVENT_STREAMS_MAX: usize = 64;
 const CHECKED_BODIES_MAX: usize = 4;
 
@@ -50,53 +53,47 @@ pub(super) type Shared = State<Arc<Gateway>>;
 #[derive(Debug)]
 pub(crate) struct Gateway {
     pub(super) services: Services,
+    pub(super) access: AccessService,
+    pub(super) operations: OperationsService,
 
-    pub(super) passwords: Arc<Passwords>,
-    pub(super) names: Arc<AllowedNames>,
-    pub(super) ffmpeg: FfmpegRunner,
-    /// By the hash of their track and their name.
-    pub(super) thumbnails: Cache<String, Bytes>,
+    pub(super) node_checks: Cache<(), Vec<v1::Check>>,
     /// The key also counts the tracks, since a video that is processed gains some in one version.
     media: Cache<(VideoId, AssetId, Version, usize), Arc<Media>>,
     /// Since this node has started.
     pub(super) served_bytes: Cache<VideoId, Arc<AtomicU64>>,
     pub(super) all_served_bytes: Arc<AtomicU64>,
-    pub(super) thumbnail_slots: Semaphore,
     pub(super) event_slots: Arc<Semaphore>,
     pub(super) checksum_slots: Semaphore,
 }
 
-/// A cache that holds at most `bytes_max`, and drops what was used least recently.
-fn cache<K, V>(bytes_max: u64, bytes_of: fn(&V) -> usize) -> CacheBuilder<K, V, Cache<K, V>>
-where
-    K: Eq + Hash + Send + Sync + 'static,
-    V: Clone + Send + Sync + 'static,
-{
-    let weigh = move |_: &K, value: &V| u32::try_from(bytes_of(value)).unwrap_or(u32::MAX);
-    Cache::builder().max_capacity(bytes_max).eviction_policy(EvictionPolicy::lru()).weigher(weigh)
+/// The part of `gateway.cache` that holds indexes. Pictures get as much.
+pub(crate) fn small_cache_bytes(config: &Config) -> u64 {
+    config.gateway.cache.0 / SMALL_CACHE_DIVISOR
 }
 
 /// The part of `gateway.cache` that the node's reader gets for chunks.
 pub(crate) fn chunk_cache_bytes(config: &Config) -> u64 {
-    config.gateway.cache.0 - 2 * (config.gateway.cache.0 / SMALL_CACHE_DIVISOR)
+    config.gateway.cache.0 - 2 * small_cache_bytes(config)
 }
 
 impl Gateway {
-    pub(crate) fn new(config: &Config, services: Services, passwords: Arc<Passwords>) -> Self {
-        let small = config.gateway.cache.0 / SMALL_CACHE_DIVISOR;
+    pub(crate) fn new(access: AccessService, operations: OperationsService) -> Self {
+        let media = Cache::builder()
+            .max_capacity(small_cache_bytes(&operations.config))
+            .eviction_policy(EvictionPolicy::lru())
+            .weigher(|_, media: &Arc<Media>| {
+                media.video.memory_bytes().try_into().unwrap_or(u32::MAX)
+            })
+            .time_to_live(OPEN_VIDEO_TTL);
 
         Self {
-            names: Arc::new(AllowedNames::new(config, services.meta.watch_cluster_state())),
-            services,
-            passwords,
-            ffmpeg: FfmpegRunner::new(config.media.clone()),
-            thumbnails: cache(small, Bytes::len).build(),
-            media: cache(small, |media: &Arc<Media>| media.video.memory_bytes())
-                .time_to_live(OPEN_VIDEO_TTL)
-                .build(),
+            services: operations.services.clone(),
+            access,
+            operations,
+            node_checks: Cache::builder().time_to_live(NODE_CHECKS_TTL).build(),
+            media: media.build(),
             served_bytes: Cache::new(COUNTED_VIDEOS_MAX),
             all_served_bytes: Arc::default(),
-            thumbnail_slots: Semaphore::new(THUMBNAILS_AT_ONCE),
             event_slots: Arc::new(Semaphore::new(EVENT_STREAMS_MAX)),
             checksum_slots: Semaphore::new(CHECKED_BODIES_MAX),
         }
@@ -127,38 +124,37 @@ impl Gateway {
 
         let key = (id, asset.id, asset.version, asset.tracks.len());
         let load = async {
-            let served_bytes = self.served_bytes.entry(id).or_default().await.into_value();
-            tokio::task::block_in_place(|| self.load_media(found, served_bytes))
+            tokio::task::block_in_place(|| {
+                Media::open(self.library(), &self.services.reader, &found)
+            })
         };
         self.media.try_get_with(key, Box::pin(load)).await.map_err(Arc::unwrap_or_clone)
     }
 
-    fn load_media(
+    /// A body of this length, which counts as served of `media`. A failure of its first chunk is
+    /// still an answer; a later one breaks the connection.
+    pub(super) async fn send(
         &self,
-        found: PlayableVideo,
-        served_bytes: Arc<AtomicU64>,
-    ) -> Result<Arc<Media>, Failure> {
-        Ok(Arc::new(Media {
-            presentation: found.presentation()?,
-            video: self.library().open_playable(&found)?,
-            chapters: found.asset.chapters().to_vec(),
-            tracks: found
-                .asset
-                .tracks
-                .into_iter()
-                .filter(|track| track.kind != TrackKind::Hidden)
-                .collect(),
-            reader: self.services.reader.clone(),
-            served_bytes,
-            all_served_bytes: self.all_served_bytes.clone(),
-        }))
+        media: &Media,
+        length: u64,
+        mut bytes: ByteStream,
+    ) -> Result<Response, Failure> {
+        let first = bytes.try_next().await?;
+
+        let of_video = self.served_bytes.entry(media.manifest().id).or_default().await.into_value();
+        let of_all = self.all_served_bytes.clone();
+        let body = stream::iter(first.map(Ok)).chain(bytes).inspect_ok(move |bytes| {
+            of_video.fetch_add(bytes.len() as u64, Relaxed);
+            of_all.fetch_add(bytes.len() as u64, Relaxed);
+        });
+        Ok(([(header::CONTENT_LENGTH, length)], Body::from_stream(body)).into_response())
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {
         let served = self.all_served_bytes.load(Relaxed);
         let fetched = self.services.reader.fetched_bytes();
         let cached = self.services.reader.cached_bytes()
-            + self.thumbnails.weighted_size()
+            + self.services.thumbnails.pictures.cached_bytes()
             + self.media.weighted_size();
 
         to.total("gateway_served_bytes_total", "Bytes of videos sent to players.", served);

@@ -22,10 +22,7 @@ use vsd_core::{
     },
 };
 
-use super::{
-    media::Media,
-    state::{Gateway, Shared},
-};
+use super::state::{Gateway, Shared};
 use crate::{
     call::Call,
     http::{
@@ -33,6 +30,7 @@ use crate::{
         request::InPath,
         response::typed,
     },
+    library::media::Media,
     storage::http::CACHE_FOR_EVER,
 };
 
@@ -167,12 +165,13 @@ pub(super) async fn track_file(
         (TrackFile::Piece(number), Some(stream)) => {
             let range = stream.pieces.get(number as usize).ok_or_else(no_file)?.bytes.clone();
             let length = range.end - range.start;
-            typed(mp4, media.send(length, media.read_fragments(track, range)).await?)
+            typed(mp4, gateway.send(&media, length, media.read_fragments(track, range)).await?)
         }
         (TrackFile::Storyboard, Some(stream)) => typed(VTT, storyboard(stream)),
         (TrackFile::Strip(number), Some(stream)) => {
             let recipe = strip(stream, number as usize).ok_or_else(no_file)?;
-            typed("image/jpeg", gateway.picture(&media, track, &number.to_string(), recipe).await?)
+            let pictures = &gateway.services.thumbnails.pictures;
+            typed("image/jpeg", pictures.strip(&media, track, number.to_string(), recipe).await?)
         }
     };
     Ok(([(header::CACHE_CONTROL, CACHE_FOR_EVER)], response).into_response())

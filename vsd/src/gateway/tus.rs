@@ -99,7 +99,7 @@ pub(super) async fn create(State(gateway): Shared, call: Call, headers: HeaderMa
     }
 
     let metadata = header_text(&headers, METADATA.name).unwrap_or("");
-    let described = begin_request(&parse_metadata(metadata)?);
+    let described = begin_request(&parse_metadata(metadata)?)?;
     let request = v1::BeginRequest { size, tus_metadata: metadata.to_owned(), ..described };
 
     let upload = gateway.services.uploader.begin_handle(&call, request).await?;
@@ -180,7 +180,7 @@ async fn settled_offset(upload: &mut UploadHandle<'_>) -> Result<u64, Problem> {
             not_found("such upload").because("its bytes were lost before they were stored"),
         )),
         SessionState::Receiving if offset < size || size == 0 => Ok(offset),
-        SessionState::Receiving => Ok(upload.finish(size).await.map(|()| size)?),
+        SessionState::Receiving => Ok(upload.finish(size, Vec::new()).await.map(|()| size)?),
         _ => Ok(size),
     }
 }

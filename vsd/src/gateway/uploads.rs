@@ -3,7 +3,14 @@
 use std::collections::HashMap;
 
 use axum::extract::State;
-use vs_core::id::UploadId;
+use vs_core::{
+    error::Failure,
+    id::UploadId,
+    library::{
+        folder::{FOLDER_TAG, FolderPath},
+        naming::{stem_of, stored_title::title_of_file},
+    },
+};
 use vs_json::video::SessionRow;
 use vs_wire::v1;
 
@@ -14,7 +21,7 @@ use crate::{
 };
 
 /// `fields` are those of the form, or the metadata of tus.
-pub(super) fn begin_request(fields: &HashMap<String, String>) -> v1::BeginRequest {
+pub(super) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::BeginRequest, Failure> {
     let field = |name| fields.get(name).cloned().unwrap_or_default();
     let tags = field("tags");
     let tags = tags.split(',').map(str::trim).filter(|tag| !tag.is_empty());
@@ -22,7 +29,7 @@ pub(super) fn begin_request(fields: &HashMap<String, String>) -> v1::BeginReques
     let is_public =
         ["", "false", "0", "no", "off"].contains(&field("private").to_lowercase().as_str());
 
-    v1::BeginRequest {
+    let mut request = v1::BeginRequest {
         upload: UploadId::from_random(rand::random()).to_string(),
         private: !is_public,
         file_name: field("filename"),
@@ -31,8 +38,20 @@ pub(super) fn begin_request(fields: &HashMap<String, String>) -> v1::BeginReques
         tags: tags.map(vs_wire::parse_tag).collect(),
         renditions: field("renditions"),
         redundancy: field("redundancy"),
+        file_modified_ms: field("modified_ms").parse().unwrap_or(0),
         ..Default::default()
+    };
+
+    // A client that names a folder, even the top one, gets the titles that `vsctl upload -r` gives.
+    if let Some(folder) = fields.get("folder").map(|path| FolderPath::parse(path)).transpose()? {
+        if request.title.is_empty() {
+            request.title = title_of_file(&folder, stem_of(&request.file_name)).unwrap_or_default();
+        }
+        if !folder.is_top() {
+            request.tags.push(v1::Tag { key: FOLDER_TAG.to_owned(), value: folder.to_string() });
+        }
     }
+    Ok(request)
 }
 
 /// Where a client asks what has become of an upload.

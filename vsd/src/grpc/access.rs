@@ -22,7 +22,7 @@ impl Access for AccessService {
 
     async fn get_identity(&self, request: Request<v1::GetIdentityRequest>) -> Reply<v1::Identity> {
         let (call, _) = split(request)?;
-        reply(self.identity(&call.caller, None))
+        reply(self.identity(&call, None))
     }
 
     async fn login(&self, request: Request<v1::LoginRequest>) -> Reply<v1::Identity> {

@@ -23,6 +23,14 @@ impl Library for Services {
         reply(self.library.neighbours(&call.caller, &request.video).await)
     }
 
+    async fn get_thumbnail(
+        &self,
+        request: Request<v1::GetThumbnailRequest>,
+    ) -> Reply<v1::Thumbnail> {
+        let (call, request) = split(request)?;
+        reply(self.thumbnails.own(&call.caller, &request.video).await)
+    }
+
     async fn move_videos(
         &self,
         request: Request<v1::MoveVideosRequest>,

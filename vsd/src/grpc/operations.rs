@@ -60,8 +60,8 @@ impl Operations for OperationsService {
     }
 
     async fn record_backup(&self, request: Request<v1::RecordBackupRequest>) -> Reply<v1::Done> {
-        let (call, _) = split(request)?;
-        reply(self.note_backup(&call).await.map(|()| v1::Done {}))
+        let (call, request) = split(request)?;
+        reply(self.note_backup(&call, request.took_ms).await.map(|()| v1::Done {}))
     }
 
     async fn hide_node(&self, request: Request<v1::HideNodeRequest>) -> Reply<v1::Done> {

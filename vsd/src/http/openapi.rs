@@ -10,8 +10,11 @@ use super::{
 };
 
 /// What the variable parts of paths mean.
-const PATH_VARIABLES: [(&str, &str); 5] = [
+const PATH_VARIABLES: [(&str, &str); 8] = [
     ("name", "Its name."),
+    ("list", "The name of a list."),
+    ("secret", "The secret of an invitation."),
+    ("folder", "The folder of the file."),
     ("id", "The id. Of a video also a unique prefix, or its title."),
     ("track", "The name of a track."),
     ("version", "As a playlist or a page names it."),

@@ -15,7 +15,7 @@ use vsd_core::{
         SeriesSummary,
         shelves::{Entry, FolderSummary, History, Shelf, Shelves},
     },
-    meta::View,
+    meta::{View, table::Grant},
 };
 
 use super::{
@@ -96,6 +96,35 @@ impl Library {
     ) -> Result<Option<FolderPath>, Failure> {
         let find = |shelves: Shelves<'_>| Ok(shelves.find_folder(typed));
         Ok(self.with_shelves(caller, &History::new(), find).await?.1)
+    }
+
+    /// How many videos a link of the caller's to this folder would show now, and how many the
+    /// caller sees there.
+    pub(crate) async fn reach_of_link(
+        &self,
+        caller: &Caller,
+        folder: &FolderPath,
+    ) -> Result<(usize, usize), Failure> {
+        let Some(mut link) = caller.holder().cloned() else { return Ok((0, 0)) };
+        link.token.grant = Grant::FolderLink { folder: folder.clone(), may_download: false };
+
+        let (state, catalog) = self.meta.catalog().await?;
+        let count = |sight: Sight| {
+            let listed = catalog.videos().map(|video| video.placed()).filter(|it| !it.is_trashed);
+            listed.filter(|it| folder.contains(it.folder) && sight.sees_placed(*it)).count()
+        };
+        let view = state.view();
+        Ok((count(Sight::of_link(&link, &view.folder_rules()?)), count(Sight::new(&view, caller)?)))
+    }
+
+    /// The folders to suggest to the caller.
+    pub(crate) async fn recent_folders(
+        &self,
+        caller: &Caller,
+        limit: usize,
+    ) -> Result<Vec<FolderPath>, Failure> {
+        let list = |shelves: Shelves<'_>| Ok(shelves.recent_folders(limit));
+        Ok(self.with_shelves(caller, &History::new(), list).await?.1)
     }
 
     /// Reads the catalog as the caller sees it. Also returns the state that it is of.

@@ -26,7 +26,7 @@ use super::{
 use crate::{call::Call, rpc::previous_response};
 
 /// What is to be done with a video.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum Change {
     Edit(Box<Edit>),
     Trash,
@@ -35,7 +35,7 @@ pub(crate) enum Change {
 }
 
 /// New details of a video. What is left out stays as it is.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Edit {
     pub(crate) title: Option<String>,
     pub(crate) description: Option<String>,
@@ -49,6 +49,14 @@ pub(crate) struct Edit {
 }
 
 impl Edit {
+    pub(crate) fn move_to(&mut self, folder: &FolderPath) {
+        if folder.is_top() {
+            self.unset_tags.insert(FOLDER_TAG.to_owned());
+        } else {
+            self.set_tags.insert(FOLDER_TAG.to_owned(), folder.to_string());
+        }
+    }
+
     /// The folder that its tags move the video to, if they do.
     fn new_folder(&self) -> Option<FolderPath> {
         let set = self.set_tags.get(FOLDER_TAG).map(|value| FolderPath::of_tag(value));
@@ -57,12 +65,15 @@ impl Edit {
 
     fn into_command(mut self, view: &View<'_>, record: &VideoRecord) -> Result<Command, Failure> {
         self.facts.check()?;
+        view.folder_rules()?.respell_tag(&mut self.set_tags);
         if let Some(folder) = self.new_folder().filter(|_| !self.may_widen) {
             check_move(view, std::slice::from_ref(record), &folder)?;
         }
 
         // A title that looks like one from the path would be replaced when it is shown.
-        if let Some(title) = &self.title {
+        if let Some(title) = &self.title
+            && view.upgrade()?.has_library_commands()
+        {
             let renamed = VideoRecord { title: title.clone(), ..record.clone() };
             self.facts.is_title_set |= renamed.naming().title != *title;
         }

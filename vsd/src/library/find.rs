@@ -22,9 +22,14 @@ pub(crate) fn find_video(
     let sight = Sight::new(view, caller)?;
     let resolve = || view.resolve_among(name, |video| sight.sees(video));
 
-    // Any other name than a whole id may need a scan of all videos.
-    let is_id = name.parse::<VideoId>().is_ok();
-    let found = if is_id { resolve() } else { tokio::task::block_in_place(resolve) };
+    // Any other name than a whole id may need a scan of all videos, which a link cannot ask for.
+    let found = if name.parse::<VideoId>().is_ok() {
+        resolve()
+    } else if caller.holder().is_some_and(|holder| holder.token.grant.is_link()) {
+        Ok(VideoMatch::None)
+    } else {
+        tokio::task::block_in_place(resolve)
+    };
 
     match found? {
         VideoMatch::One(record) => Ok(*record),

@@ -10,7 +10,7 @@ use vs_core::{
     id::{AccountId, UploadId, VideoId},
     library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
-    text::counted,
+    text::{counted, fold},
 };
 use vs_wire::v1;
 use vsd_core::{
@@ -22,7 +22,7 @@ use vsd_core::{
     catalog::Catalog,
     meta::{
         LibraryCommand, View,
-        table::{FolderRename, VideoRecord, videos::folder_in},
+        table::{FolderRename, Grant, VideoRecord, videos::folder_in},
     },
 };
 
@@ -35,6 +35,8 @@ use crate::{
 
 /// The most videos, and the most uploads, that one command moves.
 const STEP_ITEMS: usize = PAGE_ITEMS_MAX as usize;
+const CONFIRM_HINT: &str =
+    "if that is meant, confirm it: `--yes` for vsctl, `may_widen` in a request";
 
 /// What a rename moves.
 struct RenamePlan {
@@ -98,7 +100,10 @@ impl Library {
 
         let typed = FolderPath::of_tag(&request.from);
         let from = self.find_folder(caller, &typed).await?.ok_or_else(|| no_folder(&typed))?;
-        let to = FolderPath::parse(&request.to)?;
+        let mut to = FolderPath::parse(&request.to)?;
+        if fold(to.as_str()) != fold(from.as_str()) {
+            to = self.target_folder(caller, to.as_str()).await?;
+        }
         check_not_nested(&from, &to)?;
         let rename = FolderRename { from, to, owner: caller.confined_to() };
 
@@ -110,7 +115,9 @@ impl Library {
             return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
         }
         if !request.may_widen {
+            let narrowed = plan.widening.narrowed;
             check_not_wider(&state.view(), plan.widening)?;
+            check_not_narrower(narrowed)?;
         }
 
         if !request.dry_run {
@@ -165,15 +172,34 @@ impl Library {
         block_in_place(|| effect_of_viewers(&state.view(), &catalog, &call.caller, &folder, meant))
     }
 
+    /// The viewers that [`Self::set_folder_viewers`] would replace for this caller.
+    pub(crate) async fn own_viewers(
+        &self,
+        caller: &Caller,
+        folder: &str,
+    ) -> Result<Option<v1::Viewers>, Failure> {
+        let state = self.meta.read().await?;
+        let folder = self.target_folder(caller, folder).await?;
+
+        let rules = state.view().folder_rules()?.rules;
+        let own =
+            rules.iter().find(|rule| rule.folder == folder && rule.owner == caller.confined_to());
+        own.map(|rule| viewer_names(&state.view(), &rule.viewers)).transpose()
+    }
+
     /// The existing folder that a typed path means, or else a new one. A mistake in case must not
     /// put a video beside a folder that has viewers.
     async fn target_folder(&self, caller: &Caller, typed: &str) -> Result<FolderPath, Failure> {
+        let rules = self.meta.local().view().folder_rules()?;
         let typed = FolderPath::parse(typed)?;
         let mut existing = typed.clone();
         // This ends at the top, which always exists.
         loop {
             match self.find_folder(caller, &existing).await? {
-                Some(found) => return Ok(found.join(existing.way_to(&typed).unwrap_or_default())),
+                Some(found) => {
+                    let below = existing.way_to(&typed).unwrap_or_default();
+                    return Ok(rules.respell(&found.join(below)));
+                }
                 None => existing = existing.parent(),
             }
         }
@@ -209,7 +235,12 @@ fn plan_rename(
 
     // An upload may become a video before it is moved, so each step names both.
     for upload in catalog.open_upload_records(view)? {
-        if rename.includes(upload.access.owner) && rename.from.contains(&folder_in(&upload.tags)) {
+        let folder = &folder_in(&upload.tags);
+        let before = Placed { id: upload.video, folder, access: &upload.access, is_trashed: false };
+        let moved = rename.new_path(folder).filter(|_| rename.includes(upload.access.owner));
+        plan.widening
+            .compare(before, Placed { folder: moved.as_ref().unwrap_or(folder), ..before });
+        if moved.is_some() {
             plan.uploads.push(upload.id);
             plan.videos.push(upload.video);
         }
@@ -265,8 +296,17 @@ fn check_not_wider(view: &View<'_>, widening: Widening) -> Result<(), Failure> {
 
     let what =
         format!("{} would become visible to {}", counted(gained.videos, "video"), who.join(", "));
-    Err(Failure::new(ErrorCode::NotConfirmed, what)
-        .hint("if that is meant, confirm it: `--yes` for vsctl, `may_widen` in a request"))
+    Err(Failure::new(ErrorCode::NotConfirmed, what).hint(CONFIRM_HINT))
+}
+
+/// A rename into an existing folder joins the viewers of both, and an uploader's rename leaves the
+/// links of others behind.
+fn check_not_narrower(narrowed: usize) -> Result<(), Failure> {
+    if narrowed == 0 {
+        return Ok(());
+    }
+    let what = "some accounts or links would no longer reach videos that they reach now";
+    Err(Failure::new(ErrorCode::NotConfirmed, what).hint(CONFIRM_HINT))
 }
 
 /// How many videos the caller's rule covers, and where it falls short of the viewers that were
@@ -303,6 +343,17 @@ fn effect_of_viewers(
             "fewer accounts see {}, because the viewers of videos and of other folders still hold",
             counted(narrower, "video")
         ));
+    }
+
+    let is_link_into_it = |grant: &Grant| match grant {
+        Grant::FolderLink { folder: shared, .. } => folder.contains(shared),
+        Grant::Link { video, .. } => covered.iter().any(|placed| placed.id == *video),
+        _ => false,
+    };
+    let mut links = view.tokens()?;
+    links.retain(|token| token.is_open_link(wall_ms()) && is_link_into_it(&token.grant));
+    if !links.is_empty() && meant.is_some_and(Option::is_some) {
+        warnings.push(format!("this does not end {} to it", counted(links.len(), "shared link")));
     }
     Ok(v1::SetFolderViewersResponse { videos: covered.len() as u64, warnings })
 }

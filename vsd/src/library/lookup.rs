@@ -1,9 +1,11 @@
 //! Looks videos up for players and pages.
 
+use std::time::Duration;
+
 use vs_core::error::Failure;
 use vsd_core::{
     access::caller::Caller,
-    meta::table::{AssetRecord, VideoRecord},
+    meta::table::{AssetRecord, SettingName, VideoRecord},
     stream::presentation::Presentation,
 };
 
@@ -42,6 +44,23 @@ impl Library {
         LibraryState(self.meta.local())
     }
 
+    /// Finds a video to play. The leader is asked only about one that this node does not know yet.
+    pub(crate) async fn find_playable_soon(
+        &self,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<PlayableVideo, Failure> {
+        match self.local().find_playable(caller, name) {
+            Ok(found) => Ok(found),
+            Err(_) => self.freshest().await.find_playable(caller, name),
+        }
+    }
+
+    /// How long a video stays in the trash.
+    pub(crate) fn trash_keep(&self) -> Result<Duration, Failure> {
+        Ok(Duration::from_millis(self.meta.local().view().setting(SettingName::TrashKeep)?))
+    }
+
     /// Reads the video's manifest and all its parts. This blocks.
     pub(crate) fn open_playable(&self, found: &PlayableVideo) -> Result<OpenVideo, Failure> {
         self.open_video(&found.state.view(), &found.video, &found.asset)
@@ -52,6 +71,17 @@ impl LibraryState {
     /// Whether the video exists and the caller may change it.
     pub(crate) fn may_change(&self, caller: &Caller, name: &str) -> bool {
         find_own_video(&self.0.view(), caller, name).is_ok()
+    }
+
+    /// Finds a video that the caller may see, even in the trash, for its thumbnail.
+    pub(crate) fn find_even_trashed(
+        self,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<PlayableVideo, Failure> {
+        let video = find_video(&self.0.view(), caller, name)?;
+        let asset = asset_of(&self.0.view(), &video)?;
+        Ok(PlayableVideo { video, asset, state: self.0 })
     }
 
     /// Finds a video that the caller may see and that is not in the trash.

@@ -18,6 +18,7 @@ mod folders;
 mod list;
 pub(crate) mod lookup;
 pub(crate) mod manifest;
+pub(crate) mod media;
 pub(crate) mod positions;
 pub(crate) mod reader;
 pub(crate) mod redundancy;

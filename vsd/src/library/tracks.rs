@@ -97,9 +97,9 @@ impl Library {
         let name = sidecar_track(asset, &sidecar)?.name;
         if asset.track(&name).is_some() {
             let hint = format!("remove it first: `vsctl track rm {video} {name}`");
-            return Err(
-                Failure::new(ErrorCode::Conflict, format!("the video has a {name}")).hint(hint)
-            );
+            return Err(Failure::new(ErrorCode::Conflict, format!("the video has a {name}"))
+                .because("it can have only one, so the old one has to be removed first")
+                .hint(hint));
         }
 
         check_no_worker_writes(asset)?;

@@ -27,11 +27,7 @@ impl Library {
         let viewer = viewer_of(caller)?;
         self.meta.local().view().upgrade()?.require_library_commands()?;
 
-        // The leader is asked only about a video that this node does not know yet.
-        let found = match self.local().find_playable(caller, &request.video) {
-            Ok(found) => found,
-            Err(_) => self.freshest().await.find_playable(caller, &request.video)?,
-        };
+        let found = self.find_playable_soon(caller, &request.video).await?;
         let video = found.video.id;
         let mut progress = self.positions.get(viewer, video)?;
 

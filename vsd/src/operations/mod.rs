@@ -9,5 +9,6 @@ mod events;
 pub(crate) mod health;
 mod node_checks;
 pub(crate) mod probes;
+pub(crate) mod safety;
 pub(crate) mod service;
 pub(crate) mod upgrade;

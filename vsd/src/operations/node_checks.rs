@@ -20,7 +20,7 @@ use vsd_core::{maintenance::RunState, meta::table::Role, storage::Stats};
 
 use super::check::{Check, list_or};
 use crate::{
-    access::switch::ADMIN_TOKEN_FILE,
+    access::first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE},
     admin::{problems::STORAGE_FAULT_REMEDY, services::Services},
     call::Call,
     config::Config,
@@ -240,6 +240,7 @@ async fn security(config: &Config, services: &Services, call: &Call, fix: bool) 
         root.join(TLS_FILE),
         root.join(BROWSER_FILE),
         root.join(ADMIN_TOKEN_FILE),
+        root.join(ADMIN_LINK_FILE),
         config.node.token_file.clone(),
         config.storage.key_file.clone(),
         config.gateway.key.clone(),

@@ -14,13 +14,15 @@ use vs_core::{
     id::NodeId,
 };
 use vs_wire::v1;
-use vsd_core::meta::Command;
+use vsd_core::meta::{Command, LibraryCommand};
 
 use super::{
-    check::Check, cluster_checks, disk_checks, events, health::Health, node_checks,
+    check::Check, cluster_checks, disk_checks, events, health::Health, node_checks, safety::Safety,
     upgrade::UpgradeTimer,
 };
-use crate::{admin::services::Services, call::Call, config::Config, rpc::check_limit};
+use crate::{
+    admin::services::Services, call::Call, config::Config, rpc::check_limit, system::wall_ms,
+};
 
 /// How long the checks of the disks may take.
 const DISK_TIMEOUT: Duration = Duration::from_secs(15);
@@ -28,11 +30,20 @@ const DISK_TIMEOUT: Duration = Duration::from_secs(15);
 const SNAPSHOT_BLOCK_BYTES: usize = 256 << 10;
 
 /// Checks, events, snapshots and upgrades.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct OperationsService {
     pub(crate) config: Arc<Config>,
     pub(crate) services: Services,
     pub(crate) upgrade: Arc<UpgradeTimer>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Overview {
+    pub(crate) safety: Safety,
+    pub(crate) checks: Vec<v1::Check>,
+    pub(crate) status: v1::StatusResponse,
+    /// None without a leader that answers.
+    pub(crate) repair: Option<v1::RepairStatusResponse>,
 }
 
 impl OperationsService {
@@ -72,6 +83,21 @@ impl OperationsService {
         Ok(checks.into_iter().map(Check::into_wire).collect())
     }
 
+    /// All that the status page says of the cluster, from one survey.
+    pub(crate) async fn overview(&self, call: &Call) -> Result<Overview, Failure> {
+        let health = Health::of(&self.services, &call.caller).await?;
+        let checks = cluster_checks::run(&health, &self.services, call, false).await;
+
+        let (state, catalog) = self.services.meta.catalog().await?;
+        let listed_ms = state.view().notes()?.backup_listed_ms;
+        Ok(Overview {
+            safety: Safety::of(&health, &catalog, listed_ms, wall_ms()),
+            checks: checks.into_iter().map(Check::into_wire).collect(),
+            repair: health.moves.map(|(repair, _)| repair),
+            status: health.status,
+        })
+    }
+
     /// Takes a snapshot of the metadata that has every committed change, and returns its bytes.
     /// Once the last of them was taken, `vsctl doctor` stops asking for a new snapshot.
     pub(crate) async fn take_snapshot(
@@ -100,8 +126,21 @@ impl OperationsService {
     }
 
     /// Notes that a backup was completed, for `vsctl doctor`.
-    pub(crate) async fn note_backup(&self, call: &Call) -> Result<(), Failure> {
-        self.services.meta.change(&call.repeatable(), Command::BackupDone, false).await.map(drop)
+    pub(crate) async fn note_backup(
+        &self,
+        call: &Call,
+        took_ms: Option<u64>,
+    ) -> Result<(), Failure> {
+        let meta = &self.services.meta;
+        let listed_ms = took_ms.map(|took_ms| wall_ms().saturating_sub(took_ms));
+        let state = meta.change(&call.repeatable(), Command::BackupDone, false).await?;
+
+        if let Some(listed_ms) = listed_ms
+            && state.view().upgrade()?.has_library_commands()
+        {
+            meta.change_as_node(LibraryCommand::BackupListed { listed_ms }).await?;
+        }
+        Ok(())
     }
 
     /// Takes a removed node out of the lists.

@@ -161,6 +161,8 @@ impl Gate {
 
         let (from, uses_tls) = connection.origin(request.headers(), &self.proxies);
         let mut call = Call::arriving(from, uses_tls);
+        call.is_on_web_port = connection.is_web_port;
+        call.host = host_of(&request).and_then(|host| host.parse().ok());
         let mut pass = Pass::new(self.rules.clone(), address_group(from));
         let admitted = pass.admit(connection, &mut call, &mut request, is_grpc).await;
         let pass = Arc::new(pass);

@@ -17,7 +17,13 @@ pub(super) const PROBES: [&str; 4] =
 pub(super) const ROUTES_OF_REMOVED_NODES: [&str; 4] =
     ["GET /livez", "GET /metrics", "/vs.v1.Fault/DescribeFaults", "/vs.v1.Fault/SetFaults"];
 /// These count against the limits of uploads at a time.
-pub(super) const UPLOADS: [&str; 3] = ["/vs.v1.Upload/Append", "PATCH /uploads/*", "POST /upload"];
+pub(super) const UPLOADS: [&str; 5] = [
+    "/vs.v1.Upload/Append",
+    "PATCH /uploads/*",
+    "POST /upload",
+    "POST /uploads/*/finish",
+    "POST /videos/*/tracks",
+];
 /// All methods and paths of WebDAV. Only here is a password taken with each request.
 pub(super) const DAV: &str = "WebDAV";
 /// The audit log names the account that these try to log in to.

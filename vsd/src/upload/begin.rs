@@ -35,7 +35,7 @@ pub(super) fn begin_command(
 ) -> Result<UploadBegin, Failure> {
     let state = uploader.meta().local();
     let keeps_tus_metadata = state.view().upgrade()?.has_upload_changes();
-    let described = amendment_of(&request)?;
+    let described = amendment_of(&state.view(), &request)?;
 
     let video = match request.video.as_str() {
         "" => VideoId::from_random(rand::random()),
@@ -78,16 +78,22 @@ pub(super) fn begin_command(
 }
 
 /// What a request says of its video.
-pub(super) fn amendment_of(request: &v1::BeginRequest) -> Result<UploadAmendment, Failure> {
+pub(super) fn amendment_of(
+    view: &View<'_>,
+    request: &v1::BeginRequest,
+) -> Result<UploadAmendment, Failure> {
     let title = match request.title.trim() {
         "" => title_of(&request.file_name),
         title => title.to_owned(),
     };
+    let mut tags = request.tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())).collect();
+    view.folder_rules()?.respell_tag(&mut tags);
+
     Ok(UploadAmendment {
         upload: upload_id(&request.upload)?,
         title,
         description: request.description.clone(),
-        tags: request.tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())).collect(),
+        tags,
         renditions: Rendition::parse_list(&request.renditions)?
             .iter()
             .map(Rendition::to_string)

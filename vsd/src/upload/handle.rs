@@ -109,7 +109,8 @@ impl UploadHandle<'_> {
     /// Replaces what was said of the video at the beginning.
     pub(crate) async fn amend(&self, request: v1::BeginRequest) -> Result<(), Failure> {
         let request = v1::BeginRequest { upload: self.id.to_string(), ..request };
-        let amend = Command::UploadAmend(Box::new(amendment_of(&request)?));
+        let amendment = amendment_of(&self.uploader.meta().local().view(), &request)?;
+        let amend = Command::UploadAmend(Box::new(amendment));
         self.uploader.meta().change(&self.call.repeatable(), amend, false).await.map(drop)
     }
 
@@ -180,9 +181,14 @@ impl UploadHandle<'_> {
     }
 
     /// Refused unless exactly this many bytes are durable.
-    pub(crate) async fn finish(&mut self, size: u64) -> Result<(), Failure> {
+    pub(crate) async fn finish(
+        &mut self,
+        size: u64,
+        sidecars: Vec<v1::Sidecar>,
+    ) -> Result<(), Failure> {
         self.call.audit(self.id.to_string());
-        let request = v1::FinishRequest { upload: self.id.to_string(), size, ..Default::default() };
+        let request =
+            v1::FinishRequest { upload: self.id.to_string(), size, sidecars, ..Default::default() };
 
         self.session = match &self.other_node {
             None => {

@@ -97,10 +97,11 @@ impl NodePicker for Smart {
             nodes.retain(|node| !node.is_in_other_zone);
         }
 
-        // An untried node is assumed to have the best bandwidth, or it would never be measured.
+        // An untried node is assumed to be as good as any, or it would never be measured.
         let best_mbps = nodes.iter().map(|node| node.score.bandwidth_mbps).fold(0.0, f64::max);
         for node in nodes.iter_mut().filter(|node| node.is_untried) {
             node.score.bandwidth_mbps = best_mbps;
+            node.score.reliability = 1.0;
         }
 
         // Of equal scores the first wins, which is then the node that has sent the least.

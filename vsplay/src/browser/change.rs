@@ -96,6 +96,12 @@ async fn share(library: &Library, grant: Grant) -> Result<String, Failure> {
         grant: Some(grant),
         ..Default::default()
     };
-    cluster.query(ANSWER_TIMEOUT, request, rpc!(access.create_token)).await?;
-    Ok(format!("this link works for {LINK_DAYS} days: {}/s/{}", identity.web_url, secret.reveal()))
+    let shared =
+        cluster.query(ANSWER_TIMEOUT, request, rpc!(access.create_token)).await?.value.label;
+
+    let v1::Identity { web_url, web_warning, .. } = identity;
+    Ok(format!(
+        "this link to {shared} works for {LINK_DAYS} days: {web_url}/s/{}  {web_warning}",
+        secret.reveal()
+    ))
 }

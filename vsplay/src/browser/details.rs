@@ -10,6 +10,7 @@ use ratatui::{
 use vs_core::{
     library::folder::FOLDER_TAG,
     text::{counted, sanitize},
+    unit::format_length,
 };
 use vs_json::{values::timestamp, video::tag_text};
 use vs_wire::v1::{self, entry::Item};
@@ -102,7 +103,7 @@ fn series_facts(series: &v1::Series) -> Vec<String> {
 }
 
 fn video_facts(video: &v1::Video) -> Vec<String> {
-    let mut summary = vec![length(video.duration_ms)];
+    let mut summary = vec![format_length(video.duration_ms)];
     summary.extend((video.width > 0).then(|| format!("{}×{}", video.width, video.height)));
     let recorded = day(video.recorded_at_ms).filter(|_| video.series.is_empty());
     summary.extend(video.year.map(|year| year.to_string()).or(recorded));
@@ -112,7 +113,7 @@ fn video_facts(video: &v1::Video) -> Vec<String> {
         facts.push(format!("Series: {}", video.series));
     }
     if video.position_ms > 0 {
-        facts.push(format!("Goes on at {}", length(video.position_ms)));
+        facts.push(format!("Goes on at {}", format_length(video.position_ms)));
     } else if video.watched {
         facts.push("Watched".to_owned());
     }
@@ -134,15 +135,6 @@ fn audience(viewers: &[String]) -> String {
         "Private".to_owned()
     } else {
         format!("Private, for {}", viewers.join(", "))
-    }
-}
-
-/// `9:56` or `1:30:00`.
-pub(super) fn length(ms: u64) -> String {
-    let seconds = ms / 1000;
-    match seconds / 3600 {
-        0 => format!("{}:{:02}", seconds / 60, seconds % 60),
-        hours => format!("{hours}:{:02}:{:02}", seconds / 60 % 60, seconds % 60),
     }
 }
 

@@ -11,12 +11,13 @@ use unicode_width::UnicodeWidthStr;
 use vs_core::{
     library::{folder::FolderPath, naming::episode_label},
     text::{counted, sanitize},
+    unit::format_length,
 };
 use vs_wire::v1::{self, Shelf, VideoStatus, entry::Item};
 use vsplay_core::picture::{Frame, Palette};
 
 use super::{
-    details::{self, day, length},
+    details::{self, day},
     listing::{Listing, Place, Row, shelf_title},
     state::{Field, HELP, Mode, State},
 };
@@ -26,7 +27,7 @@ use crate::ui::theme::{Theme, truncate};
 const FRAME_ROWS: u16 = 4;
 /// The line between list and details, with a space on each side of the details.
 const DETAILS_MARGIN: u16 = 3;
-const CHANGE_KEYS: &str = " ctrl with  w watched  r rename  t tag  s share  x trash";
+const CHANGE_KEYS: &str = " ctrl-w watched  ctrl-r rename  ctrl-t tag  ctrl-s share  ctrl-x trash";
 
 /// How many rows of a list fit.
 pub(super) fn list_height(screen: Rect) -> usize {
@@ -38,6 +39,7 @@ pub(super) fn details_width(screen: Rect) -> u16 {
     match (screen.width, screen.height) {
         (190.., 46..) => 96,
         (130.., 34..) => 64,
+        (104.., 28..) => 48,
         (72.., _) => 32,
         _ => 0,
     }
@@ -157,7 +159,7 @@ fn texts_of(row: &Row, place: &Place) -> (String, String) {
 
 fn texts_of_video(video: &v1::Video, place: &Place) -> (String, String) {
     let mark = match (video.position_ms, video.watched) {
-        (1.., _) => '▸',
+        (1.., _) => '◐',
         (0, true) => '✓',
         (0, false) => ' ',
     };
@@ -178,9 +180,9 @@ fn texts_of_video(video: &v1::Video, place: &Place) -> (String, String) {
         }
         Place::Shelf(Shelf::Recorded, _) => day(video.recorded_at_ms).unwrap_or_default(),
         _ if video.position_ms > 0 => {
-            format!("{} left", length(video.duration_ms.saturating_sub(video.position_ms)))
+            format!("{} left", format_length(video.duration_ms.saturating_sub(video.position_ms)))
         }
-        _ => length(video.duration_ms),
+        _ => format_length(video.duration_ms),
     };
     (format!("{mark} {title}"), if video.private { format!("private {note}") } else { note })
 }

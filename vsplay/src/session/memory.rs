@@ -5,6 +5,7 @@ use std::time::Duration;
 use tokio_util::task::AbortOnDropHandle;
 use vs_client::rpc;
 use vs_core::{
+    id::VideoId,
     library::watching::{Languages, SUBTITLES_OFF},
     manifest::{Track, TrackKind},
 };
@@ -24,6 +25,7 @@ pub(super) struct Memory {
     pub(super) chosen: Languages,
     /// What the cluster was not told yet.
     unsent: Languages,
+    saved: Option<(VideoId, Duration)>,
     sending: Option<AbortOnDropHandle<()>>,
 }
 
@@ -47,6 +49,13 @@ impl Memory {
     pub(super) fn save(&mut self, engine: &mut Engine) {
         let video = engine.manifest.id;
         let position = engine.player.position();
+
+        // While this player is paused, the viewer may watch on elsewhere.
+        let has_moved = self.saved.replace((video, position)) != Some((video, position));
+        if !has_moved && self.unsent == Languages::default() {
+            return;
+        }
+
         let duration_us = engine.tracks.iter().map(|track| track.duration_us).max().unwrap_or(0);
         if let Err(error) = positions::save(video, position, Duration::from_micros(duration_us)) {
             engine.add_log_line(&format!("cannot save the position: {error}"));

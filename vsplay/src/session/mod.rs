@@ -210,7 +210,13 @@ impl Session {
         if let Some(presenter) = &mut engine.presenter {
             presenter.is_silent = self.is_silent;
         }
-        let place = self.list.follow(engine).await;
+        let place = tokio::select! {
+            place = self.list.follow(engine) => place,
+            exit = &mut self.signal => {
+                self.react(engine, Reaction::Exit(exit));
+                Default::default()
+            }
+        };
         if let Some(dashboard) = &mut self.dashboard {
             dashboard.begin(engine, place);
         }

@@ -81,15 +81,17 @@ fn header(scene: &Scene, theme: Theme, columns: u16) -> Line<'static> {
     let mut rest = Line::from(vec![
         Span::styled(format!(" ({}){gap}", scene.id), theme.dim()),
         state(scene, theme),
-        Span::raw(format!(
-            "{gap}{} / {}{gap}{}",
-            format_hms(snapshot.position),
-            format_hms(snapshot.end),
-            scene.quality
-        )),
+        Span::raw(format!("{gap}{} / {}", format_hms(snapshot.position), format_hms(snapshot.end))),
     ]);
 
+    // The number of an episode may be at the end of its title, and matters more than the quality.
     const BRAND: &str = " vsplay  ";
+    let quality = format!("{gap}{}", scene.quality);
+    let with_quality = BRAND.len() + scene.title.width() + rest.width() + quality.width();
+    if !scene.view.is_picture_alone || with_quality <= columns.into() {
+        rest.push_span(quality);
+    }
+
     let whole =
         BRAND.len() + rest.width() + scene.title.width().min(TITLE_COLUMNS) + context.width();
     if whole <= columns.into() {

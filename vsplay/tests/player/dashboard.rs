@@ -101,6 +101,9 @@ fn errors_are_printed_after_restoring_the_terminal() {
 fn playback_survives_a_metadata_outage_and_status_shows_its_age() {
     let fake = FakeCluster::start(video(), 1);
     let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
+    terminal.wait_for("PLAYING");
+    assert!(!terminal.screen().text().contains("FOLLOWER"), "with one node the picture is alone");
+    terminal.press("\t");
     terminal.wait_for("FOLLOWER");
     fake.metadata_up.store(false, Ordering::Relaxed);
     terminal.wait_for("as of");

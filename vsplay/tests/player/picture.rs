@@ -112,7 +112,7 @@ fn quality_changes_without_a_gap() {
         return;
     }
     let mut fake =
-        FakeCluster::start(vec![clips::counter("v0", 90), clips::counter("360p", 36)], 1);
+        FakeCluster::start(vec![clips::counter("v0", 90), clips::counter("360p", 36)], 2);
     let _alone = fake.machine.alone();
     // a gap of the player comes every time, one of the machine does not
     assert!((0..3).any(|_| changes_quality_smoothly(&fake)));

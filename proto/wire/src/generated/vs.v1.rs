@@ -26,9 +26,12 @@ pub struct Identity {
     /// The caller's.
     #[prost(message, optional, tag = "5")]
     pub token: ::core::option::Option<TokenInfo>,
-    /// Where links to this node begin.
+    /// Where links to this node begin, for people in the caller's network.
     #[prost(string, tag = "6")]
     pub web_url: ::prost::alloc::string::String,
+    /// Why such a link would not simply open on a phone, and what to do; empty if it would.
+    #[prost(string, tag = "7")]
+    pub web_warning: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LoginRequest {
@@ -100,7 +103,7 @@ pub struct CreateTokenRequest {
     pub lifetime_ms: ::core::option::Option<u64>,
     #[prost(bool, tag = "7")]
     pub dry_run: bool,
-    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8")]
+    #[prost(oneof = "create_token_request::Grant", tags = "4, 5, 6, 8, 9")]
     pub grant: ::core::option::Option<create_token_request::Grant>,
 }
 /// Nested message and enum types in `CreateTokenRequest`.
@@ -115,6 +118,8 @@ pub mod create_token_request {
         Link(super::LinkGrant),
         #[prost(message, tag = "8")]
         FolderLink(super::FolderLinkGrant),
+        #[prost(message, tag = "9")]
+        Invitation(super::InvitationGrant),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -125,6 +130,12 @@ pub struct ApiGrant {
     /// Of read, upload, metrics, operate, admin. Empty: all that the account has.
     #[prost(string, repeated, tag = "2")]
     pub scopes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Whoever opens WEB_URL/welcome/SECRET chooses the password of this account.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct InvitationGrant {
+    #[prost(string, tag = "1")]
+    pub account: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct JoinGrant {
@@ -4730,6 +4741,9 @@ pub struct StatusResponse {
     pub age_ms: ::core::option::Option<u64>,
     #[prost(message, optional, tag = "12")]
     pub space: ::core::option::Option<LibrarySpace>,
+    /// 0 from releases before version 10.
+    #[prost(uint32, tag = "13")]
+    pub cluster_version: u32,
 }
 /// Bytes that videos share count once.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -10283,6 +10297,19 @@ pub struct Position {
     #[prost(bool, tag = "3")]
     pub watched: bool,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetThumbnailRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Thumbnail {
+    #[prost(bytes = "vec", tag = "1")]
+    pub jpeg: ::prost::alloc::vec::Vec<u8>,
+    /// Names the track that it is made of.
+    #[prost(string, tag = "2")]
+    pub version: ::prost::alloc::string::String,
+}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Shelf {
@@ -10582,6 +10609,28 @@ pub mod library_client {
                 .insert(GrpcMethod::new("vs.v1.Library", "SetLanguages"));
             self.inner.unary(req, path, codec).await
         }
+        /// Between nodes: a gateway asks the worker that keeps a video's thumbnail.
+        pub async fn get_thumbnail(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetThumbnailRequest>,
+        ) -> std::result::Result<tonic::Response<super::Thumbnail>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Library/GetThumbnail",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Library", "GetThumbnail"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -10640,6 +10689,11 @@ pub mod library_server {
             &self,
             request: tonic::Request<super::Languages>,
         ) -> std::result::Result<tonic::Response<super::Languages>, tonic::Status>;
+        /// Between nodes: a gateway asks the worker that keeps a video's thumbnail.
+        async fn get_thumbnail(
+            &self,
+            request: tonic::Request<super::GetThumbnailRequest>,
+        ) -> std::result::Result<tonic::Response<super::Thumbnail>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct LibraryServer<T> {
@@ -11028,6 +11082,51 @@ pub mod library_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Library/GetThumbnail" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetThumbnailSvc<T: Library>(pub Arc<T>);
+                    impl<
+                        T: Library,
+                    > tonic::server::UnaryService<super::GetThumbnailRequest>
+                    for GetThumbnailSvc<T> {
+                        type Response = super::Thumbnail;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetThumbnailRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Library>::get_thumbnail(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetThumbnailSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -11145,7 +11244,11 @@ pub struct SnapshotBytes {
     pub data: ::prost::bytes::Bytes,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RecordBackupRequest {}
+pub struct RecordBackupRequest {
+    /// How long ago it listed the videos.
+    #[prost(uint64, optional, tag = "1")]
+    pub took_ms: ::core::option::Option<u64>,
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HideNodeRequest {
     #[prost(uint64, tag = "1")]

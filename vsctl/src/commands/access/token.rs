@@ -1,7 +1,7 @@
 //! `vsctl token …` and `vsctl node token`, and what links share with them. A secret is drawn here
 //! and shown once.
 
-use std::str::FromStr;
+use std::{io::IsTerminal, str::FromStr};
 
 use clap::{Args, Subcommand};
 use vs_client::{
@@ -17,7 +17,7 @@ use vs_wire::{
 use super::login::{identity, token_of};
 use crate::{
     app::{App, millis},
-    output::{self, human},
+    output::{self, human, qr},
     tables::access::{TOKENS, TokenRow},
 };
 
@@ -141,11 +141,13 @@ pub(super) async fn create(
     let identity = identity(app).await?;
     let secret = Secret(rand::random());
     let token = token_of(&identity, secret)?;
-    let shown = if matches!(grant, Grant::Link(_) | Grant::FolderLink(_)) {
-        format!("{}/s/{}", identity.web_url, secret.reveal())
-    } else {
-        token.reveal()
+    let link = match grant {
+        Grant::Link(_) | Grant::FolderLink(_) => Some("s"),
+        Grant::Invitation(_) => Some("welcome"),
+        Grant::Api(_) | Grant::Join(_) => None,
     };
+    let link = link.map(|path| format!("{}/{path}/{}", identity.web_url, secret.reveal()));
+    let shown = link.clone().unwrap_or_else(|| token.reveal());
 
     let request = v1::CreateTokenRequest {
         secret_sha256: secret.hash().0.to_vec(),
@@ -166,6 +168,15 @@ pub(super) async fn create(
         &format!("{} is a {what}; it is shown once\n  {}", info.id, usage),
     );
 
+    if let Some(link) = link.filter(|_| !app.dry_run) {
+        if !identity.web_warning.is_empty() {
+            app.print_message(&format!("! {}", sanitize(&identity.web_warning)));
+        }
+        if app.style.is_plain() && std::io::stderr().is_terminal() {
+            app.print_message(&qr::draw(&link, app.style.color));
+        }
+    }
+
     if !app.dry_run && info.kind() != TokenKind::Link {
         restrict_stdout();
     }
@@ -184,6 +195,7 @@ fn noun(info: &v1::TokenInfo) -> &str {
     match info.kind() {
         TokenKind::Api => "token",
         TokenKind::Join => "join token",
+        TokenKind::Invitation => "one-time link",
         _ => &info.kind,
     }
 }

@@ -7,9 +7,13 @@ use vs_core::{
     text::{counted, sanitize},
     unit::parse_bytes,
 };
-use vs_wire::v1;
+use vs_wire::v1::{self, create_token_request::Grant};
 
-use super::{login::identity, prompt};
+use super::{
+    login::identity,
+    prompt,
+    token::{self, Lifetime},
+};
 use crate::{
     app::App,
     output::{self, human},
@@ -23,6 +27,13 @@ Examples:
 
 A viewer watches. An uploader also adds videos and changes its own. An operator
 manages all videos and the cluster. An admin also manages accounts.";
+const INVITE_AFTER_HELP: &str = "\
+Examples:
+  vsctl user invite ana
+  vsctl user invite admin --expires 1h
+
+Add the account first. The link works once, also for a forgotten password, and
+it replaces an earlier one.";
 
 /// Manage accounts and their roles
 #[derive(Debug, Subcommand)]
@@ -36,6 +47,15 @@ pub(crate) enum UserCommand {
     /// Add an account; a viewer unless --role says otherwise
     #[command(alias = "create", after_help = ADD_AFTER_HELP)]
     Add(AccountArgs),
+    /// Print a link with which somebody chooses their password
+    #[command(after_help = INVITE_AFTER_HELP)]
+    Invite {
+        /// Which account
+        name: String,
+        /// After this time, or never
+        #[arg(long, value_name = "TIME", default_value = "7d")]
+        expires: Lifetime,
+    },
     /// Change role, password or quota
     #[command(after_help = "Examples:\n  vsctl user set ana --quota 500GiB\n  vsctl user set ana \
                             --password")]
@@ -114,9 +134,16 @@ impl AccountArgs {
 
 /// Runs a subcommand of `vsctl user`.
 pub(crate) async fn run(command: UserCommand, app: &App) -> anyhow::Result<Exit> {
-    ACCOUNTS.check(&app.style)?;
+    if !matches!(command, UserCommand::Invite { .. }) {
+        ACCOUNTS.check(&app.style)?;
+    }
     let account = match command {
         UserCommand::Ls => return ls(app).await,
+        UserCommand::Invite { name, expires } => {
+            let usage = format!("whoever opens it chooses the password of {}", sanitize(&name));
+            let grant = Grant::Invitation(v1::InvitationGrant { account: name });
+            return token::create(grant, expires, None, &usage, app).await;
+        }
         UserCommand::Add(args) => add(args, app).await?,
         UserCommand::Set(args) => set(args, app).await?,
         UserCommand::Rm { name } => {
@@ -153,9 +180,12 @@ async fn add(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
     print_change("add", "added", &account, app);
     if !app.dry_run {
         let name = sanitize(&account.name);
-        let next =
-            if account.has_password { "vsctl login HOST:PORT" } else { "vsctl token create" };
-        app.print_message(&format!("  its role is {}; next: {next} --user {name}", account.role));
+        let next = if account.has_password {
+            format!("vsctl login HOST:PORT --user {name}")
+        } else {
+            format!("vsctl user invite {name}, or vsctl token create --user {name}")
+        };
+        app.print_message(&format!("  its role is {}; next: {next}", account.role));
     }
     Ok(account)
 }

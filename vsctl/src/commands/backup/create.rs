@@ -5,6 +5,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
     sync::Arc,
+    time::SystemTime,
 };
 
 use clap::Args;
@@ -32,7 +33,7 @@ use super::{
     watching,
 };
 use crate::{
-    app::App,
+    app::{App, millis},
     commands::{
         download::{
             file::{WriteMode, file_error, to_file},
@@ -118,6 +119,7 @@ pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
     // Only a caller who sees every video may ask for the settings, so anybody else is refused here.
     let settings = fetch_settings(app).await?;
     let cluster = find_cluster(app).await?;
+    let began = SystemTime::now();
     let videos = all_videos(&Default::default(), app).await?;
     let listed: BTreeSet<VideoId> = videos.iter().flat_map(|video| video.id.parse()).collect();
 
@@ -153,7 +155,7 @@ pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
     }
 
     if !app.dry_run && !report.has_failures() {
-        record_backup(app).await;
+        record_backup(began, app).await;
     }
     report.finish("copied", Vec::new())
 }
@@ -275,9 +277,10 @@ fn check_same_naming(backup: &Backup, as_files: bool) -> Result<(), Failure> {
 }
 
 /// Tells the library that it has a complete backup. If that fails, the backup is still good.
-async fn record_backup(app: &App) {
+async fn record_backup(began: SystemTime, app: &App) {
+    let request = v1::RecordBackupRequest { took_ms: began.elapsed().ok().map(millis) };
     let record = rpc!(operations.record_backup);
-    if let Err(failure) = app.query("RecordBackup", v1::RecordBackupRequest {}, record).await {
+    if let Err(failure) = app.query("RecordBackup", request, record).await {
         app.print_message(&format!(
             "! the backup is complete, but `vsctl doctor` will not know: {}",
             failure.what

@@ -14,7 +14,7 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     hash::Hash,
-    limit::{ID_PREFIX_MIN, SIDECAR_BYTES_MAX, SIDECARS_MAX},
+    limit::{ID_PREFIX_MIN, LIBRARY_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
     manifest::{ORIGINAL_TRACK, TrackKind},
     text::{counted, is_same_text, sanitize, shell_quote_path},
 };
@@ -134,7 +134,9 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
         }
     }
 
-    other_failures.extend(watching::restore(&backup, app).await.err());
+    // `check_release` has warned of a library that remembers nothing yet.
+    let watching = watching::restore(&backup, app).await;
+    other_failures.extend(watching.err().filter(|failure| failure.code != ErrorCode::NotSupported));
 
     print_left_out(&backup, args, app);
     // An incomplete backup is only worth a warning if it had all the videos that were named.
@@ -202,6 +204,12 @@ async fn check_release(dir: &Path, app: &App) -> Result<bool, Failure> {
         app.print_message(&format!(
             "! accounts, links, dates and views are not restored before cluster version \
              {DETAILS_VERSION}: `vsctl cluster upgrade status`"
+        ));
+    }
+    if upgrade.cluster_version < LIBRARY_VERSION {
+        app.print_message(&format!(
+            "! positions, edited series, and the viewers and links of folders are not restored \
+             before cluster version {LIBRARY_VERSION}: `vsctl cluster upgrade status`"
         ));
     }
     Ok(takes_details)

@@ -154,7 +154,7 @@ pub(super) async fn fill_in(
 
     // A video that was moved to the top has a source folder and a later revision, and stays there.
     let was_moved = known.source_folder.is_some() && video.revision > 1;
-    let edit = v1::EditVideoRequest {
+    let mut edit = v1::EditVideoRequest {
         title: found_title.filter(|title| !settings.has_own_title && *title != video.title),
         description: found_plot.filter(|_| video.description.is_empty()),
         set_tags: Vec::from_iter(
@@ -165,6 +165,9 @@ pub(super) async fn fill_in(
         video: video.id,
         ..Default::default()
     };
+    if edit.facts.is_some() && !app.has_library_version().await? {
+        edit.facts = None;
+    }
 
     let parts = [
         ("title", edit.title.is_some()),

@@ -11,6 +11,7 @@ use std::{
 };
 
 use globset::{GlobBuilder, GlobMatcher};
+use vs_client::sidecar::is_text_subtitles;
 use vs_core::{
     error::{ErrorCode, Failure},
     text::{counted, sanitize},
@@ -19,7 +20,7 @@ use vs_core::{
 use super::{
     content::{is_media, is_media_extension, lowercase_extension},
     dvd,
-    sidecars::find::{SidecarFile, SidecarFinder, is_text_subtitles},
+    sidecars::find::{SidecarFile, SidecarFinder},
 };
 use crate::output::human::shell_quote_path;
 

@@ -2,7 +2,7 @@
 
 use std::{io, path::PathBuf, time::Duration};
 
-use vs_client::{cli::config_file, rpc};
+use vs_client::{cli::config_file, rpc, sidecar::ReadSidecar};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -19,7 +19,7 @@ use super::{
     options::{OnDuplicate, VideoOptions, WaitUntil},
     resume::{ResumeFile, ResumeKey, ResumeRecord, new_upload, not_resumable_warning},
     send::{Source, Uploader, session_failure},
-    sidecars::read::{ReadSidecar, read_sidecars},
+    sidecars::read::read_sidecars,
     source::{FileSource, StreamSource},
 };
 use crate::{

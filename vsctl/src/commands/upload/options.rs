@@ -3,6 +3,7 @@
 use std::{fmt, str::FromStr};
 
 use clap::{Args, ValueEnum};
+use vs_client::sidecar::encoding::parse_encoding;
 use vs_core::{
     error::{ErrorCode, Failure},
     library::{folder::FolderPath, naming::VideoFacts},
@@ -104,7 +105,7 @@ pub(crate) struct TransferArgs {
     #[arg(long, value_name = "UNTIL", value_enum, default_value_t = WaitUntil::Ready)]
     pub(crate) wait: WaitUntil,
     /// Of subtitles not in Unicode [default: detected]
-    #[arg(long, value_name = "NAME", value_parser = super::sidecars::parse_encoding)]
+    #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     pub(crate) encoding: Option<&'static encoding_rs::Encoding>,
 }
 

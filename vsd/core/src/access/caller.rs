@@ -92,7 +92,10 @@ impl Caller {
                     Grant::Api { scopes } => {
                         scopes.contains(&scope) || scopes.contains(&Scope::Admin)
                     }
-                    Grant::Join { .. } | Grant::Link { .. } | Grant::FolderLink { .. } => false,
+                    Grant::Join { .. }
+                    | Grant::Link { .. }
+                    | Grant::FolderLink { .. }
+                    | Grant::Invitation => false,
                 };
                 is_granted && holder.account.role >= scope.lowest_role()
             }

@@ -152,7 +152,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Backup/RestoreWatching",
         ],
     ),
-    (Need::Node, &["PUT /chunk/*/*"]),
+    (Need::Node, &["PUT /chunk/*/*", "/vs.v1.Library/GetThumbnail"]),
 ];
 
 /// The line of [`ROUTES`] for a request. An RPC has no method.

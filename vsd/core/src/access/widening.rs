@@ -20,6 +20,8 @@ pub struct Widening {
     rules_after: FolderRules,
     folder_links: Vec<FolderLink>,
     gained: Gained,
+    /// How many videos some account or link no longer sees.
+    pub narrowed: usize,
 }
 
 #[derive(Debug)]
@@ -53,7 +55,6 @@ impl Widening {
         let mut rules_after = rules_before.clone();
         if let Some(rename) = rename {
             rules_after.copy(rename);
-            rules_after.remove_copied(rename);
         }
 
         let mut folder_links = Vec::new();
@@ -72,19 +73,21 @@ impl Widening {
                 folder_links.push(FolderLink { hash: link.token.hash, before, after });
             }
         }
-        Ok(Self { rules_before, rules_after, folder_links, gained: Gained::default() })
+        Ok(Self { rules_before, rules_after, folder_links, gained: Gained::default(), narrowed: 0 })
     }
 
     /// Adds one video, as it is and as it would be.
     pub fn compare(&mut self, before: Placed<'_>, after: Placed<'_>) {
         let mut is_wider = false;
+        let mut is_narrower = false;
         match (before.viewers(&self.rules_before), after.viewers(&self.rules_after)) {
-            (None, _) => {}
+            (None, new) => is_narrower = new.is_some(),
             (Some(_), None) => {
                 self.gained.has_every_account = true;
                 is_wider = true;
             }
             (Some(mut old), Some(new)) => {
+                is_narrower = !old.is_subset(&new);
                 old.extend(before.access.owner);
                 self.gained.accounts.extend(new.difference(&old));
                 is_wider = !new.is_subset(&old);
@@ -92,12 +95,16 @@ impl Widening {
         }
 
         for link in &self.folder_links {
-            if link.after.sees_placed(after) && !link.before.sees_placed(before) {
+            let saw = link.before.sees_placed(before);
+            let sees = link.after.sees_placed(after);
+            is_narrower |= saw && !sees;
+            if sees && !saw {
                 self.gained.links.insert(link.hash);
                 is_wider = true;
             }
         }
         self.gained.videos += usize::from(is_wider);
+        self.narrowed += usize::from(is_narrower);
     }
 
     /// `None` if nobody sees more than before.

@@ -5,22 +5,9 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use vs_core::{id::VideoId, natural::NaturalKey};
 
 use super::{
-    VideoSummary,
-    shelves::{Entry, Pager, Shelves},
+    shelves::{Entry, Pager, SeriesSummary, Shelves},
+    video::VideoSummary,
 };
-
-/// A series, as far as one caller sees it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SeriesSummary {
-    pub name: String,
-    pub seasons: usize,
-    pub episodes: usize,
-    pub watched: usize,
-    /// Its first episode that is ready.
-    pub cover: Option<VideoId>,
-    /// The episode to play now. `None` once all are watched.
-    pub next: Option<VideoId>,
-}
 
 /// The place of an episode in its series, or of a part in its film.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,7 +6,7 @@
 
 use std::{
     cmp::{Ordering, Reverse},
-    collections::HashMap,
+    collections::{HashMap, HashSet},
     ops::Range,
 };
 
@@ -17,7 +17,7 @@ use vs_core::{
     text::fold,
 };
 
-use super::{Catalog, SeriesSummary, VideoSummary};
+use super::{store::Catalog, video::VideoSummary};
 use crate::{
     access::sight::Sight,
     meta::table::{IngestStatus, Progress},
@@ -60,8 +60,21 @@ pub struct FolderSummary {
     pub path: FolderPath,
     /// In it and below it.
     pub videos: usize,
-    /// The video whose poster stands for it: the first by name that is ready.
+    /// The video whose poster stands for it: the first by name that has a picture.
     pub cover: Option<VideoId>,
+}
+
+/// A series, as far as one caller sees it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SeriesSummary {
+    pub name: String,
+    pub seasons: usize,
+    pub episodes: usize,
+    pub watched: usize,
+    /// Its first episode that is ready.
+    pub cover: Option<VideoId>,
+    /// The episode to play now. `None` once all are watched.
+    pub next: Option<VideoId>,
 }
 
 /// A part of a list.
@@ -232,6 +245,14 @@ impl<'a> Shelves<'a> {
         found.all(|other| other == first).then(|| FolderPath::of_tag(&first))
     }
 
+    /// The folders that videos were uploaded into last, the latest first.
+    #[must_use]
+    pub fn recent_folders(&self, limit: usize) -> Vec<FolderPath> {
+        let mut seen = HashSet::new();
+        let folders = self.videos().map(|video| &video.folder).filter(|folder| !folder.is_top());
+        folders.filter(|folder| seen.insert(folder.as_str())).take(limit).cloned().collect()
+    }
+
     #[must_use]
     pub fn contents(&self, path: &FolderPath) -> FolderContents<'a> {
         let mut videos = Vec::new();
@@ -245,7 +266,8 @@ impl<'a> Shelves<'a> {
                     let (count, cover) = below.entry(name).or_default();
                     *count += 1;
                     let is_first = cover.is_none_or(|cover| video.cmp_by_name(cover).is_lt());
-                    if is_first && self.is_ready(video) {
+                    if is_first && self.catalog.asset(video.asset).is_some_and(|it| it.has_picture)
+                    {
                         *cover = Some(video);
                     }
                 }

@@ -3,9 +3,9 @@
 use vs_core::natural::without_case_and_accents;
 
 use super::{
-    VideoSummary,
     searchable::Wanted,
     shelves::{Pager, Shelves},
+    video::VideoSummary,
 };
 
 /// What was typed, read as the description of an episode: `coast season 2 episode 10`, `coast 10`.
@@ -71,7 +71,10 @@ impl Shelves<'_> {
         let mut with_words: Vec<_> =
             self.videos().filter(|video| video.names.has(&wanted)).collect();
         let is_wanted = |series: &str| wanted.are_all_in(&without_case_and_accents(series));
-        self.add_series(pager, with_words.iter().copied(), is_wanted);
+        // Without words it lists every video, as the page of a shared folder does.
+        if !typed.is_empty() {
+            self.add_series(pager, with_words.iter().copied(), is_wanted);
+        }
 
         if let Some(query) = query {
             let described: Vec<_> = self.videos().filter(|video| query.matches(video)).collect();

@@ -28,6 +28,7 @@ pub struct VideoSummary {
     /// What it is called as a file, without an extension: its title if somebody has set one, and
     /// otherwise the name that it was uploaded with.
     pub file_stem: Box<str>,
+    pub(super) created_ms: u64,
     pub(super) views: u64,
     pub(super) dates: RecordingDates,
     /// By the name of its series or film if it has one, and otherwise by its title.
@@ -93,6 +94,7 @@ impl VideoSummary {
             views: record.views,
             dates: RecordingDates::of(record),
             name_key: NaturalKey::of(whole.unwrap_or(title)),
+            created_ms: record.created_ms,
             sequence: sequence.map(Box::new),
             text: Searchable::new(fold(&text)),
             names: Searchable::new(without_case_and_accents(&names_of(&naming, &folder))),

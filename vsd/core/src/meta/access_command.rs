@@ -58,6 +58,11 @@ pub enum AccessCommand {
     TokenRevokeWithLinks {
         hash: Hash,
     },
+    /// Sets the password of the account that an open invitation is for, which ends the invitation.
+    InvitationAccept {
+        hash: Hash,
+        password_hash: String,
+    },
     /// The join request with this key uses a token.
     TokenUse {
         hash: Hash,
@@ -84,6 +89,7 @@ impl AccessCommand {
     /// See [`Command::version`](super::command::Command::version).
     pub(super) fn version(&self) -> u32 {
         match self {
+            Self::InvitationAccept { .. } => 10,
             Self::TokenRevokeWithLinks { .. } | Self::OwnerSet { .. } => 9,
             Self::TokenAdd(token) if token.made_by.is_some() => token.grant.version().max(9),
             Self::TokenAdd(token) => token.grant.version(),

@@ -32,7 +32,7 @@ pub enum LibraryCommand {
         folder: FolderPath,
     },
     /// One step of a rename, for at most a page of videos and of open uploads. Those that are no
-    /// longer in the folder are ignored. Until the last step, its rules hold at both paths.
+    /// longer in the folder are ignored. Its rules are copied, and its links move with the last step.
     FolderRename {
         rename: FolderRename,
         videos: Vec<VideoId>,
@@ -54,5 +54,9 @@ pub enum LibraryCommand {
     LanguagesSet {
         viewer: ViewerId,
         languages: Languages,
+    },
+    /// A completed backup has listed its videos at this wall time.
+    BackupListed {
+        listed_ms: u64,
     },
 }

@@ -214,8 +214,11 @@ impl<'a> View<'a> {
     /// different Unicode tables.
     fn videos_with_folded_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
         let name = fold(name);
-        let has_title =
-            |video: &VideoRecord| fold(&video.title) == name || fold(&video.naming().title) == name;
+        // Only episodes and parts are shown under another title, and that has a number.
+        let has_number = name.contains(|c: char| c.is_ascii_digit());
+        let has_title = |video: &VideoRecord| {
+            fold(&video.title) == name || (has_number && fold(&video.naming().title) == name)
+        };
         let mut found = self.scan_videos(|video| {
             has_title(video) || video.file_names().any(|known| fold(known) == name)
         })?;

@@ -1,5 +1,4 @@
-//! Which bytes and filters give a poster or a strip of the storyboard. Both are made when they are
-//! first asked for.
+//! Which bytes and filters give a poster or a strip of the storyboard.
 
 use std::ops::Range;
 
@@ -77,6 +76,17 @@ fn picture_at(stream: &Stream, at_us: u64) -> Recipe {
     );
     let output_args = format!("-vf {select},{} {JPEG}", scale(&stream.track, POSTER_SIDE_MAX));
     Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
+}
+
+/// The input and output arguments of ffmpeg that make an uploaded poster no larger than one that is
+/// made of a frame.
+#[must_use]
+pub fn small_poster_args() -> (&'static str, String) {
+    let size = format!("'min({POSTER_SIDE_MAX},iw)':'min({POSTER_SIDE_MAX},ih)'");
+    (
+        IMAGE_INPUT,
+        format!("-vf scale={size}:force_original_aspect_ratio=decrease,format=yuvj420p {JPEG}"),
+    )
 }
 
 /// The input and output arguments of ffmpeg that make any poster as small as a terminal draws it:

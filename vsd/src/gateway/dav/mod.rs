@@ -151,6 +151,6 @@ async fn download(
     let track = media.tracks.iter().find(|track| track.name == file.track);
     let track = track.ok_or_else(|| not_found("such file"))?;
 
-    let response = send_file(&media, track, &file.name, method, headers).await?;
+    let response = send_file(gateway, &media, track, &file.name, method, headers).await?;
     Ok(([(header::LAST_MODIFIED, http_date(file.modified_ms))], response).into_response())
 }

@@ -1,10 +1,11 @@
-//! The pages. `maud` escapes all text, and the script adds only the player, resumable uploads and
-//! live figures.
+//! The pages. `maud` escapes all text. Every page works without script, which adds only the player,
+//! resumable uploads, live figures and a few conveniences.
 
-pub(super) mod frame;
-pub(super) mod library;
-pub(super) mod login;
-pub(super) mod shared;
-pub(super) mod status;
-pub(super) mod upload;
-pub(super) mod watch;
+mod account;
+mod browse;
+mod manage;
+pub(super) mod parts;
+pub(super) mod routes;
+mod status;
+mod upload;
+mod watch;

@@ -1,22 +1,33 @@
-//! The status page: totals, nodes, consensus, repair and jobs. It needs no quorum.
+//! The status page: whether the videos are safe, what needs attention, and then the machines, their
+//! consensus and the jobs. It needs no quorum.
 
 use axum::extract::State;
 use maud::{Markup, html};
 use vs_core::{id::JobId, unit::human_bytes};
 use vs_json::{cluster::fault_tolerance, values::node_name};
-use vs_wire::v1::{self, Consistency, VideoStatus};
+use vs_wire::{
+    CheckStatus,
+    v1::{self, VideoStatus},
+};
 
-use super::frame::Frame;
-use crate::{call::Call, gateway::state::Shared, http::problem::Reply};
+use super::parts::{frame::Frame, words::with_code};
+use crate::{
+    call::Call, gateway::state::Shared, http::problem::Reply, operations::service::Overview,
+};
 
 const NODE_COLUMNS: [&str; 6] = ["Node", "State", "Disk", "Chunks", "Address", "Roles"];
 const MEMBER_COLUMNS: [&str; 6] = ["Node", "State", "Term", "Committed", "Applied", "Lag"];
 const JOB_COLUMNS: [&str; 5] = ["Job", "State", "Progress", "Kind", "Description"];
 
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
-    let status = gateway.services.build_status(&call.caller, Consistency::Stale);
-    let (status, repair, jobs) = tokio::join!(status, gateway.repair(), gateway.open_jobs());
-    let status = status?;
+    let operations = &gateway.operations;
+    let (overview, of_node, jobs) = tokio::join!(
+        Box::pin(operations.overview(&call)),
+        Box::pin(gateway.node_checks.get_with((), operations.check_this_node(&call, false))),
+        gateway.open_jobs(),
+    );
+    let Overview { safety, mut checks, status, repair } = overview?;
+    checks.extend(of_node);
     let cluster = gateway.services.meta.cluster_state();
 
     let waiting = repair.iter().flat_map(|repair| &repair.waiting);
@@ -24,19 +35,50 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
         h1 { "Status" }
         p #trouble.note role="alert" hidden { "This node does not answer. The figures are old." }
         #live {
+            div {
+                p.verdict.safe[safety.is_safe()] { (safety) }
+                @if safety.is_safe() {
+                    p.muted {
+                        "Containers and virtual machines count as machines, even if they share one."
+                    }
+                }
+            }
+            div { (findings(checks)) }
+            h2 { "Details" }
             .tiles {
                 (videos_tile(&status))
-                (tile("On disks", &human_bytes(status.physical_bytes), "with redundancy"))
+                (tile("On disks", &human_bytes(status.physical_bytes), "on all machines together"))
                 (consensus_tile(&cluster))
                 (chunks_tile(repair.as_ref()))
             }
-            div { @for note in status.notes.iter().chain(waiting) { p.note { (note) } } }
+            div { @for note in waiting { p.note.sentence { (with_code(note)) } } }
             (table("Nodes", &NODE_COLUMNS, status.nodes.iter().map(node)))
             (table("Consensus", &MEMBER_COLUMNS, cluster.members.iter().map(member)))
             (table("Jobs", &JOB_COLUMNS, jobs.unwrap_or_default().iter().map(job)))
         }
     };
     Ok(Frame { title: "Status", is_live: true, ..Frame::default() }.around(&call, content))
+}
+
+/// What `vsctl doctor` finds in the cluster and on this node, failures first.
+fn findings(mut checks: Vec<v1::Check>) -> Markup {
+    checks.retain(|check| CheckStatus::from_name(&check.status) != CheckStatus::Ok);
+    checks.sort_by_key(|check| CheckStatus::from_name(&check.status) != CheckStatus::Failed);
+
+    html! {
+        h2 { @if checks.is_empty() { "Nothing needs attention" } @else { "What needs attention" } }
+        @for check in checks {
+            details.panel {
+                summary {
+                    span.badge data-state=(check.status) { (check.status) }
+                    " "
+                    strong.sentence { (check.name.replace('-', " ")) }
+                    ": " (with_code(&check.detail))
+                }
+                p { "What to do: " (with_code(&check.remedy)) }
+            }
+        }
+    }
 }
 
 fn tile(name: &str, figure: &str, detail: &str) -> Markup {
@@ -74,7 +116,7 @@ fn chunks_tile(repair: Option<&v1::RepairStatusResponse>) -> Markup {
 fn table(title: &str, headings: &[&str], rows: impl ExactSizeIterator<Item = Markup>) -> Markup {
     html! {
         h2 { (title) }
-        .panel.scroll {
+        .panel.scroll tabindex="0" {
             @if rows.len() == 0 {
                 p.muted { "None at the moment." }
             } @else {
@@ -95,7 +137,9 @@ fn node(node: &v1::NodeInfo) -> Markup {
     html! {
         (name_and_state(node_name(node.id), &node.state))
         td {
-            progress value=(node.disk_used_bytes) max=(node.disk_total_bytes.max(1)) {}
+            progress aria-hidden="true" value=(node.disk_used_bytes) max=(node.disk_total_bytes.max(1)) {
+
+            }
             (human_bytes(node.disk_used_bytes)) " of " (human_bytes(node.disk_total_bytes))
         }
         td { (node.chunks) }
@@ -114,7 +158,7 @@ fn member(member: &v1::Member) -> Markup {
 fn job(job: &v1::Job) -> Markup {
     html! {
         (name_and_state(JobId(job.id).to_string(), &job.state))
-        td { progress value=(job.bytes_done) max=(job.bytes_total.max(1)) {} }
+        td { progress aria-label="Done" value=(job.bytes_done) max=(job.bytes_total.max(1)) {} }
         td { (job.kind) }
         td { (job.what) }
     }

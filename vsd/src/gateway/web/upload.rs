@@ -8,17 +8,20 @@ use axum::{
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_json::video::session_state_name;
 use vs_wire::{
     failure_from_wire,
     v1::{self, SessionState},
 };
 
-use super::frame::Frame;
+use super::{
+    manage::folder::folder_field,
+    parts::{assets::asset_url, frame::Frame},
+};
 use crate::{
     call::Call,
     gateway::state::Shared,
     http::{problem::Reply, request::Params},
+    operations::safety::nodes_by_machine,
 };
 
 /// The query string of the page.
@@ -26,6 +29,9 @@ use crate::{
 pub(crate) struct Posted {
     /// The upload that the form has begun.
     id: Option<String>,
+    /// The folder to upload into.
+    #[serde(default)]
+    folder: String,
 }
 
 pub(crate) async fn page(
@@ -33,10 +39,22 @@ pub(crate) async fn page(
     call: Call,
     Params(posted): Params<Posted>,
 ) -> Reply {
-    match posted.id {
-        Some(id) => progress(&call, gateway.services.uploader.describe_upload(&call, &id).await?),
-        None => Ok(Frame { title: "Upload", ..Frame::default() }.around(&call, form(&call))),
+    if let Some(id) = posted.id {
+        return progress(&call, gateway.services.uploader.describe_upload(&call, &id).await?);
     }
+
+    let folder = folder_field(&gateway, &call, "folder", &posted.folder).await?;
+    let machines = nodes_by_machine(&gateway.services.meta.cluster_state().nodes).len();
+    let content = html! {
+        @if machines < 2 {
+            p.muted {
+                "This library is on one machine. Keep your own copy of what you cannot lose."
+            }
+        }
+        (form(&call, folder))
+    };
+    let head = html! { script type="module" src=(asset_url("upload/page.js")) {} };
+    Ok(Frame { head, ..Frame::titled("Upload") }.narrow(&call, content))
 }
 
 fn progress(call: &Call, session: v1::Session) -> Reply {
@@ -46,44 +64,55 @@ fn progress(call: &Call, session: v1::Session) -> Reply {
     match (session.state(), session.failure) {
         (Ready, _) => Ok(Redirect::to(&format!("/watch/{}", session.video)).into_response()),
         (Rejected | Failed | Aborted, Some(failure)) => Err(failure_from_wire(failure).into()),
-        (state, _) => {
+        _ => {
             let content = html! {
                 h1 { (session.title) }
-                p.note.sentence data-reload { (session_state_name(state)) }
+                p.note data-reload { "The video is being stored. Keep your file." }
             };
             Ok(Frame { title: "Upload", is_live: true, ..Frame::default() }.around(call, content))
         }
     }
 }
 
-fn form(call: &Call) -> Markup {
+fn form(call: &Call, folder: Markup) -> Markup {
     html! {
-        .narrow {
-            h1 { "Upload" }
-            form #upload.fields method="post" action="/upload" enctype="multipart/form-data" {
-                label { "Title" input name="title" placeholder="The name of the file"; }
-                label { "Description" textarea name="description" rows="2" {} }
-                label { "Tags" input name="tags" placeholder="holiday, year=2024"; }
-                label.row {
-                    input type="checkbox" name="renditions" value="auto";
-                    "Also make smaller sizes, for slow networks"
+        form #upload.fields method="post" action="/upload" enctype="multipart/form-data"
+            data-account=[call.caller.holder().map(|holder| &holder.account.name)] {
+            #drop {
+                p #chosen role="status" {}
+                label { span { "Choose videos" } input #files type="file" name="file" required; }
+                label hidden {
+                    span { "Choose a folder" } input #directory type="file" webkitdirectory;
                 }
-                @if call.caller.account().is_some() {
+            }
+            (folder)
+            @if call.caller.account().is_some() {
+                label.row {
+                    input type="checkbox" name="private" value="true";
+                    "Private: only for me and those who run the library"
+                }
+            }
+            details {
+                summary { "More options" }
+                .fields {
+                    label { "Title" input name="title" placeholder="The name of the file"; }
+                    label { "Description" textarea name="description" rows="2" {} }
+                    label { "Tags" input name="tags" placeholder="holiday, year=2024"; }
                     label.row {
-                        input type="checkbox" name="private" value="true";
-                        "Only for me and the operators"
+                        input type="checkbox" name="renditions" value="auto";
+                        "Also make smaller sizes, for slow networks"
                     }
                 }
-                input type="file" name="file" required aria-label="Video file";
-                .row { button.primary { "Upload" } }
             }
-            ul #transfers {}
-            template {
-                li.panel {
-                    .heading { a dir="auto" {} button { "Cancel" } }
-                    progress {}
-                    p.muted role="status" {}
-                }
+            .row { button.primary { "Upload" } a #uploaded.button hidden { "Open the folder" } }
+        }
+        p #tally role="status" {}
+        ul #transfers {}
+        template {
+            li.panel {
+                .heading { a dir="auto" {} button { "Cancel" } }
+                progress aria-label="Sent" {}
+                p.muted role="status" {}
             }
         }
     }

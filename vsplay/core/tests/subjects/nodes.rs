@@ -41,7 +41,7 @@ fn each_scheduler_follows_its_rule() {
     let score = by(Scheduler::Score, 0);
     let smart = by(Scheduler::Smart, 0);
     assert!(percent(&score, 1) > 90, "{score:?}");
-    assert!(percent(&smart, 2) > 50 && percent(&smart, 3) < 15, "{smart:?}");
+    assert!(percent(&smart, 1) > 90, "with time to spare, the score decides: {smart:?}");
 }
 
 #[test]

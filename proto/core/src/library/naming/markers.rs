@@ -2,6 +2,8 @@
 
 use std::ops::RangeInclusive;
 
+use super::words::has_release_tag;
+
 const SEPARATORS: [char; 4] = [' ', '.', '_', '-'];
 /// In each list of words, the longer ones come before those that they begin with.
 const SEASON_WORDS: &[&str] =
@@ -122,7 +124,14 @@ pub(super) fn season_of_folder(name: &str) -> Option<Marked<'_, u32>> {
     {
         return Some(whole(season));
     }
-    find(name, season)
+
+    // `Galaxy S21` is a phone, whereas `Coast S02` and `Coast.S21.1080p` are seasons.
+    find(name, season).filter(|found| {
+        let marker = &name[found.before.len()..name.len() - found.after.len()];
+        let is_like_model =
+            marker[1..].starts_with(|c| matches!(c, '1'..='9')) && found.before.ends_with(' ');
+        !is_like_model || has_release_tag(name)
+    })
 }
 
 /// `2024.03.14` or `2024-03-14`.

@@ -103,8 +103,10 @@ impl Folders {
 
     /// Whether the folder is that of this show, with or without its year.
     fn is_named(&self, show: &str) -> bool {
-        let is_same = |name: &str| fold(name) == fold(show);
-        self.name.as_ref().is_some_and(|name| is_same(name) || is_same(without_year(name)))
+        let Some(name) = &self.name else { return false };
+        [(name.as_str(), show), (without_year(name), show), (name, without_year(show))]
+            .into_iter()
+            .any(|(folder, file)| fold(folder) == fold(file))
     }
 
     /// The show of a file whose name begins with `before`. Files are named less evenly than
@@ -158,7 +160,7 @@ fn dated(stem: &str, folders: &Folders) -> Option<Episode> {
 
     let is_named_like_episode = has_release_tag(after)
         || before.ends_with('.')
-        || before.ends_with(" - ")
+        || (before.ends_with(" - ") && after.starts_with(" - "))
         || folders.is_named(&own_show);
     let is_episode = folders.season.is_some() || (!own_show.is_empty() && is_named_like_episode);
     let show = folders.show(before).filter(|_| is_episode)?;

@@ -7,6 +7,7 @@ use std::{
     rc::Rc,
 };
 
+use vs_client::sidecar::{SUBTITLE_FOLDERS, is_text_subtitles};
 use vs_core::{
     subtitles::file_name::SubtitleName,
     text::{fold, sanitize},
@@ -14,9 +15,7 @@ use vs_core::{
 
 use crate::commands::upload::content::{is_media_extension, lowercase_extension};
 
-const SUBTITLE_EXTENSIONS: [&str; 4] = ["srt", "vtt", "ass", "ssa"];
 const POSTER_EXTENSIONS: [&str; 4] = ["jpg", "jpeg", "png", "webp"];
-const SUBTITLE_FOLDERS: [&str; 2] = ["subs", "subtitles"];
 /// `poster.jpg` belongs to a video with its trailer or its parts, but not to a whole collection.
 const FOLDER_POSTER_VIDEOS_MAX: usize = 3;
 /// Short videos beside the main one have one of these words in their names.
@@ -33,17 +32,6 @@ pub(crate) struct SidecarFile {
     pub(crate) path: PathBuf,
     /// Empty for a poster.
     pub(crate) name: SubtitleName,
-}
-
-/// Whether a file has the extension of text subtitles.
-pub(crate) fn is_text_subtitles(path: &Path) -> bool {
-    SUBTITLE_EXTENSIONS.contains(&lowercase_extension(path).as_str())
-}
-
-/// Whether a file lies in a folder such as `Subs`, or in a subfolder of that.
-pub(super) fn is_in_subtitle_folder(path: &Path) -> bool {
-    let mut folders = path.ancestors().skip(1).take(2).filter_map(Path::file_name);
-    folders.any(|folder| SUBTITLE_FOLDERS.iter().any(|name| folder.eq_ignore_ascii_case(name)))
 }
 
 /// Finds the files of videos, and lists each folder only once.

@@ -1,8 +1,5 @@
 //! Subtitles and posters that lie beside a video: finding them, and reading them for an upload.
 
-mod encoding;
 pub(crate) mod find;
 pub(crate) mod nfo;
 pub(crate) mod read;
-
-pub(crate) use encoding::parse_encoding;

@@ -7,12 +7,12 @@ use std::{
 };
 
 use roxmltree::{Document, Node};
+use vs_client::sidecar::encoding::decode;
 use vs_core::{
     library::naming::NUMBER_MAX,
     limit::{DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX},
 };
 
-use super::encoding::decode;
 use crate::commands::upload::content::{is_media_extension, lowercase_extension};
 
 const FILE_BYTES_MAX: u64 = 1 << 20;

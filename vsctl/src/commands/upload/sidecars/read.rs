@@ -1,28 +1,16 @@
-//! Reads subtitles and posters in the form in which they are sent: WebVTT, or the image as it is.
+//! Reads subtitles and posters from the disk, within the limits of one video.
 
 use std::{fs::File, io::Read, path::Path};
 
 use encoding_rs::Encoding;
+use vs_client::sidecar::{ReadSidecar, convert, subtitle_name};
 use vs_core::{
     limit::{SIDECAR_BYTES_MAX, SIDECARS_MAX},
-    media::picture::poster_codec,
-    subtitles::{file_name::SubtitleName, to_webvtt},
+    subtitles::file_name::SubtitleName,
     text::fold,
 };
-use vs_wire::v1;
 
-use super::{
-    encoding::{Decoded, decode},
-    find::{SidecarFile, is_in_subtitle_folder, is_text_subtitles},
-};
-
-/// A file that is ready to be sent.
-#[derive(Clone, Debug)]
-pub(crate) struct ReadSidecar {
-    pub(crate) message: v1::Sidecar,
-    /// Which encoding was taken, unless that is certain.
-    pub(crate) notice: Option<String>,
-}
+use super::find::SidecarFile;
 
 /// Reads one file that the user has named. The end of its name tells its flags, and its language
 /// unless that is given.
@@ -31,18 +19,7 @@ pub(crate) fn read_sidecar(
     language: Option<&str>,
     encoding: Option<&'static Encoding>,
 ) -> Result<ReadSidecar, String> {
-    let stem = fold(&path.file_stem().unwrap_or_default().to_string_lossy());
-    let mut endings = stem.match_indices('.').map(|(at, _)| &stem[at + 1..]);
-    let by_ending = endings.find_map(SubtitleName::parse_ending);
-    let mut name = by_ending.unwrap_or_else(|| {
-        // Elsewhere, a name such as `It.srt` is that of the video.
-        if is_in_subtitle_folder(path) {
-            SubtitleName::parse_any(&stem)
-        } else {
-            SubtitleName::default()
-        }
-    });
-
+    let mut name = subtitle_name(path);
     if let Some(given) = language {
         let given_name = SubtitleName::parse_ending(&fold(given))
             .ok_or_else(|| format!("`{given}` is no language"))?;
@@ -79,24 +56,7 @@ fn read_file(
         return Err(too_much());
     }
 
-    if !is_text_subtitles(path) {
-        poster_codec(&data).ok_or("it is no JPEG, PNG or WebP")?;
-        return Ok(ReadSidecar {
-            message: v1::Sidecar { data, ..Default::default() },
-            notice: None,
-        });
-    }
-
-    let Decoded { text, notice } = decode(&data, name.language.as_ref(), encoding);
-    let message = v1::Sidecar {
-        data: to_webvtt(&text).ok_or("it has no subtitles")?.into(),
-        language: name.code.clone(),
-        details: Some(name.details())
-            .filter(|details| !details.is_empty())
-            .as_ref()
-            .map(Into::into),
-    };
-    Ok(ReadSidecar { message, notice })
+    convert(path, data, name, encoding)
 }
 
 fn too_much() -> String {

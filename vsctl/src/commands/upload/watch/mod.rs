@@ -6,10 +6,12 @@
 //! - Content that is in the [`Ledger`] is never sent again, so what was purged or removed stays away.
 //! - A video that the library has already is left as it is, even in the trash.
 
+mod cut_off;
 mod ledger;
 
 use std::{
     collections::{HashMap, HashSet},
+    fs::File,
     path::Path,
     time::{Duration, Instant},
 };
@@ -17,6 +19,7 @@ use std::{
 use vs_client::{cli::print_failure, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    limit::LIBRARY_VERSION,
     text::sanitize,
 };
 use vs_wire::v1;
@@ -38,6 +41,8 @@ const SCAN_INTERVAL_MIN: Duration = Duration::from_secs(2);
 const IDLE_PER_SCAN: u32 = 20;
 /// A file has stopped growing once it was seen unchanged for this long.
 const QUIET_TIME: Duration = Duration::from_secs(5);
+/// A sync over a network may stall for long, so a file that is known to be incomplete waits longer.
+const CUT_OFF_QUIET_TIME: Duration = Duration::from_secs(6 * 3600);
 /// The wait before a file is tried again, after a failure that may pass and after any other.
 const RETRY_SOON: Duration = Duration::from_secs(15);
 const RETRY_LATE: Duration = Duration::from_secs(3600);
@@ -67,9 +72,13 @@ struct Watcher<'a> {
 
 /// Runs until it is interrupted, or cannot write its ledger.
 pub(super) async fn run(batch: &Batch, folders: &FolderOptions, app: &App) -> anyhow::Result<Exit> {
-    // A release without this call would take videos out of the trash.
-    let probe = v1::BrowseRequest::of(v1::Shelf::Continue, "", 1);
-    app.query("Browse", probe, rpc!(library.browse)).await?;
+    // An earlier version would take videos out of the trash.
+    if !app.has_library_version().await? {
+        let what = format!("watching a folder needs cluster version {LIBRARY_VERSION}");
+        return Err(Failure::new(ErrorCode::NotSupported, what)
+            .hint("vsctl cluster upgrade status")
+            .into());
+    }
 
     let mut watcher = Watcher {
         batch,
@@ -162,10 +171,12 @@ impl Watcher<'_> {
 
     fn is_due(&mut self, path: &Path, state: &FileState) -> bool {
         let known = self.due_before.get(state).copied();
-        let due = self
-            .due
-            .entry(state.clone())
-            .or_insert(known.unwrap_or_else(|| Instant::now() + QUIET_TIME));
+        let first_due = || {
+            // A file that cannot be read fails later, with a message.
+            let is_cut_off = File::open(path).and_then(cut_off::is_cut_off).unwrap_or(false);
+            Instant::now() + if is_cut_off { CUT_OFF_QUIET_TIME } else { QUIET_TIME }
+        };
+        let due = self.due.entry(state.clone()).or_insert_with(|| known.unwrap_or_else(first_due));
         *due <= self.round_began && !is_open_for_writing(path)
     }
 

@@ -46,6 +46,9 @@ impl ApplyContext<'_, '_> {
             (AccessCommand::TokenRevokeWithLinks { hash }, _) => {
                 self.token_revoke_with_links(*hash)
             }
+            (AccessCommand::InvitationAccept { hash, password_hash }, _) => {
+                self.invitation_accept(*hash, password_hash)
+            }
             (AccessCommand::TokenUse { hash, key }, _) => self.token_use(*hash, *key),
             (AccessCommand::ViewersSet { video, viewers }, _) => {
                 return self.viewers_set(*video, viewers.as_ref());

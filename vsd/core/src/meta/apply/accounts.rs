@@ -75,20 +75,41 @@ impl ApplyContext<'_, '_> {
     ) -> Result<(), ApplyError> {
         let mut account = self.require_account(id)?;
         account.role = changes.role.unwrap_or(account.role);
+        if account.role < AccountRole::Admin {
+            self.revoke_invitations_by(id, |_| true)?;
+        }
+
         // A quota of 0 removes the quota.
         account.quota_bytes =
             changes.quota_bytes.or(account.quota_bytes).filter(|bytes| *bytes > 0);
 
-        // A new password ends all sessions of the account, except the one that sets it.
+        // A new password ends the account's invitation and all its sessions, except the one that
+        // sets it.
         if changes.password_hash.is_some() {
             account.password_hash.clone_from(&changes.password_hash);
             self.revoke_tokens_of(id, |token| {
-                token.grant == Grant::Session && Some(token.hash) != by_token
+                matches!(token.grant, Grant::Session | Grant::Invitation)
+                    && Some(token.hash) != by_token
             })?;
         }
 
         self.txn.put::<Accounts>(&id, &account);
         self.check_has_admin()
+    }
+
+    pub(super) fn invitation_accept(
+        &mut self,
+        hash: Hash,
+        password_hash: &str,
+    ) -> Result<(), ApplyError> {
+        let invitation = self.view().token(hash)?.filter(|token| token.grant == Grant::Invitation);
+        let open = invitation.filter(|token| token.ended_ms(self.wall_ms).is_none());
+        let Some(account) = open.and_then(|token| token.account) else {
+            return reject(Reason::TokenRevoked);
+        };
+
+        let password_hash = Some(password_hash.to_owned());
+        self.account_set(account, &AccountChanges { password_hash, ..Default::default() }, None)
     }
 
     pub(super) fn account_remove(&mut self, id: AccountId) -> Result<(), ApplyError> {

@@ -4,6 +4,7 @@ use vs_core::{
     error::ErrorCode,
     hash::Hash,
     id::{AssetId, VideoId},
+    library::folder::FOLDER_TAG,
     limit::TAGS_MAX,
 };
 
@@ -150,10 +151,20 @@ impl ApplyContext<'_, '_> {
         self.txn.put::<UploadedAgain>(&(), &id);
 
         if was_trashed && let Some(mut video) = self.view().video(id)? {
-            video.tags.extend(upload.tags.clone());
-            if video.tags.len() > TAGS_MAX {
-                video.tags.clone_from(&upload.tags);
+            // Its folder may have viewers, so it comes back to where it was.
+            let mut new_tags = upload.tags.clone();
+            if let Some(folder) = video.tags.get(FOLDER_TAG)
+                && self.view().upgrade()?.has_library_commands()
+            {
+                new_tags.retain(|key, _| key != FOLDER_TAG);
+                new_tags = new_tags.into_iter().take(TAGS_MAX - 1).collect();
+                new_tags.insert(FOLDER_TAG.to_owned(), folder.clone());
             }
+            video.tags.extend(new_tags.clone());
+            if video.tags.len() > TAGS_MAX {
+                video.tags = new_tags;
+            }
+
             if !upload.description.is_empty() {
                 video.description.clone_from(&upload.description);
             }

@@ -51,6 +51,7 @@ impl ApplyContext<'_, '_> {
             LibraryCommand::FolderViewersSet { folder, owner, viewers } => {
                 self.folder_viewers_set(folder, *owner, viewers.clone())?;
             }
+            LibraryCommand::BackupListed { listed_ms } => return self.backup_listed(*listed_ms),
             LibraryCommand::ProgressPut { reports } => self.progress_put(reports)?,
             LibraryCommand::LanguagesSet { viewer, languages } => {
                 self.languages_set(*viewer, languages)?;
@@ -84,8 +85,7 @@ impl ApplyContext<'_, '_> {
         self.store_video_change(video, event).map(drop)
     }
 
-    /// Videos in the trash and open uploads move too. They would otherwise turn up at the old path,
-    /// which no rule covers any more.
+    /// Videos in the trash and open uploads move too.
     fn rename_contents(
         &mut self,
         rename: &FolderRename,
@@ -124,7 +124,6 @@ impl ApplyContext<'_, '_> {
         rules.copy(rename);
 
         if is_last {
-            rules.remove_copied(rename);
             for mut token in self.view().tokens()? {
                 if rename.move_link(&mut token) {
                     self.txn.put::<Tokens>(&token.hash, &token);

@@ -28,6 +28,12 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Done)
     }
 
+    pub(super) fn backup_listed(&mut self, listed_ms: u64) -> ApplyResult {
+        let notes = OperatorNotes { backup_listed_ms: Some(listed_ms), ..self.view().notes()? };
+        self.txn.put::<Notes>(&(), &notes);
+        Ok(Response::Done)
+    }
+
     pub(crate) fn snapshot_saved(&mut self, shrunk_ms: u64) -> ApplyResult {
         let mut notes = self.view().notes()?;
         // If another original has shrunk meanwhile, the snapshot is out of date already.

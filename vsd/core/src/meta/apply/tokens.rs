@@ -31,6 +31,11 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::TokenRevoked);
         }
 
+        // An invitation that went to the wrong person is taken back by making another.
+        if let (Grant::Invitation, Some(account)) = (&token.grant, token.account) {
+            self.revoke_tokens_of(account, |earlier| earlier.grant == Grant::Invitation)?;
+        }
+
         self.make_room_for_token(token.account)?;
         let record = TokenRecord { created_ms: self.wall_ms, ..token.clone() };
         self.txn.put::<Tokens>(&token.hash, &record);
@@ -84,7 +89,7 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    /// Revokes the account's tokens for which `is_meant` holds.
+    /// Revokes the account's tokens for which `is_meant` holds, and their invitations.
     pub(super) fn revoke_tokens_of(
         &mut self,
         account: AccountId,
@@ -94,6 +99,22 @@ impl ApplyContext<'_, '_> {
         for token in &tokens {
             if token.account == Some(account) && is_meant(token) {
                 self.token_revoke(token.hash)?;
+            }
+        }
+        self.revoke_invitations_by(account, is_meant)
+    }
+
+    /// Revokes the invitations that were made with these tokens of an account.
+    pub(super) fn revoke_invitations_by(
+        &mut self,
+        account: AccountId,
+        is_meant: impl Fn(&TokenRecord) -> bool,
+    ) -> Result<(), ApplyError> {
+        let tokens = self.view().tokens()?;
+        for invitation in tokens.iter().filter(|token| token.grant == Grant::Invitation) {
+            let maker = tokens.iter().find(|token| Some(token.hash) == invitation.made_by);
+            if maker.is_some_and(|maker| maker.account == Some(account) && is_meant(maker)) {
+                self.token_revoke(invitation.hash)?;
             }
         }
         Ok(())

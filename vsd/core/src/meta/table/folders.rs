@@ -1,9 +1,13 @@
 //! The viewers of folders. A folder has no other record: it is the tag `folder` of its videos.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
-use vs_core::{id::AccountId, library::folder::FolderPath};
+use vs_core::{
+    id::AccountId,
+    library::folder::{FOLDER_TAG, FolderPath},
+    text::fold,
+};
 
 use super::tokens::{Grant, TokenRecord};
 use crate::meta::table_def::TableDef;
@@ -62,7 +66,8 @@ impl FolderRules {
         }
     }
 
-    /// Copies the rules of a folder that is being renamed to its new path.
+    /// Copies the rules of a folder that is being renamed to its new path. They also stay at the old
+    /// one, where a watched folder or a running upload may go on adding videos.
     pub(crate) fn copy(&mut self, rename: &FolderRename) {
         for rule in self.rules.clone() {
             // An operator's rule goes on covering the videos that an uploader moves, and no others.
@@ -73,10 +78,30 @@ impl FolderRules {
         }
     }
 
-    /// Removes the rules at the old path of a folder whose videos have all moved.
-    pub(crate) fn remove_copied(&mut self, rename: &FolderRename) {
-        self.rules
-            .retain(|rule| !(rename.includes(rule.owner) && rename.from.contains(&rule.folder)));
+    /// A path in the spelling of the limited folder that it differs from only in case or Unicode
+    /// form. Such a slip must not put a video into an open twin of that folder.
+    #[must_use]
+    pub fn respell(&self, typed: &FolderPath) -> FolderPath {
+        let folded = |path: &FolderPath| FolderPath::of_tag(&fold(path.as_str()));
+        let wanted = folded(typed);
+        let around =
+            self.rules.iter().map(|rule| &rule.folder).filter(|it| folded(it).contains(&wanted));
+        let Some(deepest) = around.max_by_key(|it| (it.names().count(), it.contains(typed))) else {
+            return typed.clone();
+        };
+
+        let below: Vec<_> = typed.names().skip(deepest.names().count()).collect();
+        deepest.join(&below.join("/"))
+    }
+
+    /// The same for the folder among these tags.
+    pub fn respell_tag(&self, tags: &mut BTreeMap<String, String>) {
+        let Some(value) = tags.get_mut(FOLDER_TAG) else { return };
+        let typed = FolderPath::of_tag(value);
+        let known = self.respell(&typed);
+        if known != typed {
+            *value = known.to_string();
+        }
     }
 }
 

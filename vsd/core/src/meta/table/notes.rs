@@ -15,6 +15,9 @@ pub struct OperatorNotes {
     pub hidden_nodes: BTreeSet<NodeId>,
     /// Wall time of the last complete backup.
     pub backup_ms: Option<u64>,
+    /// When it listed its videos, if it has said so. Those uploaded later are not in it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup_listed_ms: Option<u64>,
     /// For each library whose accounts and links were restored here: when they were saved, by that
     /// library's clock. If one of them is missing now, it was removed on purpose, so no later
     /// restore adds it again.

@@ -34,6 +34,8 @@ pub enum Grant {
     Link { video: VideoId, may_download: bool },
     /// Lets its holder list and play the videos in a folder and below it.
     FolderLink { folder: FolderPath, may_download: bool },
+    /// Lets its holder choose the password of its account, once.
+    Invitation,
 }
 
 impl Grant {
@@ -53,7 +55,7 @@ impl Grant {
     /// The command version that a node needs to decode it.
     pub(crate) fn version(&self) -> u32 {
         match self {
-            Self::FolderLink { .. } => 10,
+            Self::FolderLink { .. } | Self::Invitation => 10,
             Self::Api { .. } | Self::Session | Self::Join { .. } | Self::Link { .. } => 8,
         }
     }

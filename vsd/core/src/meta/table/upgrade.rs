@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use vs_core::{
     id::VideoId,
-    limit::{FIRST_HELD_VERSION, TRACKS_MAX},
+    limit::{FIRST_HELD_VERSION, LIBRARY_VERSION, TRACKS_MAX},
 };
 
 use super::rejection::{Reason, Rejection};
@@ -42,13 +42,13 @@ impl UpgradeRecord {
     /// Whether the state takes the facts of videos, viewers and links of folders, and positions.
     #[must_use]
     pub fn has_library_commands(&self) -> bool {
-        self.version >= 10
+        self.version >= LIBRARY_VERSION
     }
 
     /// # Errors
     /// Unless it [has them](Self::has_library_commands).
     pub fn require_library_commands(&self) -> Result<(), Rejection> {
-        let too_early = Reason::VersionNotRaised { has: self.version, needed: 10 };
+        let too_early = Reason::VersionNotRaised { has: self.version, needed: LIBRARY_VERSION };
         if self.has_library_commands() { Ok(()) } else { Err(too_early.into()) }
     }
 

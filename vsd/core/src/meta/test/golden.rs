@@ -370,6 +370,14 @@ fn commands_of_all_releases_still_decode() {
         "it is what this build writes"
     );
     assert_eq!(unframed(reprocessing), derived::reprocess_entries());
+
+    let browsing = include_bytes!("../golden/commands-v14.bin");
+    assert_eq!(
+        library::entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        browsing,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(browsing), library::entries());
 }
 
 #[test]

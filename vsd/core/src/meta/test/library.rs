@@ -1,4 +1,4 @@
-//! Command version 10: folders, the facts of videos, and positions.
+//! Command version 10: folders, the facts of videos, positions, and invitations.
 
 use vs_core::library::{folder::FolderPath, naming::VideoFacts, watching::Languages};
 
@@ -8,7 +8,7 @@ use super::{
 };
 use crate::meta::{
     LibraryCommand,
-    table::{FolderRename, Grant, OnDuplicate, Progress, TokenRecord, ViewerId},
+    table::{AccountRole, FolderRename, Grant, OnDuplicate, Progress, TokenRecord, ViewerId},
 };
 
 fn report(viewer: u8, video: u8, position_ms: u64, at_ms: u64) -> Command {
@@ -43,6 +43,10 @@ fn token(n: u8, grant: Grant) -> Command {
     AccessCommand::TokenAdd(TokenRecord::new(Hash([n; 32]), grant, Some(account(2)), "")).into()
 }
 
+fn accept(n: u8) -> Command {
+    AccessCommand::InvitationAccept { hash: Hash([n; 32]), password_hash: n.to_string() }.into()
+}
+
 /// What `golden/commands-v14.bin` holds.
 pub(super) fn entries() -> Vec<CommandEntry> {
     let facts = VideoFacts {
@@ -73,6 +77,9 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         edit.into(),
         LibraryCommand::LanguagesSet { viewer: ViewerId::FIRST, languages }.into(),
         token(5, Grant::FolderLink { folder: FolderPath::of_tag("Home"), may_download: true }),
+        token(6, Grant::Invitation),
+        accept(6),
+        LibraryCommand::BackupListed { listed_ms: 8 }.into(),
     ]);
     commands.map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
@@ -91,25 +98,28 @@ fn a_rename_that_is_half_done_opens_no_video() {
         assert_eq!(code(&meta.run(command)), None);
     }
     let is_limited = |meta: &TestMeta, folder: &FolderPath| {
-        meta.view().folder_rules().unwrap().viewers(folder, None).is_some()
+        meta.view().folder_rules().expect("readable").viewers(folder, None).is_some()
     };
 
     for (step, expected) in
         [(rename_step(1, false), ["Home", "Family"]), (rename_step(2, true), ["Home", "Home"])]
     {
         assert_eq!(code(&meta.run(step)), None);
-        let folders = [1, 2].map(|n| meta.view().video(video_id(n)).unwrap().unwrap().folder());
+        let folders = [1, 2].map(|n| {
+            meta.view().video(video_id(n)).expect("readable").expect("it exists").folder()
+        });
         assert_eq!(folders, expected.map(FolderPath::of_tag));
         assert!(folders.iter().all(|folder| is_limited(&meta, folder)));
     }
-    assert!(!is_limited(&meta, &FolderPath::of_tag("Family")));
+    assert!(is_limited(&meta, &FolderPath::of_tag("Family")), "late uploads stay covered");
 }
 
 #[test]
 fn the_newest_position_wins_and_goes_with_its_video_or_account() {
     let mut meta = with_two_videos();
     let position = |meta: &TestMeta, viewer, video| {
-        let progress = meta.view().progress(ViewerId(account(viewer)), video_id(video)).unwrap();
+        let progress =
+            meta.view().progress(ViewerId(account(viewer)), video_id(video)).expect("readable");
         progress.map(|progress| progress.position_ms)
     };
 
@@ -124,4 +134,46 @@ fn the_newest_position_wins_and_goes_with_its_video_or_account() {
     meta.run(report(2, 1, 600, 30));
     meta.run(report(3, 2, 800, 30));
     assert_eq!([position(&meta, 2, 1), position(&meta, 3, 2)], [None, None]);
+}
+
+#[test]
+fn only_the_newest_invitation_sets_a_password_and_only_once() {
+    let mut meta = secured();
+    for (n, grant) in [(5, Grant::Session), (6, Grant::Invitation), (7, Grant::Invitation)] {
+        meta.run(token(n, grant));
+    }
+
+    let accepted = [5, 6, 7, 7].map(|n| code(&meta.run(accept(n))).is_none());
+    assert_eq!(accepted, [false, false, true, false]);
+    assert_eq!(
+        meta.view()
+            .account(account(2))
+            .expect("readable")
+            .expect("it exists")
+            .password_hash
+            .expect("it is set"),
+        "7"
+    );
+}
+
+#[test]
+fn an_invitation_ends_when_its_maker_is_no_admin_any_more() {
+    let with_role = |role| {
+        let changes = AccountChanges { role: Some(role), ..AccountChanges::default() };
+        AccessCommand::AccountSet { account: account(2), changes, by_token: None }
+    };
+
+    for end in
+        [with_role(AccountRole::Viewer), AccessCommand::AccountRemove { account: account(2) }]
+    {
+        let mut meta = secured();
+        meta.run(with_role(AccountRole::Admin).into());
+        meta.run(token(5, Grant::Session));
+        let invitation = TokenRecord::new(Hash([6; 32]), Grant::Invitation, Some(account(1)), "");
+        let add =
+            AccessCommand::TokenAdd(TokenRecord { made_by: Some(Hash([5; 32])), ..invitation });
+        assert_eq!([add, end].map(|command| code(&meta.run(command.into()))), [None, None]);
+
+        assert!(code(&meta.run(accept(6))).is_some());
+    }
 }

@@ -1,30 +1,30 @@
 //! Log-in and log-out in a browser.
 
 use axum::{
-    Extension,
-    body::Body,
     extract::State,
     http::header,
     response::{IntoResponse, Redirect, Response},
 };
-use maud::html;
+use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::{error::Failure, token::Secret};
+use vs_core::token::Secret;
 use vs_wire::v1;
 
-use super::frame::Frame;
 use crate::{
     access::{cookie::set_cookie, passwords::SESSION_LIFETIME, tokens::revoke},
     call::Call,
-    gateway::state::Shared,
-    http::{
-        problem::{Problem, Reply, invalid},
-        request::Params,
+    gateway::{
+        state::Shared,
+        web::parts::{
+            errors::form_again,
+            forms::{Fields, SMALL_FORM},
+            frame::Frame,
+            urls::on_this_site,
+        },
     },
+    http::{problem::Reply, request::Params},
 };
-
-const FORM_BYTES_MAX: usize = 16 << 10;
 
 /// The fields of the log-in page.
 #[derive(Default, Deserialize, JsonSchema)]
@@ -37,27 +37,29 @@ pub(crate) struct LoginForm {
 }
 
 pub(crate) async fn page(call: Call, Params(form): Params<LoginForm>) -> Response {
-    show(&call, &form, None)
+    show(&call, &form, Markup::default())
 }
 
-pub(crate) async fn login(State(gateway): Shared, call: Call, body: Body) -> Reply {
-    let body = axum::body::to_bytes(body, FORM_BYTES_MAX).await.map_err(invalid)?;
-    let mut form: LoginForm = serde_urlencoded::from_bytes(&body).map_err(invalid)?;
-
+pub(crate) async fn login(
+    State(gateway): Shared,
+    call: Call,
+    Fields(mut form): Fields<LoginForm, SMALL_FORM>,
+) -> Response {
     let secret = Secret(rand::random());
     let password = std::mem::take(&mut form.password);
     let meta = &gateway.services.meta;
     let login =
-        gateway.passwords.login(meta, &call, &form.name, password, secret.hash(), "browser");
-    if let Err(failure) = login.await {
-        let Problem(status, failure) = failure.into();
-        let page = show(&call, &form, Some(&failure));
-        return Ok((status, Extension(failure.code), page).into_response());
+        gateway.access.passwords.login(meta, &call, &form.name, password, secret.hash(), "browser");
+    match login.await {
+        Ok(()) => logged_in(&call, secret, &form.next),
+        Err(failure) => form_again(failure, |note| show(&call, &form, note)),
     }
+}
 
-    let cookie = set_cookie(&secret.reveal(), SESSION_LIFETIME.as_secs(), call.uses_tls);
-    let next = if is_path_on_this_site(&form.next) { &form.next } else { "/" };
-    Ok(([(header::SET_COOKIE, cookie)], Redirect::to(next)).into_response())
+/// Gives the browser its session, and sends it on.
+pub(super) fn logged_in(call: &Call, session: Secret, next: &str) -> Response {
+    let cookie = set_cookie(&session.reveal(), SESSION_LIFETIME.as_secs(), call.uses_tls);
+    ([(header::SET_COOKIE, cookie)], Redirect::to(on_this_site(next))).into_response()
 }
 
 pub(crate) async fn logout(State(gateway): Shared, call: Call) -> Reply {
@@ -71,20 +73,23 @@ pub(crate) async fn logout(State(gateway): Shared, call: Call) -> Reply {
     Ok(([(header::SET_COOKIE, cookie)], Redirect::to("/login")).into_response())
 }
 
-/// Browsers take `//host` and `/\host` for another site.
-fn is_path_on_this_site(url: &str) -> bool {
-    let is_plain = url.chars().all(|c| c.is_ascii_graphic() && c != '\\');
-    is_plain && url.starts_with('/') && !url.starts_with("//")
+/// Stands below each form that takes a password.
+pub(super) fn tls_note(call: &Call) -> Markup {
+    html! {
+        @if !call.uses_tls {
+            p.muted {
+                "This connection does not use TLS, so use it only at home or on another network "
+                "that you trust."
+            }
+        }
+    }
 }
 
-fn show(call: &Call, form: &LoginForm, failure: Option<&Failure>) -> Response {
+fn show(call: &Call, form: &LoginForm, note: Markup) -> Response {
     let content = html! {
         form.fields.login method="post" action="/login" {
             h1 { "Log in" }
-            @if let Some(failure) = failure {
-                p.note.sentence role="alert" { (failure.what) }
-                p.muted.sentence { (failure.hint.as_deref().unwrap_or("")) }
-            }
+            (note)
             input type="hidden" name="next" value=(form.next);
             label {
                 "Name"
@@ -96,10 +101,12 @@ fn show(call: &Call, form: &LoginForm, failure: Option<&Failure>) -> Response {
                 input type="password" name="password" autocomplete="current-password" required;
             }
             button.primary { "Log in" }
-            @if !call.uses_tls {
-                p.muted { "This connection does not use TLS. Use it only on a network you trust." }
+            p.muted {
+                "No password yet, or forgotten it? Ask the person who runs this library for an "
+                "invitation."
             }
+            (tls_note(call))
         }
     };
-    Frame { title: "Log in", ..Frame::default() }.around(call, content)
+    Frame::titled("Log in").around(call, content)
 }

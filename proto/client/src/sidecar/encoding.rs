@@ -47,21 +47,25 @@ const CERTAIN_CHARS_PER_STRAY: usize = 20;
 
 /// The text of a file.
 #[derive(Debug)]
-pub(super) struct Decoded {
-    pub(super) text: String,
+pub struct Decoded {
+    pub text: String,
     /// What the user should know, if the encoding was guessed or does not fit.
-    pub(super) notice: Option<String>,
+    pub notice: Option<String>,
 }
 
 /// Reads the value of `--encoding`.
-pub(crate) fn parse_encoding(label: &str) -> Result<&'static Encoding, String> {
+///
+/// # Errors
+/// When no encoding has this name.
+pub fn parse_encoding(label: &str) -> Result<&'static Encoding, String> {
     Encoding::for_label_no_replacement(label.as_bytes()).ok_or_else(|| {
         "try a name such as windows-1250, windows-1251, gbk, big5 or shift_jis".to_owned()
     })
 }
 
 /// Decodes a file. `given` is for files that are not Unicode, so that one folder may have both.
-pub(super) fn decode(
+#[must_use]
+pub fn decode(
     bytes: &[u8],
     language: Option<&LanguageTag>,
     given: Option<&'static Encoding>,

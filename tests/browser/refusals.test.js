@@ -1,0 +1,68 @@
+// What the pages say when a proxy, a session or the browser itself refuses.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { accept, copyVideo, logIn } from './household.js';
+import { Node, clock, remux, until } from './nodes.js';
+import { scenario, visit } from './players.js';
+import { startProxy } from './proxy.js';
+
+const BODY_BYTES_MAX = 200_000;
+
+scenario('uploads shrink on 413, stop on 400 and wait on 401, and stay private', {}, (t) => visit({}, async (page) => {
+  const node = await Node.withAccounts();
+  const clip = await clock('clip.mp4', 2);
+  let refusesPatch = false;
+  const url = await startProxy(t, node.url, ({ method, headers }) => {
+    if (refusesPatch && method === 'PATCH') return { status: 400 };
+    return headers['content-length'] > BODY_BYTES_MAX ? { status: 413 } : undefined;
+  });
+
+  const upload = async (name) => {
+    const file = copyVideo(clip, `${name}.mp4`, 1_500_000);
+    await page.getByLabel('Choose videos').setInputFiles(file);
+    await page.getByRole('button', { name: 'Upload' }).click();
+    return file;
+  };
+  const rowSays = (name, text) => page.locator('#transfers li', { hasText: name }).getByText(text).waitFor();
+
+  await accept(page, await node.vsctl('user', 'invite', 'admin'));
+  await page.goto(`${url}/upload`);
+  await page.getByLabel('Private').check();
+  const large = await upload('large');
+  await rowSays('large', 'Ready');
+  assert.deepEqual(await (await page.request.get(`${url}/videos/large/stream`)).body(), readFileSync(large));
+
+  refusesPatch = true;
+  await upload('refused');
+  await rowSays('refused', 'refuses the upload (HTTP 400)');
+  refusesPatch = false;
+
+  await page.context().clearCookies();
+  await upload('later');
+  const [tab] = await Promise.all([page.context().waitForEvent('page'), page.getByText('Log in again').click()]);
+  await logIn(tab, 'admin');
+  await rowSays('later', 'Ready');
+  assert.equal(JSON.parse(await node.vsctl('show', '-o', 'json', 'later')).private, true);
+}));
+
+scenario('only a video that this browser cannot decode gets a note', {}, () => visit({}, async (page) => {
+  const node = await Node.create(undefined, 'node.roles=metadata,storage,uploader,gateway');
+  const picture = '-f lavfi -i testsrc2=s=64x64:r=2:d=60 -preset ultrafast';
+  const upload = async (name, args) => {
+    const file = await remux(name, `${picture} ${args}`);
+    const body = new FormData();
+    body.append('file', new Blob([readFileSync(file)]), name);
+    const location = (await fetch(`${node.url}/upload`, { method: 'POST', body })).headers.get('Location');
+    await until(`${name} to be ready`, async () => (await node.get(location)).state === 'ready');
+    assert.equal((await node.get(`/videos/${name}/manifest`)).plays_in_browsers, false);
+    await page.goto(`${node.url}/watch/${name}`);
+  };
+
+  await upload('full-colour.mp4', '-c:v libx264 -g 4 -pix_fmt yuv444p');
+  await page.keyboard.press('Space');
+  await until('it to play', () => page.locator('video').evaluate((video) => video.currentTime > 0.2));
+  assert.equal(await page.locator('.note:visible').count(), 0);
+
+  await upload('hevc.mp4', '-c:v libx265 -g 4 -x265-params log-level=none');
+  await page.getByText('It plays here once the library has converted it').waitFor();
+}));

@@ -1,0 +1,40 @@
+// What all scripts share. Text reaches a page only as `textContent`, or as markup of the server.
+
+export const RETRY_MS = 2000;
+
+/** @param {number} ms */
+export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/**
+ * An element that the page must have.
+ *
+ * @template {Element} T
+ * @param {string} selector
+ * @param {new () => T} type
+ * @param {ParentNode} parent
+ * @returns {T}
+ */
+export function need(selector, type, parent = document) {
+  const found = parent.querySelector(selector);
+  if (found instanceof type) return found;
+  throw new Error(`the page has no ${selector}`);
+}
+
+/**
+ * Loads a page without showing it. It is empty if the library does not answer.
+ *
+ * @param {string} url
+ * @param {number} timeoutMs
+ */
+export async function fetchPage(url, timeoutMs) {
+  const text = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) })
+    .then((answer) => answer.text())
+    .catch(() => '');
+  return new DOMParser().parseFromString(text, 'text/html');
+}
+
+/**
+ * @param {number} count
+ * @param {string} noun
+ */
+export const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -1,0 +1,160 @@
+// The script of the upload page: it collects files and folders, and sends them one after another.
+
+import { counted, need } from '../dom.js';
+import { FILES_MAX, folderOf, fromDrop, fromField, sortOut } from './files.js';
+import { KEY_PREFIX, keyOf, Transfer } from './transfer.js';
+
+/** @import { Chosen, ChosenVideo } from './files.js' */
+
+const NAMED_MAX = 3;
+
+const form = need('#upload', HTMLFormElement);
+const dropZone = need('#drop', HTMLElement);
+const summary = need('#chosen', HTMLElement);
+const submit = need('button.primary', HTMLButtonElement, form);
+
+/** @type {Map<string, Transfer>} */
+const transfers = new Map();
+/** @type {ChosenVideo[]} What the button will upload. */
+let batch = [];
+let queue = Promise.resolve();
+let unsent = 0;
+
+/** @param {Chosen[]} files */
+function namesOf(files) {
+  const names = files.slice(0, NAMED_MAX).map(({ file }) => file.name);
+  return names.join(', ') + (files.length > NAMED_MAX ? ', …' : '');
+}
+
+/** @param {Chosen[]} chosen */
+function choose(chosen) {
+  const isTooMany = chosen.length > FILES_MAX;
+  const { videos, leftOut } = sortOut(isTooMany ? [] : chosen);
+  batch = videos;
+  submit.disabled = videos.length === 0;
+  need('[name=title]', HTMLInputElement).disabled = videos.length > 1;
+
+  const companions = videos.flatMap((video) => video.companions);
+  const lines = [
+    isTooMany && `Choose at most ${FILES_MAX} files at a time.`,
+    videos.length > 0 && `${counted(videos.length, 'video')} to upload: ${namesOf(videos)}`,
+    companions.length > 0 && `Subtitles and posters: ${namesOf(companions)}`,
+    leftOut.length > 0 &&
+      `${counted(leftOut.length, 'other file')} will not be uploaded: ${namesOf(leftOut)}`,
+  ];
+  summary.textContent =
+    lines.filter(Boolean).join('\n') || 'Drop videos or folders here, with their subtitles.';
+}
+
+/** @param {string} key */
+function transferFor(key) {
+  const known = transfers.get(key);
+  if (known && !known.hasEnded) return known;
+
+  known?.row.remove();
+  const transfer = new Transfer(key);
+  transfers.set(key, transfer);
+  return transfer;
+}
+
+/**
+ * @param {ChosenVideo} video
+ * @param {Record<string, string>} typed
+ */
+function enqueue(video, typed) {
+  /** @param {string} below */
+  const inLibrary = (below) => [typed.folder.trim(), below].filter(Boolean).join('/');
+  const below = folderOf(video.path);
+  const { name, lastModified } = video.file;
+  const fields = {
+    ...typed,
+    folder: inLibrary(below),
+    filename: name,
+    modified_ms: String(lastModified),
+  };
+
+  const transfer = transferFor(keyOf(video));
+  unsent += 1;
+  queue = queue.then(async () => {
+    const isNew = await transfer.upload(video, fields);
+    unsent -= 1;
+    if (isNew) offerFolder(inLibrary(below.split('/')[0]));
+  });
+}
+
+/** @param {string} name */
+function offerFolder(name) {
+  const href = `/browse/folders?${new URLSearchParams({ name })}`;
+  Object.assign(need('#uploaded', HTMLAnchorElement), { href, hidden: !name });
+}
+
+/** @param {SubmitEvent} event */
+function uploadBatch(event) {
+  event.preventDefault();
+  const texts = [...new FormData(form)].filter(([, value]) => typeof value === 'string');
+  const typed = Object.fromEntries(texts.map(([name, value]) => [name, String(value)]));
+  for (const video of batch) enqueue(video, typed);
+
+  tally();
+
+  // The folder, the tags and "private" stay as they are for the next batch.
+  need('[name=title]', HTMLInputElement).value = '';
+  need('[name=description]', HTMLTextAreaElement).value = '';
+  choose([]);
+}
+
+/** A failure may be far down a long list, so the rows are counted above it. */
+function tally() {
+  /** @param {string} selector */
+  const count = (selector) => document.querySelectorAll(`#transfers > li${selector}`).length;
+  const failed = count('[data-outcome=failed]');
+  const ready = `${count('[data-outcome=ready]')} of ${counted(count(''), 'video')} ready`;
+  need('#tally', HTMLElement).textContent = failed > 0 ? `${ready}, ${failed} not uploaded` : ready;
+}
+
+function listenToFields() {
+  dropZone.classList.add('ready');
+  for (const label of dropZone.querySelectorAll('label')) {
+    Object.assign(label, { hidden: false, className: 'button' });
+    const field = need('input', HTMLInputElement, label);
+    Object.assign(field, { multiple: true, required: false, className: 'unseen' });
+
+    field.addEventListener('change', () => {
+      choose(fromField(field.files));
+      // Choosing the same file again has to count as a change.
+      field.value = '';
+    });
+  }
+}
+
+function listenToDrops() {
+  document.addEventListener('dragover', (event) => {
+    event.preventDefault();
+    dropZone.classList.add('over');
+  });
+  document.addEventListener('dragleave', () => dropZone.classList.remove('over'));
+
+  document.addEventListener('drop', (event) => {
+    event.preventDefault();
+    dropZone.classList.remove('over');
+    if (!event.dataTransfer) return;
+
+    fromDrop(event.dataTransfer).then(choose, (error) => {
+      choose([]);
+      summary.textContent = `That could not be read. ${error.message}`;
+    });
+  });
+}
+
+choose([]);
+listenToFields();
+listenToDrops();
+new MutationObserver(tally).observe(need('#transfers', HTMLElement), {
+  subtree: true,
+  attributeFilter: ['data-outcome'],
+});
+form.addEventListener('submit', uploadBatch);
+window.addEventListener('beforeunload', (event) => unsent > 0 && event.preventDefault());
+for (const key of Object.keys(localStorage)) {
+  if (key.startsWith(KEY_PREFIX)) transferFor(key).follow();
+}

@@ -1,0 +1,67 @@
+// Sends the requests of uploads, and puts into words why one was refused.
+
+export const TOO_LARGE = 413;
+export const LOGGED_OUT = 401;
+const NO_SPACE = 507;
+
+/** @type {[RegExp, string][]} Frequent messages of the library, in words for everybody. */
+const PLAINER = [
+  [
+    /most browsers play .* has made a rendition/,
+    'some browsers play it only after it is converted',
+  ],
+  [/the file: Invalid data found[^;]*/, 'it is not a video, or it is damaged'],
+  [/^no room for the upload.*/, '$&. Empty the trash or free some space, and choose it again'],
+];
+
+/** An answer that is no success, from the library or from a proxy in front of it. */
+export class Refusal extends Error {
+  /**
+   * @param {number} status
+   * @param {{title?: string, detail?: string, retryable?: boolean}} problem A proxy sends none.
+   */
+  constructor(status, { title, detail, retryable }) {
+    super(title ? asSentence([title, detail].filter(Boolean).join(': ')) : ofProxy(status));
+    this.status = status;
+    this.isOfLibrary = Boolean(title);
+    /** Whether the same request may succeed later. */
+    this.mayPass =
+      status !== NO_SPACE && (status >= 500 || (retryable ?? [408, 429].includes(status)));
+  }
+}
+
+/** @param {number} status */
+function ofProxy(status) {
+  if (status >= 500) return `The library does not answer (HTTP ${status})`;
+  const what = status === TOO_LARGE ? 'even small pieces as too large' : 'the upload';
+  return `A proxy in front of the library refuses ${what} (HTTP ${status}). Tell the person who runs it`;
+}
+
+/**
+ * A message of the library without what only a terminal needs.
+ *
+ * @param {string} text
+ */
+export function asSentence(text) {
+  const reworded = PLAINER.reduce((words, [from, to]) => words.replace(from, to), text);
+  const clauses = reworded.split(/(?=[:;] )/).filter((clause) => !/vsctl|`--|VS-E/.test(clause));
+  const plain = clauses
+    .join('')
+    .replace(/ `?[0-9a-f]{8}-[0-9a-f-]{27}`?/g, '')
+    .replaceAll('`', '"');
+  return plain.charAt(0).toUpperCase() + plain.slice(1);
+}
+
+/**
+ * @param {string} url
+ * @param {RequestInit} options
+ * @throws {Refusal} Or whatever `fetch` throws without an answer.
+ */
+export async function request(url, options) {
+  const headers = { 'Tus-Resumable': '1.0.0', ...options.headers };
+  const answer = await fetch(url, { ...options, headers });
+  if (answer.ok) return answer;
+
+  const isProblem = answer.headers.get('Content-Type') === 'application/problem+json';
+  throw new Refusal(answer.status, isProblem ? await answer.json() : {});
+}

@@ -1,0 +1,326 @@
+// One upload over tus, and its row on the page.
+//
+// `localStorage` has the URL of each unfinished upload. A page cannot open a file by itself, so
+// after a reload it asks for the file again.
+
+import { need, RETRY_MS, sleep } from '../dom.js';
+import { isSubtitles } from './files.js';
+import { asSentence, LOGGED_OUT, Refusal, request, TOO_LARGE } from './requests.js';
+
+/** @import { Chosen, ChosenVideo } from './files.js' */
+
+/**
+ * What the library says of an upload.
+ *
+ * @typedef {object} Session
+ * @property {string} state
+ * @property {number} durable_bytes
+ * @property {string | null} video_id
+ * @property {string | null} error
+ * @property {boolean} stored
+ * @property {boolean} deduplicated
+ * @property {string[]} warnings
+ * @property {string[]} notices
+ */
+
+/** Several people may share a browser. */
+export const KEY_PREFIX = `upload:${need('#upload', HTMLElement).dataset.account ?? ''}/`;
+const ENDED_STATES = ['ready', 'failed', 'rejected', 'aborted'];
+const POLL_MS = 500;
+const POLL_STORED_MS = 3000;
+/** Pieces grow and shrink so that each takes about this long. */
+const PIECE_MS = 1000;
+const PIECE_BYTES_MIN = 32 << 10;
+
+/** What one upload has learnt about the way to the library holds for the next. */
+const pieces = { bytes: 1 << 20, bytesMax: 64 << 20 };
+
+/** @param {ChosenVideo} video */
+export const keyOf = ({ file, path }) => `${KEY_PREFIX}${file.size}/${file.lastModified}/${path}`;
+
+/** @param {Chosen[]} files */
+function formWith(files) {
+  const form = new FormData();
+  for (const { file, path } of files) form.append('files', file, path);
+  return form;
+}
+
+export class Transfer {
+  #stop = new AbortController();
+  /** @type {string[]} What the user has to know beside the outcome. */
+  #remarks = [];
+
+  /** @param {string} key */
+  constructor(key) {
+    const [, size, , ...path] = key.split('/');
+    this.key = key;
+    this.size = Number(size);
+    /** @type {{url?: string, fields?: Record<string, string>}} */
+    const saved = JSON.parse(localStorage.getItem(key) ?? '{}');
+    this.url = saved.url ?? '';
+    this.fields = saved.fields ?? {};
+
+    const copy = document.importNode(need('template', HTMLTemplateElement).content, true);
+    this.row = need('li', HTMLElement, copy);
+    need('a', HTMLElement, this.row).textContent = path.join('/');
+    need('button', HTMLElement, this.row).addEventListener('click', () => this.#cancel());
+    need('#transfers', HTMLElement).append(this.row);
+    this.#show('Waiting', 0);
+  }
+
+  get hasEnded() {
+    return this.#stop.signal.aborted;
+  }
+
+  /**
+   * Sends the file, and returns once it is stored. Preparing it may take hours, so the next file
+   * does not wait for that.
+   *
+   * @param {ChosenVideo} video
+   * @param {Record<string, string>} fields
+   * @returns {Promise<boolean>} Whether it has become a new video.
+   */
+  async upload(video, fields) {
+    let isNew = false;
+    await this.#repeat(async () => {
+      if (this.url && this.#contradicts(fields)) {
+        await this.#request(this.url, { method: 'DELETE' });
+        this.url = '';
+      }
+      if (!this.url) await this.#create({ ...this.fields, ...fields });
+
+      const session = await this.#session();
+      if (session.state === 'receiving') {
+        await this.#send(video, session.durable_bytes);
+        return false;
+      }
+
+      if (session.deduplicated) await this.#addToKnownVideo(session, video);
+      isNew = session.stored && !session.deduplicated;
+      this.#showProcessing(session);
+      if (!session.stored) await sleep(POLL_MS);
+      return session.stored;
+    });
+
+    this.follow();
+    return isNew;
+  }
+
+  /** Shows what becomes of the upload, without its file. */
+  follow() {
+    return this.#repeat(async () => {
+      const session = await this.#session();
+      if (session.state === 'receiving') {
+        const sent = session.durable_bytes;
+        this.#show(`${this.#amount(sent)}. Upload the same file to go on.`, sent);
+        return true;
+      }
+
+      this.#showProcessing(session);
+      await sleep(POLL_STORED_MS);
+      return false;
+    });
+  }
+
+  /**
+   * Repeats a step until it is done, also after every failure that may pass.
+   *
+   * @param {() => Promise<boolean>} step
+   */
+  async #repeat(step) {
+    while (!this.hasEnded) {
+      try {
+        if (await step()) return;
+      } catch (error) {
+        if (!this.hasEnded) this.#explain(error);
+        if (!this.hasEnded) await sleep(RETRY_MS);
+      }
+    }
+  }
+
+  /** @param {unknown} error */
+  #explain(error) {
+    if (error instanceof DOMException) {
+      this.#end('The file cannot be read. It may have been moved or changed');
+    } else if (!(error instanceof Refusal)) {
+      this.#show('The library does not answer. Trying again…');
+    } else if (error.status === LOGGED_OUT) {
+      const link = { href: '/login', target: '_blank', textContent: 'Log in again' };
+      this.#show('You were logged out. The upload goes on once you are back. ');
+      need('p', HTMLElement, this.row).append(Object.assign(document.createElement('a'), link));
+    } else if (error.mayPass) {
+      this.#show(`${error.message}. Trying again…`);
+    } else {
+      this.#end(error.message);
+      // The library still has what was sent, for when the proxy is fixed.
+      if (this.url && !error.isOfLibrary) this.#save();
+    }
+  }
+
+  /**
+   * @param {string} url
+   * @param {RequestInit} options
+   */
+  #request(url, options) {
+    return request(url, { ...options, signal: this.#stop.signal });
+  }
+
+  #save() {
+    localStorage.setItem(this.key, JSON.stringify({ url: this.url, fields: this.fields }));
+  }
+
+  /**
+   * Whether a resumed upload has to start again, as private or in another folder. An empty form
+   * after a reload asks for neither.
+   *
+   * @param {Record<string, string>} fields
+   */
+  #contradicts(fields) {
+    return (fields.private && !this.fields.private) || !this.fields.folder.endsWith(fields.folder);
+  }
+
+  /** @returns {Promise<Session>} */
+  async #session() {
+    return (await this.#request(this.url, {})).json();
+  }
+
+  /** @param {Record<string, string>} fields */
+  async #create(fields) {
+    /** @param {string} text */
+    const base64 = (text) =>
+      btoa(
+        Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''),
+      );
+    const metadata = Object.entries(fields).map(([name, value]) => `${name} ${base64(value)}`);
+
+    const headers = { 'Upload-Length': String(this.size), 'Upload-Metadata': metadata.join() };
+    const answer = await this.#request('/uploads', { method: 'POST', headers });
+    this.url = answer.headers.get('Location') ?? '';
+    this.fields = fields;
+    this.#save();
+  }
+
+  /**
+   * The last byte ends the upload, so it goes together with the subtitles and the poster.
+   *
+   * @param {ChosenVideo} video
+   * @param {number} durable
+   */
+  async #send(video, durable) {
+    // This fails clearly if a file has changed, whereas a request with it only breaks off.
+    for (const { file } of [video, ...video.companions]) await file.slice(0, 1).arrayBuffer();
+
+    let offset = durable;
+    while (offset < this.size - 1) {
+      this.#show(this.#amount(offset), offset);
+      const end = Math.min(offset + pieces.bytes, this.size - 1);
+      offset = await this.#sendPiece(video.file.slice(offset, end), offset);
+    }
+
+    const body = formWith(video.companions);
+    body.append('rest', video.file.slice(offset));
+    try {
+      const answer = await this.#request(`${this.url}/finish`, { method: 'POST', body });
+      this.#remarks.push(...(await answer.json()).warnings);
+    } catch (error) {
+      // The next attempt goes without the last of them, which is the poster if there is one.
+      const isTooMuch = error instanceof Refusal && [400, TOO_LARGE].includes(error.status);
+      const dropped = isTooMuch && video.companions.pop();
+      if (!dropped) throw error;
+      this.#remarks.push(`${dropped.file.name} was too much to send along`);
+    }
+  }
+
+  /**
+   * @param {Blob} body
+   * @param {number} offset
+   * @returns {Promise<number>} Where to go on.
+   */
+  async #sendPiece(body, offset) {
+    const headers = {
+      'Content-Type': 'application/offset+octet-stream',
+      'Upload-Offset': String(offset),
+    };
+    const half = Math.max(Math.floor(body.size / 2), PIECE_BYTES_MIN);
+    const began = Date.now();
+
+    try {
+      const answer = await this.#request(this.url, { method: 'PATCH', headers, body });
+      const doubled = Math.min(Math.max(pieces.bytes, body.size * 2), pieces.bytesMax);
+      pieces.bytes = Date.now() - began < PIECE_MS ? doubled : half;
+      return Number(answer.headers.get('Upload-Offset'));
+    } catch (error) {
+      // Some proxies hang up on a large piece instead of answering, so any failure halves it.
+      pieces.bytes = half;
+      const isTooLarge = error instanceof Refusal && error.status === TOO_LARGE;
+      if (!isTooLarge || body.size <= PIECE_BYTES_MIN) throw error;
+      pieces.bytesMax = half;
+      return offset;
+    }
+  }
+
+  /**
+   * The library ignores what comes with a file that it has, but new subtitles are worth having.
+   *
+   * @param {Session} session
+   * @param {ChosenVideo} video
+   */
+  async #addToKnownVideo(session, video) {
+    this.#remarks = ['it was in the library already'];
+    const subtitles = video.companions.filter(isSubtitles);
+    if (subtitles.length === 0) return;
+
+    const options = { method: 'POST', body: formWith(subtitles) };
+    await this.#request(`/videos/${session.video_id}/tracks`, options).catch((error) => {
+      this.#remarks.push(`its subtitles were not added: ${error.message}`);
+    });
+  }
+
+  /** @param {Session} session */
+  #showProcessing({ state, video_id: video, error, stored, warnings, notices }) {
+    if (video) need('a', HTMLAnchorElement, this.row).href = `/watch/${video}`;
+
+    if (ENDED_STATES.includes(state)) {
+      this.#remarks.push(...warnings, ...notices);
+      this.#end(error ?? (video ? 'Ready' : 'Cancelled'), state === 'ready');
+    } else {
+      const doing = stored ? 'Stored. Preparing the video…' : 'Storing the video. Keep your file…';
+      this.#show(asSentence(error ?? doing), this.size);
+    }
+  }
+
+  async #cancel() {
+    this.#end('Cancelled');
+    if (!this.url) return;
+
+    // An upload that cannot be cancelled now expires by itself.
+    await request(this.url, { method: 'DELETE' }).catch((error) => {
+      if (error.status === 409) this.#show('It is in the library already');
+    });
+  }
+
+  /**
+   * @param {string} text
+   * @param {number} [sentBytes]
+   */
+  #show(text, sentBytes) {
+    need('p', HTMLElement, this.row).textContent = text;
+    if (sentBytes === undefined) return;
+    need('progress', HTMLProgressElement, this.row).value = sentBytes / (this.size || 1);
+  }
+
+  /** @param {string} outcome */
+  #end(outcome, isReady = false) {
+    this.#stop.abort();
+    localStorage.removeItem(this.key);
+
+    need('button', HTMLElement, this.row).hidden = true;
+    this.row.dataset.outcome = isReady ? 'ready' : 'failed';
+    this.#show(asSentence([outcome, ...this.#remarks].join('; ')));
+  }
+
+  /** @param {number} bytes */
+  #amount(bytes) {
+    return `${(bytes / 2 ** 20).toFixed(1)} of ${(this.size / 2 ** 20).toFixed(1)} MiB`;
+  }
+}

@@ -1,0 +1,7 @@
+//! The pages that change and share videos.
+
+mod audience;
+pub(super) mod edit;
+pub(super) mod folder;
+pub(super) mod selection;
+pub(super) mod share;

@@ -1,0 +1,37 @@
+//! Dates, spans of time and advice, as pages write them.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use maud::{Markup, html};
+use vs_core::text::counted;
+
+pub(crate) const DAY: &str = "%-d %b %Y";
+pub(crate) const MONTH: &str = "%B %Y";
+/// The value of a date field.
+pub(crate) const ISO_DAY: &str = "%Y-%m-%d";
+
+/// A wall time in UTC. `None` for 0, which stands for an unknown one.
+pub(crate) fn date(wall_ms: u64, format: &str) -> Option<String> {
+    let time = Timestamp::from_millisecond(wall_ms.try_into().ok().filter(|ms| *ms > 0)?).ok()?;
+    Some(time.strftime(format).to_string())
+}
+
+/// In its largest unit, and never longer than it is.
+pub(crate) fn span(time: Duration) -> String {
+    match time.as_secs() {
+        seconds @ ..60 => counted(seconds, "second"),
+        seconds @ 60..3_600 => counted(seconds / 60, "minute"),
+        seconds @ 3_600..172_800 => counted(seconds / 3_600, "hour"),
+        seconds => counted(seconds / 86_400, "day"),
+    }
+}
+
+/// Advice for whoever runs the library, with what stands in backticks as code.
+pub(crate) fn with_code(text: &str) -> Markup {
+    html! {
+        @for (nth, part) in text.split('`').enumerate() {
+            @if nth % 2 == 1 || part.starts_with("vsctl ") { code { (part) } } @else { (part) }
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! The page of one video.
+
+mod about;
+mod player;
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::unit::format_length;
+use vs_wire::v1::{self, Consistency, VideoStatus};
+use vsd_core::meta::table::Role;
+
+use super::parts::{errors::for_people, forms::Fields, frame::Frame, handout::preview};
+use crate::{
+    call::Call,
+    gateway::state::{Gateway, Shared},
+    http::{
+        problem::{Reply, invalid},
+        request::InPath,
+    },
+    library::change::{Change, Edit},
+    meta::cluster_view::addrs_with_role,
+};
+use about::About;
+use player::Player;
+
+const OTHER_GATEWAYS_MAX: usize = 8;
+
+pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let caller = &call.caller;
+    let library = gateway.library();
+    let state = library.freshest().await;
+    let mut detail = library.detail(caller, &name, Consistency::Stale).await?;
+    let video = &detail.video.take().unwrap_or_default();
+    let may_change = state.may_change(caller, &video.id);
+
+    let mut neighbours = v1::Neighbours::default();
+    let mut media = None;
+    if video.status() == VideoStatus::Ready {
+        neighbours = library.neighbours(caller, &video.id).await?;
+        media = Some(gateway.open_in(state, caller, &video.id).await?);
+    }
+    let presentation = media.as_ref().and_then(|media| media.playable().ok());
+
+    let gateways = &other_gateways(&gateway);
+    let screen = match presentation {
+        Some(presentation) => {
+            let languages = library.languages(caller)?;
+            Player { video, presentation, chapters: &detail.chapters, gateways, languages }
+                .markup(&call)
+        }
+        None => why_not_playable(video, may_change),
+    };
+    let about = About { video, detail: &detail, neighbours: &neighbours, may_change };
+    let content = html! { article.film { (screen) #about { (about.markup(&call)) } } };
+
+    let summary = format!("{} {}", format_length(video.duration_ms), video.description);
+    let base = gateway.access.link_base(&call);
+    let head = preview(&call, &base, &video.title, summary.trim_end(), Some(&video.id));
+    let has_player = presentation.is_some();
+    Ok(Frame { head, gateways, has_player, ..Frame::titled(&video.title) }.around(&call, content))
+}
+
+/// The origins at which the player goes on if this gateway dies.
+fn other_gateways(gateway: &Gateway) -> Vec<String> {
+    // A browser would send them no cookie.
+    if !gateway.services.meta.tls().is_open() {
+        return Vec::new();
+    }
+
+    // A Content-Security-Policy has no syntax for IPv6 addresses.
+    let fits_policy =
+        |addr: &str| addr.chars().all(|c| c.is_ascii_alphanumeric() || ".-:".contains(c));
+    let mut cluster = gateway.services.meta.cluster_state();
+    cluster.nodes.retain(|node| node.id != gateway.services.node.0 && fits_policy(&node.addr));
+
+    let addrs = addrs_with_role(&cluster, Role::Gateway).into_iter().take(OTHER_GATEWAYS_MAX);
+    addrs.map(|addr| format!("http://{addr}")).collect()
+}
+
+fn why_not_playable(video: &v1::Video, may_change: bool) -> Markup {
+    match video.status() {
+        VideoStatus::Trashed => html! {
+            form.note method="post" {
+                "This video is in the trash. "
+                @if may_change { button name="action" value="restore" { "Restore" } }
+            }
+        },
+        VideoStatus::Failed => html! {
+            .note {
+                p { "This file cannot be played." }
+                @if let Some(why) = for_people(&video.note) { p.sentence { (why) } }
+            }
+        },
+        _ => html! { p.note data-reload { "This video is being prepared." } },
+    }
+}
+
+/// What the forms on the page of a video send.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PageForm {
+    /// `save`, `trash` or `restore`.
+    action: String,
+    title: Option<String>,
+    description: Option<String>,
+    /// The revision that the page has shown.
+    #[serde(default)]
+    revision: u64,
+}
+
+pub(crate) async fn change(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Fields(form): Fields<PageForm>,
+) -> Reply {
+    let change = match form.action.as_str() {
+        "trash" => Change::Trash,
+        "restore" => Change::Restore,
+        "save" => Change::Edit(Box::new(Edit {
+            title: form.title,
+            // Browsers send the lines of a text area with CRLF.
+            description: form.description.map(|text| text.replace("\r\n", "\n")),
+            if_revision: form.revision,
+            ..Edit::default()
+        })),
+        _ => return Err(invalid("the action must be save, trash or restore").into()),
+    };
+
+    let video = gateway.library().change(&call, &name, change, false).await?;
+    Ok(Redirect::to(&format!("/watch/{}", video.id)).into_response())
+}

@@ -1,0 +1,181 @@
+//! One plain answer to "are my videos safe?". It speaks of the video that is worst off, because
+//! somebody may wipe a phone after reading it.
+
+use std::{cmp::Reverse, collections::HashMap, fmt, time::Duration};
+
+use vs_core::{layout::Scheme, text::counted, unit::human_ago};
+use vs_wire::{WorkStatus, v1};
+use vsd_core::{catalog::Catalog, meta::table::Role};
+
+use super::health::Health;
+use crate::{access::web_address::is_loopback, http::request::name_of};
+
+#[derive(Debug)]
+pub(crate) struct Safety {
+    copies: Copies,
+    backup: Option<Backup>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Copies {
+    NoVideos,
+    Damaged {
+        videos: u64,
+    },
+    /// No leader answers.
+    Unknown,
+    /// A machine is away, or copies are still being made.
+    Incomplete,
+    OnOneMachine {
+        nodes: usize,
+    },
+    /// Every video outlasts the loss of any so many machines.
+    Survive {
+        machines: usize,
+    },
+}
+
+#[derive(Debug)]
+struct Backup {
+    age: Duration,
+    newer_videos: usize,
+}
+
+impl Safety {
+    /// `listed_ms` is when the backup began, if that is known.
+    pub(super) fn of(
+        health: &Health,
+        catalog: &Catalog,
+        listed_ms: Option<u64>,
+        now_ms: u64,
+    ) -> Self {
+        let backup = health.backup_ms.map(|at_ms| Backup {
+            age: Duration::from_millis(now_ms.saturating_sub(at_ms)),
+            newer_videos: catalog.added_after(listed_ms.unwrap_or(at_ms)),
+        });
+        Self { copies: copies_of(health, catalog), backup }
+    }
+
+    /// Whether no video would be lost with any one machine. A backup does not count, since it may
+    /// be on that machine.
+    pub(crate) fn is_safe(&self) -> bool {
+        matches!(self.copies, Copies::Survive { machines: 1.. })
+    }
+}
+
+fn copies_of(health: &Health, catalog: &Catalog) -> Copies {
+    let listed = || catalog.assets().filter(|(.., usage)| usage.listed > 0);
+    let Some(spare) = listed().map(|(_, asset, _)| spare_nodes(asset.facts.scheme)).min() else {
+        return Copies::NoVideos;
+    };
+    if let Some(&videos) = health.status.videos_by_status.get(v1::Video::DAMAGED) {
+        return Copies::Damaged { videos };
+    }
+
+    let nodes = &health.status.nodes;
+    let machines = nodes_by_machine(nodes);
+    if let [nodes] = machines[..] {
+        return Copies::OnOneMachine { nodes };
+    }
+
+    let Some((repair, rebalance)) = &health.moves else { return Copies::Unknown };
+    let is_unsettled = repair.chunks_degraded + repair.chunks_missing > 0
+        || rebalance.status() != WorkStatus::Idle
+        || nodes.iter().any(|node| stores(node) && !node.status().is_up())
+        || listed().any(|(_, asset, _)| asset.is_misplaced);
+    if is_unsettled {
+        return Copies::Incomplete;
+    }
+
+    // Chunks are of no use without the metadata.
+    let voters = count_by_machine(nodes.iter().filter(|node| node.voter));
+    Copies::Survive {
+        machines: spare_machines(spare, &machines).min(voters.len().saturating_sub(1)),
+    }
+}
+
+fn stores(node: &v1::NodeInfo) -> bool {
+    node.has_role(Role::Storage) && !node.is_removed() && node.weight_milli > 0
+}
+
+/// How many storage nodes each machine has, the most first. Machines are told apart by address.
+pub(crate) fn nodes_by_machine(nodes: &[v1::NodeInfo]) -> Vec<usize> {
+    count_by_machine(nodes.iter().filter(|node| stores(node)))
+}
+
+fn count_by_machine<'a>(nodes: impl Iterator<Item = &'a v1::NodeInfo>) -> Vec<usize> {
+    let mut counts: HashMap<Option<String>, usize> = HashMap::new();
+    for node in nodes {
+        let host = Some(name_of(&node.addr)).filter(|host| !is_loopback(host));
+        *counts.entry(host).or_default() += 1;
+    }
+
+    let mut counts: Vec<_> = counts.into_values().collect();
+    counts.sort_by_key(|count| Reverse(*count));
+    counts
+}
+
+/// How many nodes a scheme can lose, if it has as many as it wants.
+fn spare_nodes(scheme: Scheme) -> usize {
+    match scheme {
+        Scheme::Replicate(copies) => usize::from(copies).saturating_sub(1),
+        Scheme::Erasure { parity, .. } => parity.into(),
+    }
+}
+
+/// The machines with the most nodes fail first, and one has to be left.
+fn spare_machines(spare_nodes: usize, machines: &[usize]) -> usize {
+    let lost_nodes = |failed: &usize| machines[..*failed].iter().sum::<usize>();
+    (1..machines.len()).take_while(|failed| lost_nodes(failed) <= spare_nodes).count()
+}
+
+impl fmt::Display for Safety {
+    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.copies {
+            Copies::NoVideos => return write!(to, "There are no videos yet."),
+            Copies::Damaged { videos } => {
+                write!(to, "Parts of {} are lost", counted(videos, "video"))
+            }
+            Copies::Unknown => {
+                write!(to, "Too few machines answer to tell if your videos are safe")
+            }
+            Copies::Incomplete => write!(to, "Some videos may not have all their copies right now"),
+            Copies::OnOneMachine { nodes: 1 } => {
+                write!(to, "Your videos exist once, on one machine")
+            }
+            Copies::OnOneMachine { .. } => {
+                write!(to, "All copies of your videos are on one machine")
+            }
+            Copies::Survive { machines: 0 } => write!(to, "Some videos depend on a single machine"),
+            Copies::Survive { machines } => {
+                write!(to, "Your videos survive the loss of any {}", counted(machines, "machine"))
+            }
+        }?;
+
+        let Some(backup) = &self.backup else { return write!(to, ", and there is no backup.") };
+        write!(to, ". The last backup was made {}", human_ago(backup.age))?;
+        match backup.newer_videos {
+            0 => write!(to, "."),
+            newer => write!(to, ", and does not have {}.", counted(newer, "newer video")),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn copies_count_only_on_different_machines() {
+        for (scheme, machines, expected) in [
+            (Scheme::REPLICATED, &[1, 1][..], 1),
+            (Scheme::REPLICATED, &[1, 1, 1, 1], 2),
+            (Scheme::REPLICATED, &[2, 1, 1], 1),
+            (Scheme::REPLICATED, &[3, 1], 0),
+            (Scheme::Replicate(1), &[1, 1, 1], 0),
+            (Scheme::ERASURE_CODED, &[1; 5], 2),
+        ] {
+            assert_eq!(spare_machines(spare_nodes(scheme), machines), expected, "{machines:?}");
+        }
+    }
+}
