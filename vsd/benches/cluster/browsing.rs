@@ -4,12 +4,13 @@ use std::time::{Duration, Instant};
 
 use futures::future::try_join_all;
 use vs_core::id::VideoId;
-use vs_wire::v1::{self, admin_client::AdminClient, library_client::LibraryClient};
+use vs_wire::v1::{self, library_client::LibraryClient};
 
 use crate::{
     BenchContext,
     common::{
         BenchResult,
+        http::Connection,
         server::Server,
         table::{Row, Samples, Target},
         terminal::Terminal,
@@ -82,13 +83,13 @@ pub(crate) fn positions(
     let mut entries = Samples::default();
 
     for _ in 0..lab.effort.rounds.min(3) {
-        let before = lab.runtime.block_on(committed_entries(server))?;
+        let before = commits(server)?;
         let began = Instant::now();
         lab.runtime.block_on(report_each_once(server, played))?;
         let took_s = began.elapsed().as_secs_f64();
 
         reports.push(played.len() as f64 / took_s);
-        entries.push((lab.runtime.block_on(committed_entries(server))? - before) as f64 / took_s);
+        entries.push((commits(server)? - before) / took_s);
     }
 
     let what = &format!("positions of {} viewers", played.len());
@@ -116,9 +117,11 @@ async fn report_each_once(server: &Server, videos: &[VideoId]) -> BenchResult<()
     Ok(())
 }
 
-async fn committed_entries(server: &Server) -> BenchResult<u64> {
-    let mut admin = AdminClient::new(connect(server.addr).await?);
-    let status = admin.status(v1::StatusRequest::default()).await?.into_inner();
-    let members = status.cluster.unwrap_or_default().members;
-    Ok(members.first().ok_or("the node is no member")?.commit)
+/// Each is at most one log entry. The length of the log would also count the entries that mark this
+/// library's videos as damaged, since they have no chunks.
+fn commits(server: &Server) -> BenchResult<f64> {
+    let mut connection = Connection::open(server.addr)?;
+    let metrics = String::from_utf8_lossy(connection.get("/metrics")?);
+    let count = metrics.lines().find_map(|line| line.strip_prefix("vsd_position_commits_total "));
+    Ok(count.ok_or("the node counts no commits")?.parse()?)
 }

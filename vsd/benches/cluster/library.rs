@@ -24,6 +24,7 @@ use crate::{
         BenchResult,
         server::{Server, resident_mb},
         table::{Row, Samples, Target, print_line},
+        tools::Tools,
     },
     load::{connect, value},
     videos::VideoLibrary,
@@ -91,6 +92,11 @@ fn fill(lab: &BenchContext<'_>, dir: &Path, count: u64) -> BenchResult<Vec<Video
     )?;
     server.start()?;
     server.await_ready()?;
+
+    // Without chunks, shrinking would fail for every video.
+    let tools = Tools::new(&lab.root.join("operator"), server.addr.to_string())?;
+    tools.vsctl(&["settings", "set", "originals.derive", "off"])?;
+
     let began = Instant::now();
     let videos = lab.runtime.block_on(async {
         let mut library = VideoLibrary::new(cluster_id(&server).await?, NodeId(1), server.addr);

@@ -16,7 +16,8 @@ pub(super) struct Wanted {
 
 impl Searchable {
     pub(super) fn new(text: String) -> Self {
-        Self { trigrams: Trigrams::of([&text]), text: text.into() }
+        // A copy takes no more than it needs, whereas shrinking may leave the allocation as it is.
+        Self { trigrams: Trigrams::of([&text]), text: text.as_str().into() }
     }
 
     pub(super) fn has(&self, wanted: &Wanted) -> bool {

@@ -107,6 +107,11 @@ impl Pager {
             return;
         }
 
+        // The early pages need few of the items, and one pass finds those.
+        if end * 2 < items.len() {
+            items = least(items.into_iter().rev(), end, &order);
+        }
+
         // Two selections leave the wanted items in their range, so that only those are sorted.
         items.select_nth_unstable_by(end - 1, &order);
         items[..end].select_nth_unstable_by(start, &order);
@@ -122,6 +127,30 @@ impl Pager {
     fn add_by_time(&mut self, videos: impl Iterator<Item = (u64, VideoId)>) {
         self.add(videos.map(Reverse).collect(), Ord::cmp, |Reverse((_, id))| Entry::Video(id));
     }
+}
+
+/// At most twice `count` items, among which are the `count` least. This is quickest if those come
+/// early.
+fn least<T>(
+    items: impl Iterator<Item = T>,
+    count: usize,
+    order: impl Fn(&T, &T) -> Ordering,
+) -> Vec<T> {
+    let mut kept = Vec::with_capacity(2 * count);
+    let mut has_limit = false;
+    for item in items {
+        if has_limit && order(&item, &kept[count - 1]).is_gt() {
+            continue;
+        }
+
+        kept.push(item);
+        if kept.len() == 2 * count {
+            kept.select_nth_unstable_by(count - 1, &order);
+            kept.truncate(count);
+            has_limit = true;
+        }
+    }
+    kept
 }
 
 /// What is directly in a folder.
@@ -166,8 +195,9 @@ impl<'a> Shelves<'a> {
             Shelf::Continue => pager.add_by_time(self.begun()),
             Shelf::NextEpisodes => pager.add_by_time(self.next_episodes()),
             Shelf::RecentlyAdded => {
-                let videos = self.videos().map(|video| video.id).enumerate().collect();
-                pager.add(videos, Ord::cmp, |(_, id)| Entry::Video(id));
+                let videos = self.videos().skip(pager.wanted.start).take(pager.wanted.len());
+                let entries = videos.map(|video| Entry::Video(video.id)).collect();
+                return ShelfPage { entries, total: self.videos().count() };
             }
             Shelf::Recorded => pager.add_by_time(self.recorded()),
             Shelf::Folder(path) | Shelf::Subfolders(path) => {
@@ -195,7 +225,7 @@ impl<'a> Shelves<'a> {
     }
 
     /// Newest first.
-    pub(super) fn videos(self) -> impl Iterator<Item = &'a VideoSummary> {
+    pub(super) fn videos(self) -> impl DoubleEndedIterator<Item = &'a VideoSummary> {
         self.catalog.videos().filter(move |video| self.shows(video))
     }
 
@@ -257,7 +287,9 @@ impl<'a> Shelves<'a> {
     pub fn contents(&self, path: &FolderPath) -> FolderContents<'a> {
         let mut videos = Vec::new();
         let mut below: HashMap<&str, (usize, Option<&VideoSummary>)> = HashMap::new();
-        for video in self.videos() {
+
+        // Folders are mostly uploaded by name, so the oldest video is usually the cover already.
+        for video in self.videos().rev() {
             match path.way_to(&video.folder) {
                 None => {}
                 Some("") => videos.push(video),
@@ -273,6 +305,7 @@ impl<'a> Shelves<'a> {
                 }
             }
         }
+        videos.reverse();
 
         let subfolders = below.into_iter().map(|(name, (videos, cover))| FolderSummary {
             path: path.join(name),
@@ -280,5 +313,36 @@ impl<'a> Shelves<'a> {
             cover: cover.map(|video| video.id),
         });
         FolderContents { subfolders: subfolders.collect(), videos }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn a_page_is_that_part_of_the_sorted_sections(
+            sections: [HashSet<u8>; 2],
+            start in 0..60_usize,
+            length in 0..20_usize,
+        ) {
+            let entry = |n: u8| Entry::Video(VideoId::from_random([n; 16]));
+            let mut pager = Pager { wanted: start..start + length, page: ShelfPage::default() };
+            let mut whole = Vec::new();
+            for section in sections {
+                let mut items = Vec::from_iter(section);
+                items.sort_by_key(|n| n.wrapping_mul(37));
+                pager.add(items.clone(), Ord::cmp, entry);
+                items.sort_unstable();
+                whole.extend(items.into_iter().map(entry));
+            }
+
+            prop_assert_eq!(pager.page.total, whole.len());
+            let expected: Vec<_> = whole.into_iter().skip(start).take(length).collect();
+            prop_assert_eq!(pager.page.entries, expected);
+        }
     }
 }

@@ -113,20 +113,34 @@ impl Catalog {
     pub fn build(view: &View<'_>, layouts: &LayoutCache) -> Result<Self, TableError> {
         let mut catalog = Self::default();
         view.for_each::<Assets>(|asset| catalog.set_asset(asset.id, Some(asset), view, layouts))?;
-        view.for_each::<Videos>(|video| {
-            catalog.set_video(video.id, Some(video));
-            Ok(())
-        })?;
+        catalog.read_videos(view)?;
         view.for_each::<Uploads>(|upload| {
             catalog.set_upload(upload.id, Some(upload));
             Ok(())
         })?;
 
-        // Inserting one by one has left the nodes of the trees half empty. Collecting packs them.
+        // Inserting one by one has left the nodes of the tree half empty. Collecting packs them.
         catalog.assets = catalog.assets.into_iter().collect();
-        catalog.ages = catalog.ages.into_iter().collect();
-        catalog.videos = catalog.videos.into_iter().collect();
         Ok(catalog)
+    }
+
+    /// The summaries are made in the order in which lists go through them. Their texts then lie in
+    /// that order in memory too, which saves each list a cache miss for every video.
+    fn read_videos(&mut self, view: &View<'_>) -> Result<(), TableError> {
+        let mut ages = Vec::new();
+        view.for_each::<Videos>(|video| {
+            ages.push(video.position().key());
+            Ok(())
+        })?;
+        self.ages = ages.iter().map(|age @ (.., id)| (*id, *age)).collect();
+        ages.sort_unstable();
+
+        let mut videos = Vec::with_capacity(ages.len());
+        for age @ (.., id) in ages {
+            videos.extend(view.video(id)?.map(|record| (age, self.count_in(&record))));
+        }
+        self.videos = videos.into_iter().collect();
+        Ok(())
     }
 
     /// Reads the record under a key again.
@@ -168,7 +182,7 @@ impl Catalog {
     }
 
     /// All videos, newest first, including those in the trash.
-    pub fn videos(&self) -> impl Iterator<Item = &VideoSummary> {
+    pub fn videos(&self) -> impl DoubleEndedIterator<Item = &VideoSummary> {
         self.videos.values()
     }
 
@@ -236,11 +250,17 @@ impl Catalog {
         }
 
         let Some(record) = record else { return };
-        let summary = VideoSummary::new(record);
-        self.trash.extend(summary.trashed_at.map(|at| (at, id)));
-        self.change_asset(summary.asset, |row| row.usage.add(&summary));
+        let summary = self.count_in(record);
         self.ages.insert(id, record.position().key());
         self.videos.insert(record.position().key(), summary);
+    }
+
+    /// Adds a video to the trash and to its asset, and returns its summary.
+    fn count_in(&mut self, record: &VideoRecord) -> VideoSummary {
+        let summary = VideoSummary::new(record);
+        self.trash.extend(summary.trashed_at.map(|at| (at, record.id)));
+        self.change_asset(summary.asset, |row| row.usage.add(&summary));
+        summary
     }
 
     fn set_asset(

@@ -82,7 +82,7 @@ impl VideoSummary {
         let sequence = whole.map(|_| Sequence {
             series: series.clone(),
             step,
-            title_key: NaturalKey::of(title),
+            title_key: NaturalKey::of(if episode.is_none() { title } else { "" }),
         });
 
         Self {
