@@ -105,6 +105,10 @@ scenario('languages', { concurrency: 2 }, async (t) => {
     assert.equal(await page.getByLabel('Quality').count(), 0, 'its one quality is not offered once for each codec');
   }));
 
+  // The library has remembered these choices, and the next test begins without any.
+  const forgotten = await fetch(`${node.url}/languages`, { method: 'PATCH', body: '{"audio": "", "subtitles": ""}' });
+  assert.deepEqual(await forgotten.json(), { audio: null, subtitles: null });
+
   await withBothPlayers(t, 'sound and subtitles can be chosen', {}, (player) => watch(player, node, id, async (page) => {
     await page.evaluate(() => probe.until(() => probe.hears(440)));
     assert(await page.evaluate(() => [...video.textTracks].every((track) => track.mode !== 'showing')));

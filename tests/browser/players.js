@@ -35,7 +35,7 @@ export async function visit(options, body) {
 // Runs `body` with a page that has begun to play: the real one for hls.js, a bare one for dash.js.
 export const watch = (player, node, id, body) => visit({ bypassCSP: player === 'dash.js' }, async (page) => {
   await page.addInitScript({ path: inRepo('tests/browser/probe.js') });
-  await page.goto(node.url + (player === 'hls.js' ? `/watch/${id}` : '/upload'));
+  await page.goto(node.url + (player === 'hls.js' ? `/watch/${id}?t=0` : '/upload'));
   if (player === 'dash.js') await page.addScriptTag({ path: inRepo('tests/browser/node_modules/dashjs/dist/modern/umd/dash.all.min.js') });
   await page.evaluate(([url, ms]) => probe.start(url, ms), [`${node.url}/videos/${id}/manifest.mpd`, PATIENCE_MS]);
   const result = await body(page);
