@@ -59,7 +59,7 @@ pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
         Some(ShareCommand::Revoke(args)) => token::revoke(args, app).await,
         None if let Some(folder) = args.folder => {
             let grant = Grant::FolderLink(v1::FolderLinkGrant { folder, download: args.download });
-            let usage = "open it in a browser; private videos and subfolders are left out";
+            let usage = "open it in a browser; it shows subfolders too, but nothing that has its own viewers";
             token::create(grant, args.expires, args.label, usage, app).await
         }
         None => {

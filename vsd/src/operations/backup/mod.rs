@@ -112,7 +112,7 @@ impl BackupService {
     pub(crate) async fn restore_accounts_and_links(
         &self,
         call: &Call,
-        request: v1::RestoreAccessRequest,
+        mut request: v1::RestoreAccessRequest,
     ) -> Result<v1::RestoreAccessResponse, Failure> {
         if request.accounts.len().max(request.links.len()).max(request.folders.len())
             > PAGE_ITEMS_MAX as usize
@@ -145,6 +145,13 @@ impl BackupService {
                 ids.insert(name.clone(), id);
                 answer.accounts_added.push(name);
             }
+        }
+
+        // A cluster that is not upgraded yet gets the rest. Its videos then keep the viewers of their
+        // folders as their own.
+        if !state.view().upgrade()?.has_library_commands() {
+            request.folders.clear();
+            request.links.retain(|link| link.folder.is_empty());
         }
 
         // The viewers come before the links, which they keep out of subfolders.

@@ -193,28 +193,34 @@ async fn apply(
     let mut edit = form.changes_to(&before)?;
     let is_new = (form.audience, &form.viewer) != (before.audience, &before.viewer);
     let new_audience = form.audience.filter(|_| is_new);
-    let choose = async |private| {
-        let request = v1::SetViewersRequest {
-            video: video.id.clone(),
-            private,
-            viewers: form.viewer.clone(),
-            dry_run: false,
-        };
+    let choose = async |private, viewers| {
+        let request =
+            v1::SetViewersRequest { video: video.id.clone(), private, viewers, dry_run: false };
         set_viewers(&gateway.services.meta, call, request).await
     };
 
-    // It is closed before a move and opened after one, so that it is never more open than was asked.
+    // People lose access before a move and gain it after one. So the video is never more open than
+    // was asked, even if the edit is refused.
+    let mut staying = form.viewer.clone();
+    if before.audience == Some(Audience::Chosen) {
+        staying.retain(|name| before.viewer.contains(name));
+    }
     match new_audience {
         Some(Audience::Chosen) => {
-            choose(true).await?;
+            choose(true, staying.clone()).await?;
             edit.if_revision = 0;
         }
         Some(Audience::Everyone) => call.audit(format!("{} everyone", video.id)),
         None => {}
     }
+
     gateway.library().change(call, &video.id, Change::Edit(Box::new(edit)), false).await?;
-    if new_audience == Some(Audience::Everyone) {
-        choose(false).await?;
+    match new_audience {
+        Some(Audience::Everyone) => _ = choose(false, form.viewer.clone()).await?,
+        Some(Audience::Chosen) if staying != form.viewer => {
+            _ = choose(true, form.viewer.clone()).await?
+        }
+        _ => {}
     }
     Ok(())
 }
