@@ -9,6 +9,7 @@
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
+#   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
 #   make packages               the ways to install, in a fresh Debian root under systemd; needs root
@@ -23,7 +24,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb packages check-config release help demo install mixed brokers test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -104,14 +105,20 @@ fix: need-lint
 	@$(IN_ASSETS) biome check --write
 	@$(CARGO) fmt --all
 	@$(CARGO) clippy --workspace --all-targets --fix --allow-dirty --allow-staged
-	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd::gateway::routes:: vs-tests::repository::drift:: vs-tests::formats::
+	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd::gateway::routes:: vs-tests::repository::drift:: vs-tests::formats:: \
+	  the_guide_lists_every_type
 
 long: test-build
-	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after
+	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
+	  --skip events::brokers::
 
 mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
 	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS && $(CARGO) $(BLACK_BOX) --ignored compatibility::mixed_builds::
+
+brokers: test-build
+	@.dev/servers.sh install rabbitmq-server && .dev/servers.sh install python
+	@$(CARGO) $(BLACK_BOX) --ignored --nocapture events::brokers::
 
 model: need
 	@$(CARGO) model -- --minutes $(or $(MINUTES),10)

@@ -197,3 +197,27 @@ tests:
             exp_annotations:
               summary: "gateway.certificate expires within two weeks."
               runbook: "Renew it; vsd reads the new files by itself."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_sink_lag_seconds{job="vsd", instance="a", sink="hook"}', values: '0x9 60+60x60'}
+    alert_rule_test:
+      - {alertname: VsdSinkBehind, eval_time: 9m}
+      - alertname: VsdSinkBehind
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, sink: hook, severity: ticket}
+            exp_annotations:
+              summary: "A sink fails, or is more than five minutes behind."
+              runbook: "`vsctl sink ls` shows its last error."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_sink_skipped_total{job="vsd", instance="a", sink="hook"}', values: '0x9 7x60'}
+    alert_rule_test:
+      - {alertname: VsdSinkSkippedEvents, eval_time: 9m}
+      - alertname: VsdSinkSkippedEvents
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, sink: hook, severity: ticket}
+            exp_annotations:
+              summary: "Events were deleted before a sink had delivered them."
+              runbook: "Have its consumer read the library again, and raise events.keep or events.max."

@@ -114,3 +114,17 @@ groups:
         annotations:
           summary: "gateway.certificate expires within two weeks."
           runbook: "Renew it; vsd reads the new files by itself."
+      - alert: VsdSinkBehind
+        expr: min by (job, sink) (vsd_sink_lag_seconds > 300 unless vsd_sink_paused == 1) or min by (job, sink) (vsd_sink_failing) == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A sink fails, or is more than five minutes behind."
+          runbook: "`vsctl sink ls` shows its last error."
+      - alert: VsdSinkSkippedEvents
+        expr: max by (job, sink) (increase(vsd_sink_skipped_total[1h])) > 0
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Events were deleted before a sink had delivered them."
+          runbook: "Have its consumer read the library again, and raise events.keep or events.max."

@@ -35,6 +35,7 @@ pub mod random;
 pub mod repo;
 pub mod screen;
 pub mod secured;
+pub mod servers;
 pub mod storage;
 mod tools;
 pub mod wait;

@@ -4,6 +4,7 @@
 mod browsing;
 mod compatibility;
 mod consensus;
+mod events;
 mod formats;
 mod gateway;
 mod guide;

@@ -10,9 +10,10 @@ use crate::{
     commands::{
         about,
         access::{audit, login, share, token, user},
-        backup, chunk, cluster, config, context, doctor, download, folder, job, layout, logs, ls,
-        maintenance, node, rebalance, redundancy, repair, series, settings, shortcuts, show, space,
-        status, top, track,
+        backup, chunk, cluster, config, context, doctor, download,
+        events::{sink, stream},
+        folder, job, layout, logs, ls, maintenance, node, rebalance, redundancy, repair, series,
+        settings, shortcuts, show, space, status, top, track,
         upload::{self, session},
         video,
     },
@@ -76,7 +77,9 @@ pub(crate) enum Commands {
     Top(top::TopArgs),
     Doctor(doctor::DoctorArgs),
     Logs(logs::LogsArgs),
-    Events(logs::EventsArgs),
+    Events(stream::EventsArgs),
+    #[command(subcommand)]
+    Sink(sink::SinkCommand),
     #[command(subcommand)]
     Backup(backup::BackupCommand),
     Login(login::LoginArgs),
@@ -155,9 +158,8 @@ impl Commands {
                 ..
             })) => true,
             Self::Top(args) => !args.once,
-            Self::Logs(logs::LogsArgs { tail, .. }) | Self::Events(logs::EventsArgs { tail }) => {
-                tail.follow
-            }
+            Self::Logs(logs::LogsArgs { tail, .. })
+            | Self::Events(stream::EventsArgs { tail, .. }) => tail.follow,
             Self::Scrub(command) => command.waits(),
             Self::Node(command) => command.waits(),
             Self::Track(command) => command.waits(),
@@ -203,7 +205,8 @@ impl Commands {
             Self::Top(args) => top::run(args, app).await,
             Self::Doctor(args) => doctor::run(args, app).await,
             Self::Logs(args) => logs::logs(args, app).await,
-            Self::Events(args) => logs::events(args, app).await,
+            Self::Events(args) => stream::run(args, app).await,
+            Self::Sink(command) => sink::run(command, app).await,
             Self::Backup(command) => Box::pin(backup::run(command, app)).await,
             Self::Login(args) => login::login(args, app).await,
             Self::Logout(login::LogoutArgs {}) => login::logout(app).await,

@@ -23,7 +23,7 @@ const MORE: &[&[&str]] = &[
         "events", "settings",
     ],
     &["repair", "redundancy", "scrub", "rebalance", "compact", "chunk", "layout", "bench", "lab"],
-    &["context", "config", "completions", "man", "version", "help"],
+    &["sink", "context", "config", "completions", "man", "version", "help"],
 ];
 /// Words of other tools, and what does the same here.
 const SYNONYMS: &[(&[&str], &str)] = &[

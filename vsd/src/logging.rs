@@ -47,11 +47,12 @@ fn recent() -> MutexGuard<'static, Recent> {
 /// Installs the logger of the process. It may be called only once.
 pub(crate) fn init_logging(config: &LogConfig) -> Result<(), Failure> {
     // openraft logs every message that a dead node does not take; h2 logs the bytes of headers, and
-    // tokens with them
-    let filter = EnvFilter::try_new(format!("openraft=off,{},h2::hpack=off", config.level))
-        .map_err(|error| {
-            Failure::new(ErrorCode::Config, "log.level is not valid").because(error)
-        })?;
+    // tokens with them; rskafka logs each retry, of which a sink reports the last
+    let filter =
+        EnvFilter::try_new(format!("openraft=off,rskafka=off,{},h2::hpack=off", config.level))
+            .map_err(|error| {
+                Failure::new(ErrorCode::Config, "log.level is not valid").because(error)
+            })?;
 
     let stderr = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
     let stderr = match config.format {

@@ -78,6 +78,8 @@ codes! {
     NotLeader = "0704", Unavailable, true;
     /// The caller is above one of its limits.
     Limited = "0705", Unavailable, true;
+    /// A server outside the cluster has failed, so asking another node would not help.
+    OtherServer = "0706", Unavailable, false;
     /// There is no copy that matches its hash.
     Integrity = "0801", Integrity, false;
     Partial = "0901", Partial, false;

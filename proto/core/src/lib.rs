@@ -9,6 +9,7 @@
 pub mod codec;
 pub mod derived;
 pub mod error;
+pub mod event_type;
 pub mod group;
 pub mod hash;
 pub mod id;

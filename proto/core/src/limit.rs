@@ -57,6 +57,8 @@ pub const DEFAULT_PORT: u16 = 7400;
 pub const FIRST_HELD_VERSION: u32 = 8;
 /// The command version that has folders with viewers, facts of videos, positions and invitations.
 pub const LIBRARY_VERSION: u32 = 10;
+/// The command version that has the event stream, sinks and transcripts.
+pub const EVENTS_VERSION: u32 = 11;
 
 /// Most chapters of a video. Further ones are left out.
 pub const CHAPTERS_MAX: usize = 500;

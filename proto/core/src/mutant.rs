@@ -87,6 +87,8 @@ mutants! {
         DerivedWithoutProof,
         /// A removed track is deleted although a derived original needs it.
         SourceRemoved,
+        /// A job changes its state without an event.
+        EventLeftOut,
     }
 
     in_engine {

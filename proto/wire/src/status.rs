@@ -34,6 +34,7 @@ fn grpc_code(code: ErrorCode) -> Grpc {
         ErrorCode::Integrity => Grpc::DataLoss,
         ErrorCode::Timeout => Grpc::DeadlineExceeded,
         ErrorCode::NoSpace | ErrorCode::Limited => Grpc::ResourceExhausted,
+        ErrorCode::OtherServer => Grpc::FailedPrecondition,
         ErrorCode::NotSupported => Grpc::Unimplemented,
     }
 }

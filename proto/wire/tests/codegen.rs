@@ -11,11 +11,13 @@ fn generated_code_is_current() {
         "admin",
         "backup",
         "common",
+        "events",
         "fault",
         "library",
         "meta",
         "operations",
         "peer",
+        "search",
         "upload",
     ]
     .map(|name| format!("vs/v1/{name}.proto"));
@@ -26,6 +28,7 @@ fn generated_code_is_current() {
         .bytes(".vs.v1.AppendRequest.data")
         .bytes(".vs.v1.Kept.kept")
         .bytes(".vs.v1.SnapshotBytes.data")
+        .boxed(".vs.v1.Video.best_moment")
         .build_transport(true)
         .file_descriptor_set_path(fresh.path().join("vs.v1.bin"))
         .out_dir(fresh.path())

@@ -24,7 +24,7 @@ use vsd_core::{
 
 use crate::{
     case::Moment,
-    invariant::{self, time1},
+    invariant::{self, evt1, time1},
     kernel::ProcessId,
     message::NotProposed,
     random::Stream,
@@ -55,6 +55,8 @@ struct State {
     /// Of each entry.
     changes: Vec<Arc<Change>>,
     truth: Replica,
+    /// What a consumer of the events knows, once there are any.
+    mirror: Option<evt1::Mirror>,
     voters: BTreeSet<NodeId>,
     term: u64,
     /// The leader and its process. After a restart it is not leader any more.
@@ -87,6 +89,7 @@ impl Log {
             entries,
             changes,
             truth,
+            mirror: None,
             voters: BTreeSet::new(),
             term: 0,
             leader: None,
@@ -259,7 +262,15 @@ impl World {
         state.entries.push(Arc::clone(&entry));
         state.changes.push(Arc::new(change));
         let index = state.truth.applied();
+        let unreported = {
+            let truth = state.truth.snapshot();
+            evt1::committed(&mut state.mirror, truth.view()).expect("memory can be read")
+        };
         drop(state);
+
+        if let Some(what) = unreported {
+            self.violated("EVT-1", what);
+        }
         self.trace.say(|| {
             format!("log {} {} -> {}", index, summary(&entry), response_summary(&response))
         });

@@ -43,6 +43,10 @@ fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
     let node = Node::start(&[&settings[0], &settings[1]]);
     let _ = node.tools().upload(&Clip::Short.path(), &[]);
     let _ = node.tools().vsctl(&["scrub", "start", "--wait"]).ok();
+    let _ = node
+        .tools()
+        .vsctl(&["sink", "add", "hook", &format!("http://127.0.0.1:{}", free_port())])
+        .ok();
 
     let files = repo::files()
         .into_iter()
@@ -52,7 +56,7 @@ fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
     let expressions =
         texts.iter().flat_map(|text| text.lines()).filter(|line| line.contains("expr"));
     let asked: BTreeSet<_> = expressions.flat_map(series).collect();
-    assert!(texts.len() == 5 && asked.len() > 40, "{asked:?}");
+    assert!(texts.len() == 6 && asked.len() > 40, "{asked:?}");
     vs_tests::wait::poll_none_slowly(|| {
         let served: Vec<_> = node.metrics().into_keys().flat_map(|line| series(&line)).collect();
         asked

@@ -43,24 +43,30 @@ pub(crate) struct LogsArgs {
     pub(crate) tail: TailArgs,
 }
 
-/// Show what has happened in the cluster
-#[derive(Args, Debug)]
-#[command(after_help = "Examples:\n  vsctl events\n  vsctl events --follow -o jsonl")]
-pub(crate) struct EventsArgs {
-    #[command(flatten)]
-    pub(crate) tail: TailArgs,
-}
-
 // The options that `logs` and `events` share.
 #[derive(Args, Debug)]
 pub(crate) struct TailArgs {
     /// Go on until interrupted
     #[arg(short, long)]
     pub(crate) follow: bool,
-    /// Begin with so many lines
-    #[arg(short = 'n', long, value_name = "N", default_value_t = 50)]
+    /// Begin with so many lines [default: 50]
+    #[arg(short = 'n', long, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u32).range(1..=i64::from(PAGE_ITEMS_MAX)))]
-    limit: u32,
+    pub(super) limit: Option<u32>,
+}
+
+impl TailArgs {
+    pub(super) fn first_lines(&self) -> u32 {
+        self.limit.unwrap_or(50)
+    }
+
+    pub(super) fn check_format(&self, app: &App) -> Result<(), Failure> {
+        if self.follow && app.style.is_document() {
+            return Err(Failure::new(ErrorCode::Invalid, "one document cannot go on for ever")
+                .hint("use `-o jsonl`"));
+        }
+        Ok(())
+    }
 }
 
 row! {
@@ -168,11 +174,11 @@ fn update_members(sources: &mut Vec<Source>, nodes: &[v1::NodeInfo]) {
     }
 }
 
-/// Runs `vsctl events`.
-pub(crate) async fn events(args: EventsArgs, app: &App) -> anyhow::Result<Exit> {
+/// Runs a plain `vsctl events`.
+pub(super) async fn cluster_lines(args: &TailArgs, app: &App) -> anyhow::Result<Exit> {
     let source =
         Source { node: None, client: app.cluster().clone(), after: None, is_silent: false };
-    tail(vec![source], stream::pending(), &args.tail, app.call_timeout(), app).await
+    tail(vec![source], stream::pending(), args, app.call_timeout(), app).await
 }
 
 /// Runs `vsctl logs`.
@@ -206,17 +212,14 @@ async fn tail(
     app: &App,
 ) -> anyhow::Result<Exit> {
     LINES.check(&app.style)?;
-    if args.follow && app.style.is_document() {
-        return Err(Failure::new(ErrorCode::Invalid, "one document cannot go on for ever")
-            .hint("use `-o jsonl`")
-            .into());
-    }
+    args.check_format(app)?;
 
     let mut is_first = true;
     let mut members = pin!(members);
     loop {
         let answers =
-            join_all(sources.iter_mut().map(|source| source.next(args.limit, timeout))).await;
+            join_all(sources.iter_mut().map(|source| source.next(args.first_lines(), timeout)))
+                .await;
         let has_never_answered = is_first && answers.iter().all(Result::is_err);
         let mut rows = Vec::new();
         for (source, answer) in sources.iter_mut().zip(answers) {
@@ -241,7 +244,8 @@ async fn tail(
             rows.sort_by_key(|row| row.at_ms);
         }
         // Each source sent up to `limit` lines at first, and the limit is for all of them together.
-        let skipped = if is_first { rows.len().saturating_sub(args.limit as usize) } else { 0 };
+        let skipped =
+            if is_first { rows.len().saturating_sub(args.first_lines() as usize) } else { 0 };
         let rows = &rows[skipped..];
         if app.style.is_for_people() && app.style.columns.is_empty() {
             output::write(&String::from_iter(rows.iter().map(|row| row.text(&app.style))))?;

@@ -10,6 +10,7 @@ pub(crate) mod config_file;
 pub(crate) mod context;
 pub(crate) mod doctor;
 pub(crate) mod download;
+pub(crate) mod events;
 mod explain;
 pub(crate) mod folder;
 mod fragments;

@@ -4,6 +4,7 @@
 pub(crate) mod access;
 pub(crate) mod chunk;
 pub(crate) mod cluster;
+pub(crate) mod events;
 pub(crate) mod job;
 pub(crate) mod layout;
 pub(crate) mod library;

@@ -6,6 +6,7 @@ use tokio::sync::watch;
 use vs_core::id::NodeId;
 
 use crate::{
+    events::service::EventService,
     library::{derived_chunks::DerivedChunks, reader::NodeReader, service::Library},
     maintenance::service::MaintenanceService,
     meta::handle::Meta,
@@ -19,6 +20,7 @@ use crate::{
 #[derive(Clone, Debug)]
 pub(crate) struct Services {
     pub(crate) library: Library,
+    pub(crate) events: EventService,
     pub(crate) reader: Arc<NodeReader>,
     pub(crate) derived_chunks: DerivedChunks,
     pub(crate) thumbnails: Arc<Thumbnails>,

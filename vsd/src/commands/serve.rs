@@ -29,6 +29,7 @@ use crate::{
     cluster::{chunks::ChunkSender, io::DaemonHost},
     config::{Config, node_spec},
     encode::{EncodeTasks, original::WorkerTools},
+    events::{alarms, service::EventService, sinks::supervisor},
     faults::{
         faulty_disk::open_faulty,
         injector::{FaultInjector, fault_injector},
@@ -62,6 +63,7 @@ use crate::{
         listen,
     },
     repair::{executor::spawn_repairer, service::RepairService},
+    sealing::SealingKeys,
     storage::{
         disk::RealDisk,
         key_file::{key_file, load_keys},
@@ -238,7 +240,7 @@ struct RunningNode {
     send_last_report: watch::Sender<bool>,
     /// Notified when the cluster knows of a fault in a directory that this node opened as healthy.
     restart_needed: Arc<Notify>,
-    background: [AbortOnDropHandle<()>; 5],
+    background: Vec<AbortOnDropHandle<()>>,
     positions: Arc<Positions>,
 }
 
@@ -305,6 +307,7 @@ impl RunningNode {
             repair: RepairService { meta: meta.clone(), node, repairer },
             derived_chunks: DerivedChunks::new(library.clone(), reader.clone()),
             thumbnails: Arc::new(thumbnails),
+            events: EventService { meta: meta.clone() },
             library,
             reader,
             uploader: uploader.clone(),
@@ -397,22 +400,25 @@ impl RunningNode {
     }
 }
 
-/// Starts the tasks that follow the cluster to TLS and to its next version, build the catalog before
-/// somebody waits for it, commit positions, and make thumbnails.
+/// Starts the tasks that need no orderly stop.
 fn spawn_background(
     config: &Arc<Config>,
     services: &Services,
     upgrade: Arc<UpgradeTimer>,
-) -> [AbortOnDropHandle<()>; 5] {
+) -> Vec<AbortOnDropHandle<()>> {
     let meta = services.meta.clone();
     let tasks = [
         tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
         tokio::spawn(upgrade.run()),
+        tokio::spawn(alarms::keep_watching(meta.clone(), services.repair.repairer.clone())),
+        tokio::spawn(supervisor::keep_delivering(meta.clone())),
+        tokio::spawn(supervisor::keep_sealing_keys(meta.clone())),
+        // This builds the catalog before somebody waits for it.
         tokio::spawn(async move { drop(meta.catalog().await) }),
         tokio::spawn(services.library.positions.clone().run()),
         tokio::spawn(services.thumbnails.clone().run()),
     ];
-    tasks.map(AbortOnDropHandle::new)
+    tasks.map(AbortOnDropHandle::new).into()
 }
 
 /// Waits until a leader has sent the beginning of the log.
@@ -461,6 +467,8 @@ fn local_node_info(
             storage_warnings: store.warnings(),
             encrypts,
             gateway_url: gateway_url.clone(),
+            filling_percent: store.filling_percent(),
+            transcribes: false,
         };
         v1::NodeInfo {
             report: Some(report),
@@ -557,6 +565,7 @@ fn meta_options(
         seeds,
         snapshot_entries: config.metadata.snapshot_entries,
         tls: NodeTls::load(config, identity.node)?,
+        sealing_keys: Arc::new(SealingKeys::new(&config.node.data_dir)),
         timing,
         election_timeout: config.metadata.election_timeout.0,
     })

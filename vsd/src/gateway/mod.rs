@@ -14,6 +14,7 @@
 
 mod cluster;
 pub(crate) mod dav;
+mod event_stream;
 mod events;
 mod folders;
 mod form;

@@ -23,7 +23,7 @@ use vs_json::{
 use vsd_core::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    cluster, dav, events, folders, form,
+    cluster, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
     lists, original, sidecars,
@@ -84,6 +84,10 @@ fn video_routes() -> Routes {
         Route::new("POST /videos/{id}/tracks", UPLOAD, sidecars::add)
             .summary("Add subtitles or a poster")
             .takes::<sidecars::SidecarForm>("multipart/form-data")
+            .gives_json::<VideoDetail>(),
+        Route::new("PUT /videos/{id}/poster", UPLOAD, sidecars::set_poster)
+            .summary("Make a picture its poster, in place of the one that it has")
+            .takes::<form::FileBytes>("image/*")
             .gives_json::<VideoDetail>(),
         Route::new("GET /videos/{id}/views", READ, videos::views)
             .summary("Its views, and the bytes that this node has served since its start")
@@ -244,6 +248,11 @@ fn cluster_routes() -> Routes {
             .answers_json::<Health>(StatusCode::SERVICE_UNAVAILABLE),
         Route::new("GET /events", OPERATE, events::follow)
             .summary("cluster, nodes, jobs, repair and videos, whenever they change")
+            .gives("text/event-stream"),
+        Route::new("GET /events/stream", READ, event_stream::follow)
+            .summary("The event stream as CloudEvents, as far as the caller may see them")
+            .query::<event_stream::StreamParams>()
+            .headers(&[event_stream::LAST_EVENT_ID])
             .gives("text/event-stream"),
         Route::new("GET /openapi.json", Need::Account, async || typed(JSON, OPENAPI.as_str()))
             .summary("This file")

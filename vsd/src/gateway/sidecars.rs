@@ -121,6 +121,23 @@ pub(super) async fn add(
     Ok(json(&VideoDetail::new(library.detail(&call.caller, &id, Consistency::Linearizable).await?)))
 }
 
+pub(super) async fn set_poster(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    body: Body,
+) -> Reply {
+    let library = gateway.library();
+    let id = library.find(&call.caller, &name).await?.id.to_string();
+    let picture = axum::body::to_bytes(body, SIDECAR_BYTES_MAX).await.map_err(|error| {
+        invalid(format!("cannot read a picture of at most {} MiB", SIDECAR_BYTES_MAX >> 20))
+            .because(error)
+    })?;
+
+    Box::pin(library.set_poster(&call, &id, picture)).await?;
+    Ok(json(&VideoDetail::new(library.detail(&call.caller, &id, Consistency::Linearizable).await?)))
+}
+
 /// With tus the last byte finishes an upload, so the sidecars have to come together with it.
 pub(super) async fn finish_upload(
     State(gateway): Shared,

@@ -44,6 +44,7 @@ const COUNTED_VIDEOS_MAX: u64 = 10_000;
 /// The checks of a node write to its disks, so the status page does not repeat them each second.
 const NODE_CHECKS_TTL: Duration = Duration::from_secs(300);
 const EVENT_STREAMS_MAX: usize = 64;
+const FOLLOWERS_MAX: usize = 256;
 const CHECKED_BODIES_MAX: usize = 4;
 
 /// The gateway, as a handler takes it.
@@ -63,6 +64,7 @@ pub(crate) struct Gateway {
     pub(super) served_bytes: Cache<VideoId, Arc<AtomicU64>>,
     pub(super) all_served_bytes: Arc<AtomicU64>,
     pub(super) event_slots: Arc<Semaphore>,
+    pub(super) follower_slots: Arc<Semaphore>,
     pub(super) checksum_slots: Semaphore,
 }
 
@@ -95,6 +97,7 @@ impl Gateway {
             served_bytes: Cache::new(COUNTED_VIDEOS_MAX),
             all_served_bytes: Arc::default(),
             event_slots: Arc::new(Semaphore::new(EVENT_STREAMS_MAX)),
+            follower_slots: Arc::new(Semaphore::new(FOLLOWERS_MAX)),
             checksum_slots: Semaphore::new(CHECKED_BODIES_MAX),
         }
     }

@@ -6,6 +6,7 @@
 mod access;
 mod admin;
 mod backup;
+mod events;
 mod library;
 mod meta;
 mod operations;

@@ -9,8 +9,9 @@ use vs_wire::{
     CLUSTER_KEY, FILE_DESCRIPTOR_SET, MESSAGE_BYTES_MAX, status_from_failure,
     v1::{
         access_server::AccessServer, admin_server::AdminServer, backup_server::BackupServer,
-        cluster_server::ClusterServer, fault_server::FaultServer, library_server::LibraryServer,
-        meta_server::MetaServer, operations_server::OperationsServer, upload_server::UploadServer,
+        cluster_server::ClusterServer, events_server::EventsServer, fault_server::FaultServer,
+        library_server::LibraryServer, meta_server::MetaServer,
+        operations_server::OperationsServer, upload_server::UploadServer,
     },
 };
 
@@ -59,6 +60,7 @@ pub(crate) fn router(
     let routes = Routes::new(meta)
         .add_service(upload)
         .add_service(LibraryServer::new(services.clone()))
+        .add_service(EventsServer::new(services.events.clone()))
         .add_service(access)
         .add_service(BackupServer::new(BackupService { meta: services.meta.clone() }))
         .add_service(AdminServer::new(services.clone()))

@@ -53,6 +53,7 @@ fn status_of(code: ErrorCode) -> StatusCode {
         ErrorCode::NoQuorum | ErrorCode::Unreachable | ErrorCode::Busy | ErrorCode::NotLeader => {
             StatusCode::SERVICE_UNAVAILABLE
         }
+        ErrorCode::OtherServer => StatusCode::BAD_GATEWAY,
         ErrorCode::Timeout => StatusCode::GATEWAY_TIMEOUT,
         ErrorCode::NoSpace => StatusCode::INSUFFICIENT_STORAGE,
         ErrorCode::Internal

@@ -193,6 +193,8 @@ impl Library {
             watched: progress.is_watched,
             stored_title: stored_title.cloned().unwrap_or_default(),
             settings,
+            best_moment: None,
+            further_moments: Vec::new(),
         };
         Ok((video, asset))
     }

@@ -1,9 +1,11 @@
 //! Adds tracks to a video, removes them, and has them made anew.
 
+use bytes::Bytes;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    media::{details::TrackDetails, rendition::Rendition},
+    manifest::POSTER_TRACK,
+    media::{details::TrackDetails, picture::poster_codec, rendition::Rendition},
     text::sanitize,
 };
 use vs_wire::v1;
@@ -108,6 +110,33 @@ impl Library {
             Box::pin(add_sidecar(&*self.host, asset.id, sidecar)).await?;
         }
         Ok(vec![name])
+    }
+
+    /// Makes a picture the poster of a video, in place of the one that it has.
+    pub(crate) async fn set_poster(
+        &self,
+        call: &Call,
+        video: &str,
+        picture: Bytes,
+    ) -> Result<(), Failure> {
+        let state = self.meta.read().await?;
+        let asset = ready_asset(&state.view(), &call.caller, video)?;
+        if poster_codec(&picture).is_none() {
+            return Err(Failure::new(ErrorCode::Invalid, "the poster is no JPEG, PNG or WebP")
+                .hint("send the bytes of the picture as the body, not in a form"));
+        }
+
+        match asset.track(POSTER_TRACK) {
+            Some(old) if old.sha256 == Hash::of(&picture) => return Ok(()),
+            Some(_) => state.view().upgrade()?.require_event_stream()?,
+            None => {}
+        }
+        check_no_worker_writes(&asset)?;
+
+        call.audit(format!("{} {POSTER_TRACK}", asset.id));
+        let poster =
+            Sidecar { data: picture, language: String::new(), details: TrackDetails::default() };
+        Box::pin(add_sidecar(&*self.host, asset.id, poster)).await
     }
 
     /// Opens a job that makes the tracks of a video anew from its original.

@@ -13,7 +13,7 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 use vs_core::{
     error::Failure,
-    id::NodeId,
+    id::{ClusterId, NodeId},
     layout::{Layout, LayoutNode},
     placement::FullNodes,
     sync::lock,
@@ -272,6 +272,10 @@ impl Meta {
 
     pub(crate) fn node(&self) -> NodeId {
         self.inner.node
+    }
+
+    pub(crate) fn cluster_id(&self) -> ClusterId {
+        self.inner.peers.me().cluster
     }
 
     /// The incarnation of the cluster that this node is in.

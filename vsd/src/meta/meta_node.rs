@@ -42,6 +42,7 @@ use crate::{
         state::StateStore,
         types::{MetaError, Raft},
     },
+    sealing::SealingKeys,
     system::as_millis,
     tls::node::NodeTls,
 };
@@ -78,6 +79,7 @@ pub(crate) struct MetaOptions {
     /// Entries after which a snapshot is made. A quarter as many are kept in the log behind it.
     pub(crate) snapshot_entries: u64,
     pub(crate) tls: Arc<NodeTls>,
+    pub(crate) sealing_keys: Arc<SealingKeys>,
     pub(crate) timing: Timing,
     /// The shortest one, on a quiet machine.
     pub(crate) election_timeout: Duration,
@@ -114,6 +116,7 @@ pub(crate) struct MetaNode {
     pub(crate) stop: CancellationToken,
     pub(crate) audit: Arc<AuditLog>,
     pub(crate) tls: Arc<NodeTls>,
+    pub(crate) sealing_keys: Arc<SealingKeys>,
     pub(crate) timing: Timing,
 }
 
@@ -195,6 +198,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         full_nodes: watch::channel(FullNodeReport::default()).0,
         stop,
         tls: options.tls.clone(),
+        sealing_keys: options.sealing_keys.clone(),
         timing: options.timing,
         audit: Arc::default(),
     });

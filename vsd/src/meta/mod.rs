@@ -20,6 +20,7 @@ pub(crate) mod leader_tasks;
 pub(crate) mod meta_node;
 pub(crate) mod peer_service;
 mod reads;
+mod secrets;
 #[cfg(test)]
 pub(crate) mod tests;
 

@@ -32,6 +32,7 @@ use crate::{
         quorum::raft_state_name,
         types::{MetaError, RaftId, TypeConfig},
     },
+    sealing::KeyBytes,
     tls::node::Transport,
 };
 
@@ -318,6 +319,17 @@ impl peer_server::Peer for PeerService {
     ) -> Result<Response<v1::SnapshotResponse>, Status> {
         self.verify_caller(request)?;
         self.0.snapshot().await.map(Response::new).map_err(status)
+    }
+
+    async fn exchange_sealing_keys(
+        &self,
+        request: Request<v1::Kept>,
+    ) -> Result<Response<v1::Kept>, Status> {
+        let (message, _) = self.verify_caller(request)?;
+        let offered: Vec<KeyBytes> = decode_message(&message.kept)?;
+        let all = tokio::task::block_in_place(|| self.0.sealing_keys.add(&offered))
+            .map_err(|failure| status_from_failure(&failure))?;
+        Ok(Response::new(v1::Kept { kept: codec::encode(&all).into(), ..v1::Kept::default() }))
     }
 
     async fn join(

@@ -78,6 +78,7 @@ fn options(dir: &Path) -> MetaOptions {
         seeds: Vec::new(),
         snapshot_entries: 40,
         tls: Default::default(),
+        sealing_keys: Default::default(),
         timing: Timing::STANDARD,
         election_timeout: Duration::from_millis(400),
     }

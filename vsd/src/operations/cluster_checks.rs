@@ -15,6 +15,7 @@ use vsd_core::meta::table::{COMMAND_VERSION, JobState, Role};
 use super::{
     check::{Check, list_or},
     health::Health,
+    sink_check,
 };
 use crate::{
     admin::{problems::Subject, services::Services},
@@ -84,7 +85,7 @@ pub(super) async fn run(
         .chain(data(health))
         .chain(resumable)
         .chain(production(health))
-        .chain([snapshot(health)])
+        .chain([snapshot(health), sink_check::run(&health.sinks, wall_ms())])
         .collect()
 }
 

@@ -17,6 +17,7 @@ use crate::{
         services::Services,
         status::Survey,
     },
+    events::sinks,
     metrics::{Metrics, Value},
 };
 
@@ -42,6 +43,8 @@ pub(crate) struct Health {
     pub(super) version: u32,
     /// The newest ones.
     pub(super) jobs: Vec<JobRecord>,
+    pub(super) sinks: Vec<v1::Sink>,
+    events: u64,
 }
 
 impl Health {
@@ -82,6 +85,8 @@ impl Health {
             shrunk_ms: notes.shrunk_ms,
             version: view.upgrade()?.version,
             jobs: view.jobs(None, PAGE_ITEMS_MAX)?,
+            sinks: sinks::status::describe_all(&view)?,
+            events: view.journal_bounds()?.last.number,
             status,
             cluster,
             moves,
@@ -99,7 +104,7 @@ impl Health {
         self.status.nodes.iter().filter(move |node| node.status() == state)
     }
 
-    /// Adds the metrics whose names begin with `cluster_`.
+    /// Adds the metrics whose names begin with `cluster_` or `sink_`.
     pub(crate) fn metrics(&self, to: &mut Metrics) {
         let states = [
             ("up", NodeState::Up),
@@ -158,6 +163,9 @@ impl Health {
             "When the last backup was completed; 0 if none was.",
             self.backup_ms.unwrap_or(0) / 1_000,
         );
+
+        to.total("cluster_events_total", "Events of the stream.", self.events);
+        sinks::status::metrics(&self.sinks, to);
 
         if let Some((repair, rebalance)) = &self.moves {
             let chunks = [

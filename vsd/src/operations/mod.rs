@@ -11,4 +11,5 @@ mod node_checks;
 pub(crate) mod probes;
 pub(crate) mod safety;
 pub(crate) mod service;
+mod sink_check;
 pub(crate) mod upgrade;

@@ -26,6 +26,7 @@ use crate::{
     config::Config,
     ffmpeg::child::{output_of, program_exists},
     raft::quorum::probe_node,
+    sealing::SEALING_FILE,
     storage::key_file::key_file,
     system::wall_ms,
     tls::{browser::BROWSER_FILE, node::TLS_FILE},
@@ -238,6 +239,7 @@ async fn security(config: &Config, services: &Services, call: &Call, fix: bool) 
 
     let secrets = [
         root.join(TLS_FILE),
+        root.join(SEALING_FILE),
         root.join(BROWSER_FILE),
         root.join(ADMIN_TOKEN_FILE),
         root.join(ADMIN_LINK_FILE),

@@ -477,6 +477,11 @@ impl<D: Disk + 'static> Directory<D> {
         }
     }
 
+    /// How full its disk is, while that is above the mark for a warning.
+    pub(crate) fn filling_percent(&self) -> Option<u64> {
+        self.is_above_warning.load(Relaxed).then(|| self.stats().space.map_or(0, used_percent))
+    }
+
     /// Warnings for an operator.
     pub(crate) fn warnings(&self) -> Vec<String> {
         let id = self.id;
@@ -487,11 +492,8 @@ impl<D: Disk + 'static> Directory<D> {
         if self.is_slow() {
             notes.push(format!("{id} ({path}) does not answer in time"));
         }
-        if self.is_above_warning.load(Relaxed) {
-            notes.push(format!(
-                "the disk of {id} ({path}) is {} % full",
-                stats.space.map_or(0, used_percent)
-            ));
+        if let Some(percent) = self.filling_percent() {
+            notes.push(format!("the disk of {id} ({path}) is {percent} % full"));
         }
 
         let removed = [

@@ -460,6 +460,11 @@ impl<D: Disk + 'static> ChunkStore<D> {
         warnings
     }
 
+    /// How full the fullest disk is, while that is above the mark for a warning.
+    pub(crate) fn filling_percent(&self) -> Option<u64> {
+        self.dirs.iter().filter_map(Directory::filling_percent).max()
+    }
+
     /// What keeps directories from working.
     pub(crate) fn faults(&self) -> Vec<String> {
         let unusable = self

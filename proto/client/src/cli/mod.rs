@@ -8,6 +8,7 @@ pub mod flags;
 pub(crate) mod hints;
 pub mod marker;
 pub(crate) mod resolve;
+pub mod secret_file;
 pub mod secret_output;
 
 pub use choice::{ColorWhen, Origin, OutputFormat, ProgressWhen, Setting};

@@ -19,8 +19,9 @@ use vs_wire::{
     CLUSTER_KEY, CallId, MESSAGE_BYTES_MAX, failure_from_status,
     v1::{
         access_client::AccessClient, admin_client::AdminClient, backup_client::BackupClient,
-        cluster_client::ClusterClient, fault_client::FaultClient, library_client::LibraryClient,
-        meta_client::MetaClient, operations_client::OperationsClient,
+        cluster_client::ClusterClient, events_client::EventsClient, fault_client::FaultClient,
+        library_client::LibraryClient, meta_client::MetaClient,
+        operations_client::OperationsClient, search_client::SearchClient,
         supervisor_client::SupervisorClient, upload_client::UploadClient,
     },
 };
@@ -205,6 +206,18 @@ impl Client {
     #[must_use]
     pub fn operations(&self) -> OperationsClient<SessionChannel> {
         OperationsClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
+    }
+
+    #[must_use]
+    pub fn events(&self) -> EventsClient<SessionChannel> {
+        EventsClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
+    }
+
+    #[must_use]
+    pub fn search(&self) -> SearchClient<SessionChannel> {
+        SearchClient::with_interceptor(self.channel.clone(), self.call_id)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 

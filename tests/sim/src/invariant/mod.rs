@@ -16,6 +16,7 @@ pub mod dsk1;
 pub mod dur1;
 pub mod dur2;
 pub mod end;
+pub mod evt1;
 pub mod id1;
 pub mod int1;
 pub mod mig1;

@@ -30,7 +30,7 @@ use super::{
     folder::{Backup, OwnSettings, Record, SavedSource, TrackFile},
     last_run::{AccessOutcome, LastRun, MissingVideo},
     report::{Outcome, Report, Status},
-    watching,
+    sinks, watching,
 };
 use crate::{
     app::{App, millis},
@@ -381,6 +381,7 @@ impl<'a> Copier<'a> {
 
         if run.access != AccessOutcome::LeftOut && !self.app.dry_run {
             watching::save(&self.backup, self.app).await?;
+            sinks::save(&self.backup, self.app).await?;
         }
 
         let has_saved_access = run.access == AccessOutcome::Saved && !self.app.dry_run;

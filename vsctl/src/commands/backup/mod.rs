@@ -14,6 +14,7 @@ mod folder;
 mod last_run;
 mod report;
 mod restore;
+mod sinks;
 pub(crate) mod snapshot;
 mod verify;
 mod watching;

@@ -24,6 +24,7 @@ use super::{
     access,
     folder::{Backup, Record, TrackFile},
     report::{Outcome, Report, Status},
+    sinks,
     verify::check_files,
     watching,
 };
@@ -137,6 +138,9 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     // `check_release` has warned of a library that remembers nothing yet.
     let watching = watching::restore(&backup, app).await;
     other_failures.extend(watching.err().filter(|failure| failure.code != ErrorCode::NotSupported));
+    if is_whole_backup {
+        other_failures.extend(sinks::restore(&backup, app).await.err());
+    }
 
     print_left_out(&backup, args, app);
     // An incomplete backup is only worth a warning if it had all the videos that were named.

@@ -12,7 +12,7 @@ use super::{
     access::{SavedAccess, shortfall},
     folder::{Backup, Record},
     report::{Outcome, Report, Status},
-    watching,
+    sinks, watching,
 };
 use crate::app::App;
 
@@ -34,9 +34,10 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
 
     let incomplete = backup.check_complete(app).err();
     // A file that only another user may read is not damaged.
-    let positions =
-        watching::read(&backup).err().filter(|failure| failure.code != ErrorCode::LocalFile);
-    let access = check_access(&backup, app).err().or(positions);
+    let unreadable = [watching::read(&backup).err(), sinks::read(&backup).err()];
+    let damaged =
+        unreadable.into_iter().flatten().find(|failure| failure.code != ErrorCode::LocalFile);
+    let access = check_access(&backup, app).err().or(damaged);
     let mut failures = report.print("read", incomplete.is_none() && access.is_none())?;
     failures.extend(access);
     if !backup.has_header {

@@ -2,6 +2,7 @@
 
 pub mod audit;
 pub mod caller;
+pub mod events;
 pub mod limits;
 pub mod routes;
 pub mod sight;

@@ -20,6 +20,7 @@ use vs_core::{
 
 use super::{
     access_command::AccessCommand,
+    events_command::EventsCommand,
     library_command::LibraryCommand,
     restore_command::RestoreCommand,
     table::{
@@ -393,6 +394,7 @@ pub enum Command {
     Access(Box<AccessCommand>),
     Restore(Box<RestoreCommand>),
     Library(Box<LibraryCommand>),
+    Events(Box<EventsCommand>),
     /// Takes a removed node out of lists.
     NodeHide {
         node: NodeId,
@@ -418,6 +420,9 @@ impl Command {
             Self::Upgrade { version } => (*version).max(4),
             Self::NodeRejoin { .. } => 4,
 
+            Self::SettingSet { name, .. } | Self::SettingReset { name } => name.command_version(),
+            Self::Events(_) => 11,
+
             Self::Library(_) => 10,
             Self::UploadBegin(begin) if !begin.facts.is_empty() => 10,
             Self::UploadBegin(begin) if begin.on_duplicate == OnDuplicate::Leave => 10,
@@ -440,12 +445,8 @@ impl Command {
             Self::TrackCommit { track, .. } if !track.details.is_empty() => 9,
             Self::VersionCommit { tracks, .. } if tracks.iter().any(Track::is_derived) => 9,
             Self::JobPut { job, .. } if job.kind == JobKind::Shrink => 9,
-            Self::SettingSet { name: SettingName::OriginalsDerive, .. }
-            | Self::SettingReset { name: SettingName::OriginalsDerive } => 9,
             Self::Access(command) => command.version(),
             Self::NodeHide { .. } | Self::BackupDone => 8,
-            Self::SettingSet { name: SettingName::AuditKeep, .. }
-            | Self::SettingReset { name: SettingName::AuditKeep } => 8,
             Self::UploadBegin(begin) if !begin.access.is_default() => 8,
 
             Self::EncodeRequest { .. }
@@ -501,8 +502,6 @@ impl Command {
             | Self::JobControl { .. }
             | Self::MovesStop { .. }
             | Self::MovesStart
-            | Self::SettingSet { .. }
-            | Self::SettingReset { .. }
             | Self::Housekeep { .. } => 3,
         }
     }
@@ -523,6 +522,12 @@ impl From<RestoreCommand> for Command {
 impl From<LibraryCommand> for Command {
     fn from(command: LibraryCommand) -> Self {
         Self::Library(Box::new(command))
+    }
+}
+
+impl From<EventsCommand> for Command {
+    fn from(command: EventsCommand) -> Self {
+        Self::Events(Box::new(command))
     }
 }
 

@@ -13,6 +13,7 @@ use super::{
     table::{
         accounts::Accounts,
         aging::ExpiryQueue,
+        alarms::Alarms,
         assets::{AssetRecord, AssetState, Assets, Cleanup, Dedup},
         audit::Audit,
         clients::Clients,
@@ -23,12 +24,14 @@ use super::{
         events::Events,
         folders::Folders,
         jobs::Jobs,
+        journal::{Bounds, Journal},
         layouts::{EpochRefCounts, Layouts},
         nodes::Nodes,
         notes::Notes,
         parts::{IndexPages, MisplacedRows, PartBytes, Parts},
         security::Security,
         settings::Settings,
+        sinks::Sinks,
         tokens::Tokens,
         upgrade::Upgrade,
         uploads::Uploads,
@@ -59,7 +62,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 36] = [
+const TABLES: [(u8, CheckRecord); 40] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -88,6 +91,10 @@ const TABLES: [(u8, CheckRecord); 36] = [
     table_check::<ExpiryQueue>(),
     table_check::<Events>(),
     table_check::<Notes>(),
+    table_check::<Journal>(),
+    table_check::<Bounds>(),
+    table_check::<Sinks>(),
+    table_check::<Alarms>(),
     table_check::<Security>(),
     table_check::<Accounts>(),
     table_check::<Tokens>(),

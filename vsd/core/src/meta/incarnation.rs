@@ -15,7 +15,7 @@ use super::{
         cluster::{Cluster, EndedIncarnations},
         counters::{self, Counter},
         events::{self, EventKind},
-        layouts,
+        journal, layouts,
     },
     view::View,
 };
@@ -56,6 +56,9 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
         wall_ms,
         EventKind::IncarnationBegun { incarnation: cluster.incarnation },
     )?;
+    if View::new(txn).upgrade()?.has_event_stream() {
+        journal::append_recovery(txn, cluster.incarnation, now, wall_ms)?;
+    }
     Ok(cluster.incarnation.into())
 }
 

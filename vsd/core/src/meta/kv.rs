@@ -102,6 +102,16 @@ impl<'a> Txn<'a> {
         if self.writes.is_empty() { self.writes = writes } else { self.writes.extend(writes) }
     }
 
+    /// The store as it was before this transaction.
+    pub(crate) fn base(&self) -> &'a dyn KvStore {
+        self.base
+    }
+
+    /// The keys that were written or deleted, in order.
+    pub(crate) fn changed_keys(&self) -> impl Iterator<Item = &[u8]> {
+        self.writes.keys().map(Vec::as_slice)
+    }
+
     /// The changes, in the order of their keys. A value of `None` deletes its key.
     #[must_use]
     pub fn into_writes(self) -> BTreeMap<Vec<u8>, Option<Vec<u8>>> {

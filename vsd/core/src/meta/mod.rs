@@ -57,6 +57,10 @@
 //! | `52` | [`table::aging`] | kind u8, since when, id | - |
 //! | `53` | [`table::events`] | sequence | [`Event`](table::Event) |
 //! | `54` | [`table::notes`] | - | hidden nodes, last backup, restored backups |
+//! | `55` | [`table::journal`] | event id | [`JournalEntry`](table::journal::JournalEntry) |
+//! | `56` | [`table::journal`], bounds | - | the last deleted and the last event |
+//! | `57` | [`table::sinks`] | name | [`SinkRecord`](table::sinks::SinkRecord) |
+//! | `58` | [`table::alarms`] | - | the raised alarms |
 //! | `60` | [`table::security`] | - | [`SecurityRecord`](table::SecurityRecord) |
 //! | `61` | [`table::accounts`] | account | [`AccountRecord`](table::AccountRecord) |
 //! | `62` | [`table::tokens`] | SHA-256 of the secret | [`TokenRecord`](table::TokenRecord) |
@@ -70,6 +74,7 @@ pub(crate) mod access_command;
 pub mod apply;
 pub(crate) mod command;
 pub(crate) mod compare;
+pub(crate) mod events_command;
 pub(crate) mod fsck;
 pub(crate) mod incarnation;
 pub(crate) mod kv;
@@ -85,6 +90,7 @@ pub(crate) mod view;
 pub use access_command::{AccessCommand, AccountChanges};
 pub use command::{Command, CommandEntry, JobAction, UploadAmendment, UploadBegin};
 pub use compare::without_wording;
+pub use events_command::EventsCommand;
 pub use fsck::{MetadataIssue, check_metadata};
 pub use incarnation::{begin_incarnation, global_log_index};
 pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};

@@ -3,6 +3,8 @@
 //! A view is as current and as consistent as the tables it reads. Lists are paged: at most
 //! [`PAGE_ITEMS_MAX`] items, starting after a given one.
 
+use std::collections::BTreeSet;
+
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
@@ -19,6 +21,7 @@ use super::{
     kv::{KvStore, TableError},
     table::{
         accounts::{ACCOUNTS_MAX, AccountRecord, Accounts, VideoAccess},
+        alarms::{Alarm, Alarms},
         assets::{AssetIdState, AssetRecord, AssetState, Assets, Dedup, dedup_key},
         audit::{Audit, AuditEntry},
         clients::{ClientId, ClientRecord, Clients},
@@ -29,12 +32,14 @@ use super::{
         events::{Event, Events},
         folders::{FolderRules, Folders},
         jobs::{JobRecord, Jobs},
+        journal::{Bounds, Journal, JournalBounds, JournalEntry},
         layouts::{self, Layouts},
         nodes::{NodeRecord, Nodes},
         notes::{Notes, OperatorNotes},
         parts::{self, IndexPages, MisplacedRows, Parts},
         security::{Security, SecurityRecord},
         settings::{self, SettingName},
+        sinks::{SINKS_MAX, SinkRecord, Sinks},
         tokens::{TOKENS_MAX, TokenRecord, Tokens},
         upgrade::{Upgrade, UpgradeRecord},
         uploads::{TrackOptions, UploadPhase, UploadRecord, Uploads},
@@ -495,6 +500,34 @@ impl<'a> View<'a> {
     /// The number of the newest event.
     pub fn last_event(&self) -> Read<u64> {
         Ok(counters::peek_next(self.tables, Counter::Event)? - 1)
+    }
+
+    pub fn journal_bounds(&self) -> Read<JournalBounds> {
+        Ok(load::<Bounds>(self.tables, &())?.unwrap_or_default())
+    }
+
+    /// The events of the stream after the one with this id, as far as they are kept.
+    pub fn journal(&self, after: u64, limit: u32) -> Read<Vec<JournalEntry>> {
+        let bounds = self.journal_bounds()?;
+        if after >= bounds.last.id {
+            return Ok(Vec::new());
+        }
+        // A scan from an earlier key would step over the tombstone of each deleted event.
+        self.list::<Journal>(Some(after.max(bounds.dropped.id)), limit)
+    }
+
+    pub fn sink(&self, name: &str) -> Read<Option<SinkRecord>> {
+        load::<Sinks>(self.tables, &name.to_owned())
+    }
+
+    /// In the order of their names.
+    pub fn sinks(&self) -> Read<Vec<SinkRecord>> {
+        self.all::<Sinks>(SINKS_MAX)
+    }
+
+    /// The alarms that are raised.
+    pub fn alarms(&self) -> Read<BTreeSet<Alarm>> {
+        Ok(load::<Alarms>(self.tables, &())?.unwrap_or_default())
     }
 
     pub fn notes(&self) -> Read<OperatorNotes> {

@@ -58,6 +58,7 @@ async fn after_a_failed_sync(root: &Path) {
     let first = Command::Bootstrap { cluster, node: spec.clone(), dirs: vec![dir.clone()] };
     let options = MetaOptions {
         tls: Default::default(),
+        sealing_keys: Default::default(),
         timing: Timing::STANDARD,
         election_timeout: Duration::from_millis(400),
         dir: data.meta(),

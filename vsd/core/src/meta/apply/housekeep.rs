@@ -6,7 +6,10 @@
 use uuid::Uuid;
 use vs_core::id::{AssetId, UploadId, VideoId};
 
-use super::context::{ApplyContext, ApplyError, ApplyResult};
+use super::{
+    context::{ApplyContext, ApplyError, ApplyResult},
+    journal::expired_events,
+};
 use crate::meta::{
     kv::{KvStore, TableError},
     table::{
@@ -113,7 +116,8 @@ pub fn is_housekeeping_due(tables: &dyn KvStore) -> Result<bool, TableError> {
             return Ok(true);
         }
     }
-    Ok(first_cleanup(tables, AssetId::default())?.is_some())
+    Ok(first_cleanup(tables, AssetId::default())?.is_some()
+        || !expired_events(View::new(tables), 1)?.is_empty())
 }
 
 /// Whether anything waits for cluster time to pass.
@@ -150,6 +154,10 @@ impl ApplyContext<'_, '_> {
             from = asset;
             records += 1;
         }
+
+        // Events have a budget of their own: deleting one is cheap, and they can come in thousands
+        // a second.
+        records += self.drop_expired_events(STEP_RECORDS_MAX)?;
 
         Ok(Response::Housekept { records, more: is_housekeeping_due(self.txn)? })
     }

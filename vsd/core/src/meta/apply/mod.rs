@@ -10,6 +10,7 @@
 
 mod access;
 mod accounts;
+mod changes;
 pub(crate) mod clients;
 pub(crate) mod cluster;
 pub(crate) mod context;
@@ -17,6 +18,7 @@ mod derived;
 pub(crate) mod duplicates;
 pub(crate) mod housekeep;
 pub(crate) mod jobs;
+mod journal;
 mod library;
 pub(crate) mod misplaced;
 pub(crate) mod node_goals;
@@ -28,6 +30,7 @@ pub(crate) mod publish;
 pub(crate) mod rejoin;
 mod reprocess;
 mod restore;
+mod sinks;
 mod tokens;
 pub(crate) mod tracks;
 pub(crate) mod upgrade;
@@ -117,7 +120,13 @@ impl ApplyContext<'_, '_> {
         if self.view().cluster()?.is_none() && !matches!(command, Command::Bootstrap { .. }) {
             return reject(Reason::NotBootstrapped);
         }
-        self.dispatch(command)
+
+        let response = self.dispatch(command)?;
+        // The commands of a batch have recorded their own changes, and views are no events.
+        if !matches!(command, Command::Batch { .. } | Command::ViewsAdd { .. }) {
+            self.record_changes()?;
+        }
+        Ok(response)
     }
 
     /// Passes a command to the method that applies it.
@@ -132,9 +141,7 @@ impl ApplyContext<'_, '_> {
             NodeSet { node, zone, weight_milli } => {
                 self.node_set(*node, zone.as_deref(), *weight_milli)
             }
-            NodeSetDesiredState { node, desired_state } => {
-                self.node_set_desired_state(*node, *desired_state)
-            }
+            NodeSetDesiredState { node, desired_state } => self.node_desire(*node, *desired_state),
             NodeRemove { node, layout, lost, job } => {
                 self.node_remove(*node, layout.as_ref(), *lost, *job)
             }
@@ -224,6 +231,7 @@ impl ApplyContext<'_, '_> {
             Access(command) => self.access(command),
             Restore(command) => self.restore_from_backup(command),
             Library(command) => self.library(command),
+            Events(command) => self.events_command(command),
             NodeHide { node } => self.node_hide(*node),
             BackupDone => self.backup_done(),
             SnapshotSaved { shrunk_ms } => self.snapshot_saved(*shrunk_ms),

@@ -186,6 +186,13 @@ impl ApplyContext<'_, '_> {
         }
 
         let (mut asset, lease) = self.require_track_writer(id, version)?;
+        // A new poster takes the place of the old one in one step, so a failure leaves the old one.
+        if track.kind == TrackKind::Poster
+            && !asset.is_source(&track.name)
+            && self.view().upgrade()?.has_event_stream()
+        {
+            asset.tracks.retain(|old| old.kind != TrackKind::Poster);
+        }
         self.raise_version(&mut asset, version)?;
         self.check_new_tracks(&asset, std::slice::from_ref(track))?;
         asset.tracks.push(track.clone());

@@ -8,6 +8,7 @@ use crate::meta::{
     command::Command,
     kv::{KvStore, TableError},
     table::{
+        journal,
         nodes::{self, NodeSpec},
         rejection::{Reason, Rejection},
         response::Response,
@@ -96,6 +97,12 @@ impl ApplyContext<'_, '_> {
                 videos::add_to_v4_indexes(self.txn, video);
             }
             record.indexed_until = page.get(PAGE_ITEMS_MAX as usize - 1).map(|last| last.id);
+        }
+
+        // The cluster may have had a stream before it was recovered from an older snapshot.
+        let incarnation = self.view().cluster()?.map_or(0, |cluster| cluster.incarnation);
+        if record.has_event_stream() && !before.has_event_stream() && incarnation > 0 {
+            journal::append_recovery(self.txn, incarnation, self.now, self.wall_ms)?;
         }
 
         self.txn.put::<Upgrade>(&(), &record);

@@ -23,6 +23,8 @@ pub(crate) enum Counter {
     OpenClients = 6,
     /// The number of remembered closed sessions plus one.
     ClosedClients = 8,
+    /// All sinks share it, so a sink has no revision of a removed one with the same name.
+    SinkRevision = 9,
 }
 
 const FIRST: u64 = 1;

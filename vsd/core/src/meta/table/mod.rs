@@ -2,6 +2,7 @@
 
 pub mod accounts;
 pub mod aging;
+pub mod alarms;
 pub mod assets;
 pub mod audit;
 pub mod clients;
@@ -13,14 +14,17 @@ pub mod dirs;
 pub mod events;
 pub mod folders;
 pub mod jobs;
+pub mod journal;
 pub mod layouts;
 pub mod nodes;
 pub mod notes;
 pub mod parts;
 pub(crate) mod rejection;
 pub(crate) mod response;
+pub mod sealed;
 pub mod security;
 pub mod settings;
+pub mod sinks;
 pub mod tokens;
 pub mod upgrade;
 pub mod uploads;

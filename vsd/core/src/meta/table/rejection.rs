@@ -84,6 +84,13 @@ reasons! {
     NodeNotRemoved { node: NodeId } = Conflict,
         "{node} is a member: only a removed node can be hidden";
 
+    // events
+    NoSink { name: String } = NotFound, "no sink `{name}`";
+    SinkExists { name: String } = Conflict, "there is a sink `{name}`";
+    InvalidSinkName { limit: usize } = Invalid,
+        "the name of a sink has 1 to {limit} letters, digits, `.`, `_` and `-`";
+    EventInFuture { id: u64, last: u64 } = Invalid, "there is no event {id}: the last one is {last}";
+
     // client sessions
     SessionExpired = Conflict, "the client's session has expired";
     SessionClosed = Conflict, "the client's session was closed";
@@ -296,6 +303,17 @@ impl Reason {
                 "until it is raised, nodes can go back to the release before".to_owned(),
                 "vsctl cluster upgrade finish".to_owned(),
             ),
+            Self::NoSink { .. } => {
+                ("it was never added, or was removed".to_owned(), "vsctl sink ls".to_owned())
+            }
+            Self::SinkExists { name } => (
+                "choose another name, or change it".to_owned(),
+                format!("vsctl sink set {name} --help"),
+            ),
+            Self::EventInFuture { .. } => (
+                "the id may be of another library".to_owned(),
+                "begin with the oldest event that is kept: `--since 0`".to_owned(),
+            ),
             Self::NotSecured => {
                 ("they come with TLS".to_owned(), "vsctl cluster secure".to_owned())
             }
@@ -341,6 +359,8 @@ macro_rules! subjects {
 }
 
 subjects! {
+    Authorities = "file of certificates";
+    Sinks = "sinks";
     Folder = "path of a folder";
     FolderRules = "folders with viewers";
     Series = "name of the series";

@@ -101,6 +101,22 @@ settings! {
         "how long entries of the audit log are kept";
     OriginalsDerive = "originals.derive", Switch, default 1, 0 => 1,
         "whether uploaded files are rebuilt from their tracks, and not stored a second time";
+    EventsKeep = "events.keep", Milliseconds, default 7 * DAY, SECOND => 3_650 * DAY,
+        "how long events are kept for sinks and followers";
+    EventsMax = "events.max", Count, default 100_000, 10 => 10_000_000,
+        "how many events are kept at most";
+}
+
+impl SettingName {
+    /// The command version that brought it.
+    pub(crate) fn command_version(self) -> u32 {
+        match self {
+            Self::EventsKeep | Self::EventsMax => 11,
+            Self::OriginalsDerive => 9,
+            Self::AuditKeep => 8,
+            _ => 3,
+        }
+    }
 }
 
 impl fmt::Display for SettingName {

@@ -3,14 +3,14 @@
 use serde::{Deserialize, Serialize};
 use vs_core::{
     id::VideoId,
-    limit::{FIRST_HELD_VERSION, LIBRARY_VERSION, TRACKS_MAX},
+    limit::{EVENTS_VERSION, FIRST_HELD_VERSION, LIBRARY_VERSION, TRACKS_MAX},
 };
 
 use super::rejection::{Reason, Rejection};
 use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 10;
+pub const COMMAND_VERSION: u32 = 11;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -37,6 +37,19 @@ impl UpgradeRecord {
     #[must_use]
     pub fn can_go_back(&self) -> bool {
         (FIRST_HELD_VERSION..COMMAND_VERSION).contains(&self.version)
+    }
+
+    /// Whether changes are written to the journal, and a poster can be replaced.
+    #[must_use]
+    pub fn has_event_stream(&self) -> bool {
+        self.version >= EVENTS_VERSION
+    }
+
+    /// # Errors
+    /// Unless it [has one](Self::has_event_stream).
+    pub fn require_event_stream(&self) -> Result<(), Rejection> {
+        let too_early = Reason::VersionNotRaised { has: self.version, needed: EVENTS_VERSION };
+        if self.has_event_stream() { Ok(()) } else { Err(too_early.into()) }
     }
 
     /// Whether the state takes the facts of videos, viewers and links of folders, and positions.

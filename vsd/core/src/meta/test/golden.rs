@@ -378,6 +378,14 @@ fn commands_of_all_releases_still_decode() {
         "it is what this build writes"
     );
     assert_eq!(unframed(browsing), library::entries());
+
+    let sinks = include_bytes!("../golden/commands-v15.bin");
+    assert_eq!(
+        events::entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        sinks,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(sinks), events::entries());
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 pub(crate) mod access;
 pub(crate) mod derived;
+mod events;
 pub(crate) mod golden;
 pub(crate) mod invariant;
 pub(crate) mod jobs;

@@ -1,0 +1,7 @@
+//! The event stream, and its delivery to sinks.
+
+mod brokers;
+mod load;
+mod receiver;
+mod stream;
+mod webhooks;

@@ -1,0 +1,89 @@
+//! Sinks in a backup, without their secrets. Only an admin saves or restores them.
+
+use serde::{Deserialize, Serialize};
+use vs_client::rpc;
+use vs_core::error::{ErrorCode, Failure};
+use vs_wire::v1;
+
+use super::{
+    access::is_admin,
+    folder::{Backup, FileMode, read_checked, write_checked},
+};
+use crate::{
+    app::App,
+    commands::events::sink::{fetch_sinks, how_to_start},
+};
+
+const FILE: &str = "sinks.json";
+/// The JSON key of the content in its file.
+const KEY: &str = "sinks";
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct SavedSink {
+    name: String,
+    url: String,
+    types: Vec<String>,
+    authorities_pem: String,
+}
+
+pub(super) fn read(backup: &Backup) -> Result<Vec<SavedSink>, Failure> {
+    let path = backup.own_path(FILE);
+    if path.exists() { read_checked(&path, KEY) } else { Ok(Vec::new()) }
+}
+
+pub(super) async fn save(backup: &Backup, app: &App) -> Result<(), Failure> {
+    let sinks = match fetch_sinks(app).await {
+        // An earlier release does not know the call, and has no sinks.
+        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
+            return Ok(());
+        }
+        fetched => fetched?,
+    };
+
+    let path = backup.own_path(FILE);
+    if sinks.is_empty() && !path.exists() {
+        return Ok(());
+    }
+    let saved: Vec<_> = sinks
+        .into_iter()
+        .map(|v1::Sink { name, url, types, authorities_pem, .. }| SavedSink {
+            name,
+            url,
+            types,
+            authorities_pem,
+        })
+        .collect();
+    write_checked(&path, KEY, &saved, FileMode::OwnerOnly)
+}
+
+/// Adds the sinks that the library does not have. They are paused, so that a trial of a backup feeds
+/// nobody's pipeline. To be called after the videos are restored, which then are no news to them.
+pub(super) async fn restore(backup: &Backup, app: &App) -> Result<(), Failure> {
+    if !backup.own_path(FILE).exists() || !is_admin(app).await? {
+        return Ok(());
+    }
+
+    let known = fetch_sinks(app).await?;
+    for SavedSink { name, url, types, authorities_pem } in read(backup)? {
+        if known.iter().any(|sink| sink.name == name) {
+            continue;
+        }
+
+        let settings = v1::SinkSettings {
+            name,
+            url: Some(url),
+            types,
+            secret: None,
+            authorities_pem: Some(authorities_pem),
+            is_restored: true,
+            dry_run: app.dry_run,
+        };
+        let added = app.mutate("AddSink", settings, rpc!(events.add_sink)).await?;
+        if app.dry_run {
+            app.print_plan(&format!("plan: add sink {}, paused", added.name));
+        } else {
+            app.print_message(&how_to_start(&added));
+        }
+    }
+    Ok(())
+}

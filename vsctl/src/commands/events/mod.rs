@@ -1,0 +1,4 @@
+//! `vsctl events` and `vsctl sink …`.
+
+pub(crate) mod sink;
+pub(crate) mod stream;

@@ -1,0 +1,270 @@
+//! `vsctl sink …`: where events are delivered.
+
+use std::path::PathBuf;
+
+use base64::{Engine, prelude::BASE64_STANDARD};
+use clap::{ArgGroup, Args, Subcommand};
+use vs_client::{
+    cli::{
+        secret_file::{read_secret, read_short_text},
+        secret_output::restrict_stdout,
+    },
+    rpc,
+};
+use vs_core::{
+    error::{Exit, Failure},
+    text::{counted, sanitize},
+};
+use vs_wire::v1::{self, SinkAction, SinkState};
+
+use crate::{
+    app::App,
+    output::{self, human},
+    tables::events::{NEW_SINKS, SINKS, SinkRow},
+};
+
+const ADD_AFTER_HELP: &str = "\
+Examples:
+  vsctl sink add phone https://example.org/hook --type video.ready,node.down
+  vsctl sink add jobs amqp://vstack@rabbit.lan --secret-file rabbit.password
+
+URLs:
+  http[s]://HOST[:PORT]/PATH
+  amqp[s]://[USER@]HOST[:PORT][/VHOST][?exchange=NAME]
+  kafka://[USER@]HOST[:PORT][,HOST…][/TOPIC][?tls=true&sasl=scram-sha-256]
+
+The exchange and the topic are vstack.events by default.";
+
+/// Send events to webhooks, RabbitMQ and Kafka
+#[derive(Debug, Subcommand)]
+#[command(
+    after_help = "Examples:\n  vsctl sink add phone https://example.org/hook\n  vsctl sink ls"
+)]
+pub(crate) enum SinkCommand {
+    /// Deliver the events from now on to a URL
+    #[command(alias = "create", after_help = ADD_AFTER_HELP)]
+    Add {
+        /// What to call it
+        name: String,
+        /// Of a webhook, RabbitMQ or Kafka
+        url: String,
+        #[command(flatten)]
+        options: SinkOptions,
+    },
+    /// List the sinks with their lag and failures
+    #[command(alias = "list", after_help = "Examples:\n  vsctl sink ls\n  vsctl sink ls -o json")]
+    Ls,
+    /// Change a sink, and keep its position
+    #[command(after_help = "Examples:\n  vsctl sink set phone --type '*'\n  vsctl sink set jobs \
+                            --secret-file new.password")]
+    #[command(group(ArgGroup::new("change").required(true).multiple(true)
+        .args(["url", "types", "secret_file", "ca_file"])))]
+    Set {
+        #[command(flatten)]
+        sink: SinkName,
+        /// Where to deliver from now on
+        #[arg(long)]
+        url: Option<String>,
+        #[command(flatten)]
+        options: SinkOptions,
+    },
+    /// Send one event of the type vstack.sink.test
+    #[command(after_help = "Examples:\n  vsctl sink test phone\n  vsctl sink test jobs -o json")]
+    Test(SinkName),
+    /// Stop delivering; events wait for as long as they are kept
+    #[command(
+        after_help = "Examples:\n  vsctl sink pause phone\n  vsctl sink pause jobs --dry-run"
+    )]
+    Pause(SinkName),
+    /// Go on after a pause, or retry at once
+    #[command(
+        after_help = "Examples:\n  vsctl sink resume phone\n  vsctl sink resume jobs --dry-run"
+    )]
+    Resume(SinkName),
+    /// Deliver events again, or pass over one that the receiver refuses
+    #[command(
+        after_help = "Examples:\n  vsctl sink replay jobs\n  vsctl sink replay jobs --since 1200"
+    )]
+    Replay {
+        #[command(flatten)]
+        sink: SinkName,
+        /// Go on after this event; 0 for all that are kept
+        #[arg(long, value_name = "ID", default_value_t = 0)]
+        since: u64,
+    },
+    /// Remove a sink; asks first if it is stopped while events wait
+    #[command(aliases = ["delete", "remove"])]
+    #[command(after_help = "Examples:\n  vsctl sink rm phone\n  vsctl sink rm jobs --yes")]
+    Rm(SinkName),
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct SinkName {
+    /// Its name in `vsctl sink ls`
+    name: String,
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct SinkOptions {
+    /// Only these events, such as video.ready or node.*
+    #[arg(long = "type", value_name = "TYPE,…")]
+    types: Vec<String>,
+    /// Has a webhook's secret, or a broker's password
+    #[arg(long, value_name = "FILE")]
+    secret_file: Option<PathBuf>,
+    /// Trust the authorities in this PEM file for TLS
+    #[arg(long, value_name = "FILE")]
+    ca_file: Option<PathBuf>,
+}
+
+impl SinkOptions {
+    fn read(
+        self,
+        name: String,
+        url: Option<String>,
+        app: &App,
+    ) -> Result<v1::SinkSettings, Failure> {
+        Ok(v1::SinkSettings {
+            name,
+            url,
+            types: self.types,
+            secret: self.secret_file.as_deref().map(read_secret).transpose()?,
+            authorities_pem: self.ca_file.as_deref().map(read_short_text).transpose()?,
+            is_restored: false,
+            dry_run: app.dry_run,
+        })
+    }
+}
+
+/// Runs a subcommand of `vsctl sink`.
+pub(crate) async fn run(command: SinkCommand, app: &App) -> anyhow::Result<Exit> {
+    SINKS.check(&app.style)?;
+    let (sink, plan, done) = match command {
+        SinkCommand::Add { name, url, options } => {
+            return add(options.read(name, Some(url), app)?, app).await;
+        }
+        SinkCommand::Ls => return ls(app).await,
+        SinkCommand::Set { sink, url, options } => {
+            let settings = options.read(sink.name, url, app)?;
+            (app.mutate("SetSink", settings, rpc!(events.set_sink)).await?, "change", "changed")
+        }
+        SinkCommand::Test(SinkName { name }) => {
+            let request = v1::TestSinkRequest { name, forwarded: false, dry_run: app.dry_run };
+            let tested =
+                app.query_long_running("TestSink", request, rpc!(events.test_sink)).await?;
+            (tested, "send a test event to", "delivered a test event to")
+        }
+        SinkCommand::Pause(sink) => {
+            (control(sink, SinkAction::Pause, 0, app).await?, "pause", "paused")
+        }
+        SinkCommand::Resume(sink) => {
+            (control(sink, SinkAction::Resume, 0, app).await?, "resume", "resumed")
+        }
+        SinkCommand::Replay { sink, since } => (
+            control(sink, SinkAction::Replay, since, app).await?,
+            "replay events to",
+            "replaying events to",
+        ),
+        SinkCommand::Rm(sink) => {
+            confirm_loss(&sink.name, app).await?;
+            (control(sink, SinkAction::Remove, 0, app).await?, "remove", "removed")
+        }
+    };
+
+    app.print_change(&format!("{plan} sink {}", sink.name), &format!("{done} sink {}", sink.name));
+    output::data(&app.style, &SINKS, &SinkRow::new(&sink, None))?;
+    Ok(Exit::Ok)
+}
+
+async fn add(mut settings: v1::SinkSettings, app: &App) -> anyhow::Result<Exit> {
+    // The secret is drawn here, so that a repeated call has the same one.
+    let needs_secret = settings.url().starts_with("http") && settings.secret.is_none();
+    let drawn = needs_secret
+        .then(|| format!("whsec_{}", BASE64_STANDARD.encode(rand::random::<[u8; 32]>())));
+    settings.secret = settings.secret.or(drawn.clone());
+    let sink = app.mutate("AddSink", settings, rpc!(events.add_sink)).await?;
+
+    let name = &sink.name;
+    let shown = drawn.filter(|_| !app.dry_run);
+    let once = if shown.is_some() { "; its signing secret is shown once" } else { "" };
+    app.print_change(
+        &format!("add sink {name}"),
+        &format!("added sink {name}{once}\n  try it: vsctl sink test {name}"),
+    );
+
+    if shown.is_some() {
+        restrict_stdout();
+    }
+    match shown {
+        Some(secret) if app.style.is_for_people() || app.style.quiet => {
+            output::write(&(secret + "\n"))?
+        }
+        shown => output::data(&app.style, &NEW_SINKS, &SinkRow::new(&sink, shown))?,
+    }
+    Ok(Exit::Ok)
+}
+
+async fn ls(app: &App) -> anyhow::Result<Exit> {
+    let sinks = fetch_sinks(app).await?;
+    let rows: Vec<_> = sinks.iter().map(|sink| SinkRow::new(sink, None)).collect();
+    output::list(&app.style, &SINKS, &rows, None)?;
+
+    for sink in sinks.iter().filter(|_| app.style.is_for_people()) {
+        match sink.state() {
+            SinkState::Failing => {
+                let began = human::when(&app.style, sink.failing_since_ms);
+                app.print_message(&sanitize(&format!(
+                    "! {} began to fail {began}: {}",
+                    sink.name, sink.error
+                )));
+            }
+            SinkState::NeedsSecret => app.print_message(&how_to_start(sink)),
+            SinkState::Ok | SinkState::Paused => {}
+        }
+    }
+    Ok(Exit::Ok)
+}
+
+pub(crate) async fn fetch_sinks(app: &App) -> Result<Vec<v1::Sink>, Failure> {
+    Ok(app.query("ListSinks", v1::ListSinksRequest {}, rpc!(events.list_sinks)).await?.items)
+}
+
+/// What a sink from a backup needs before it delivers.
+pub(crate) fn how_to_start(sink: &v1::Sink) -> String {
+    let name = &sink.name;
+    let resume = format!("`vsctl sink resume {name}`");
+    if !sink.uses_secret {
+        return format!("! sink {name} is paused: {resume}");
+    }
+
+    let url = if sink.url.ends_with("?...") { " --url URL" } else { "" };
+    format!(
+        "! sink {name} needs its secret again: `vsctl sink set {name}{url} --secret-file FILE`, then {resume}"
+    )
+}
+
+async fn confirm_loss(name: &str, app: &App) -> Result<(), Failure> {
+    let is_behind =
+        |sink: &v1::Sink| sink.name == name && sink.lag > 0 && sink.state() != SinkState::Ok;
+    match fetch_sinks(app).await?.into_iter().find(is_behind) {
+        Some(sink) if !app.dry_run => {
+            app.confirm(&format!(
+                "remove sink {name}, which is {} behind?",
+                counted(sink.lag, "event")
+            ))
+            .await
+        }
+        _ => Ok(()),
+    }
+}
+
+async fn control(
+    SinkName { name }: SinkName,
+    action: SinkAction,
+    after: u64,
+    app: &App,
+) -> Result<v1::Sink, Failure> {
+    let request =
+        v1::ControlSinkRequest { name, action: action.into(), after, dry_run: app.dry_run };
+    app.mutate("ControlSink", request, rpc!(events.control_sink)).await
+}

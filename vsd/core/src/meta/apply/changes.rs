@@ -1,0 +1,294 @@
+//! Finds the events of a command by comparing the records before and after it. No command has to
+//! remember its events, so none can forget one.
+//!
+//! All nodes must find the same events (CON-2). A change of these rules needs a command version.
+
+use std::collections::BTreeSet;
+
+use vs_core::{
+    event_type::EventType,
+    id::{AccountId, AssetId, DirId, JobId, NodeId, VideoId},
+    limit::PAGE_ITEMS_MAX,
+    manifest::{Track, TrackKind},
+};
+
+use crate::meta::{
+    kv::{TableError, Txn},
+    table::{
+        accounts::{AccountRecord, Accounts},
+        assets::{AssetRecord, AssetState, Assets, IngestStatus},
+        dirs::Dirs,
+        folders::Folders,
+        jobs::{JobNote, JobState, Jobs},
+        journal::{About, Changed, Report},
+        nodes::Nodes,
+        videos::{VideoRecord, Videos},
+    },
+    table_def::{TableDef, id_of, load},
+    view::View,
+};
+
+/// The reports of all changes in a transaction, in the order of their keys.
+pub(super) fn reports_of(txn: &Txn<'_>) -> Result<Vec<Report>, TableError> {
+    let mut found =
+        Comparison { before: View::new(txn.base()), after: View::new(txn), reports: Vec::new() };
+    for key in txn.changed_keys() {
+        match key {
+            [Videos::TAG, ..] => found.video(id_of::<Videos>(key)?)?,
+            [Assets::TAG, ..] => found.asset(id_of::<Assets>(key)?)?,
+            [Nodes::TAG, ..] => found.node(id_of::<Nodes>(key)?)?,
+            [Dirs::TAG, ..] => found.dir(id_of::<Dirs>(key)?)?,
+            [Jobs::TAG, ..] => found.job(id_of::<Jobs>(key)?)?,
+            [Accounts::TAG, ..] => found.account(id_of::<Accounts>(key)?)?,
+            [Folders::TAG, ..] => found.folder_rules()?,
+            _ => {}
+        }
+    }
+    Ok(found.reports)
+}
+
+/// Each method compares one record.
+struct Comparison<'a> {
+    before: View<'a>,
+    after: View<'a>,
+    reports: Vec<Report>,
+}
+
+impl Comparison<'_> {
+    fn video(&mut self, id: VideoId) -> Result<(), TableError> {
+        match (self.before.video(id)?, self.after.video(id)?) {
+            (None, Some(new)) => {
+                self.report(EventType::VideoAdded, about(&new));
+                if let Some(asset) = self.after.asset(new.asset)? {
+                    self.report_status(&new, &asset.status);
+                }
+            }
+            (Some(old), Some(new)) => self.changed_video(&old, &new)?,
+            (Some(old), None) => self.report(EventType::VideoPurged, about(&old)),
+            (None, None) => {}
+        }
+        Ok(())
+    }
+
+    fn changed_video(&mut self, old: &VideoRecord, new: &VideoRecord) -> Result<(), TableError> {
+        match (old.trashed, new.trashed) {
+            (None, Some(_)) => self.report(EventType::VideoTrashed, about(new)),
+            (Some(_), None) => self.report(EventType::VideoRestored, about(new)),
+            _ => {}
+        }
+
+        let differences = [
+            (Changed::Title, old.title != new.title),
+            (Changed::Description, old.description != new.description),
+            (Changed::Tags, old.tags != new.tags),
+            (Changed::Folder, old.folder() != new.folder()),
+            (Changed::Details, has_other_details(old, new)),
+            (Changed::Owner, old.access.owner != new.access.owner),
+            (Changed::Viewers, old.access.viewers != new.access.viewers),
+            (Changed::Content, old.asset != new.asset),
+        ];
+        self.report_differences(EventType::VideoEdited, about(new), &differences);
+
+        if old.asset != new.asset
+            && let Some(old_asset) = self.before.asset(old.asset)?
+            && let Some(new_asset) = self.after.asset(new.asset)?
+        {
+            self.content(new, &old_asset, &new_asset);
+        }
+        Ok(())
+    }
+
+    fn asset(&mut self, id: AssetId) -> Result<(), TableError> {
+        let is_live = |asset: &AssetRecord| asset.state == AssetState::Live;
+        let Some(old) = self.before.asset(id)?.filter(is_live) else { return Ok(()) };
+        let Some(new) = self.after.asset(id)?.filter(is_live) else { return Ok(()) };
+
+        for video in self.after.videos_of(id, PAGE_ITEMS_MAX)? {
+            // A video that has only now got this asset was reported with its own record.
+            if self.before.video(video.id)?.is_some_and(|earlier| earlier.asset == id) {
+                self.content(&video, &old, &new);
+            }
+        }
+        Ok(())
+    }
+
+    fn content(&mut self, video: &VideoRecord, old: &AssetRecord, new: &AssetRecord) {
+        if old.status != new.status {
+            self.report_status(video, &new.status);
+        }
+        match (old.damaged, new.damaged) {
+            (false, true) => self.report(EventType::VideoDamaged, about(video)),
+            (true, false) => self.report(EventType::VideoRepaired, about(video)),
+            _ => {}
+        }
+
+        let differences = [
+            (Changed::Redundancy, old.redundancy != new.redundancy || old.scheme != new.scheme),
+            (Changed::Chapters, old.chapters() != new.chapters()),
+            (Changed::Details, old.recorded_ms() != new.recorded_ms()),
+        ];
+        self.report_differences(EventType::VideoEdited, about(video), &differences);
+
+        // `video.ready` stands for the tracks that an upload makes.
+        if old.is_finished() && new.is_finished() {
+            self.tracks(video, old, new);
+        }
+    }
+
+    fn tracks(&mut self, video: &VideoRecord, old: &AssetRecord, new: &AssetRecord) {
+        let is_shown = |track: &&Track| track.kind != TrackKind::Hidden;
+        let about = |track: &Track| About::Track {
+            video: video.into(),
+            name: track.name.clone(),
+            kind: track.kind,
+            language: track.language.clone(),
+        };
+
+        for track in old.tracks.iter().filter(is_shown) {
+            match new.track(&track.name).filter(is_shown) {
+                None => self.report(EventType::TrackRemoved, about(track)),
+                Some(now) if now.sha256 != track.sha256 || now.details != track.details => {
+                    self.report(EventType::TrackChanged, about(now))
+                }
+                Some(_) => {}
+            }
+        }
+        for track in new.tracks.iter().filter(is_shown) {
+            if old.track(&track.name).filter(is_shown).is_none() {
+                self.report(EventType::TrackAdded, about(track));
+            }
+        }
+    }
+
+    fn node(&mut self, id: NodeId) -> Result<(), TableError> {
+        let Some(new) = self.after.node(id)? else { return Ok(()) };
+        let about = About::Node { id, addr: new.spec.addr.clone() };
+
+        match self.before.node(id)? {
+            None => self.report(EventType::NodeJoined, about),
+            Some(old) if new.removed && !old.removed => self.report(EventType::NodeRemoved, about),
+            Some(old) => {
+                let differences = [
+                    (Changed::Address, old.spec.addr != new.spec.addr),
+                    (Changed::Zone, old.zone() != new.zone()),
+                    (Changed::Roles, old.spec.roles != new.spec.roles),
+                    (Changed::Version, old.spec.version != new.spec.version),
+                    (Changed::Weight, old.weight_milli() != new.weight_milli()),
+                    (Changed::State, old.desired_state != new.desired_state),
+                ];
+                self.report_differences(EventType::NodeChanged, about, &differences);
+            }
+        }
+        Ok(())
+    }
+
+    fn dir(&mut self, id: DirId) -> Result<(), TableError> {
+        let old = load::<Dirs>(self.before.tables, &id)?;
+        let Some(new) = load::<Dirs>(self.after.tables, &id)? else { return Ok(()) };
+        let Some(node) = self.after.node(new.node)? else { return Ok(()) };
+
+        let about = About::Node { id: node.id, addr: node.spec.addr };
+        let differences = [(Changed::Disks, old != Some(new))];
+        self.report_differences(EventType::NodeChanged, about, &differences);
+        Ok(())
+    }
+
+    /// The progress of a job is no event.
+    fn job(&mut self, id: JobId) -> Result<(), TableError> {
+        let old_state = self.before.job(id)?.map(|job| job.state);
+        let Some(job) = self.after.job(id)?.filter(|job| Some(job.state) != old_state) else {
+            return Ok(());
+        };
+
+        let kind = match job.state {
+            JobState::Waiting => EventType::JobWaiting,
+            JobState::Running => EventType::JobRunning,
+            JobState::Paused => EventType::JobPaused,
+            JobState::Done => EventType::JobDone,
+            JobState::Failed => EventType::JobFailed,
+            JobState::Cancelled => EventType::JobCancelled,
+        };
+        let video = match job.asset {
+            Some(asset) => self.before.videos_of(asset, 1)?.pop().map(|video| video.id),
+            None => None,
+        };
+        let detail = match (job.state, job.log.last()) {
+            (JobState::Failed, Some((_, JobNote::Text(why)))) => Some(why.clone()),
+            _ => None,
+        };
+
+        let about = About::Job { id, kind: job.kind, node: job.node, video };
+        self.reports.push(Report { detail, ..Report::new(kind, about) });
+        Ok(())
+    }
+
+    fn account(&mut self, id: AccountId) -> Result<(), TableError> {
+        let about =
+            |account: AccountRecord| About::Account { id, name: account.name, role: account.role };
+        match (self.before.account(id)?, self.after.account(id)?) {
+            (None, Some(new)) => self.report(EventType::AccountAdded, about(new)),
+            (Some(old), Some(new)) => {
+                let differences = [
+                    (Changed::Role, old.role != new.role),
+                    (Changed::Password, old.password_hash != new.password_hash),
+                    (Changed::Quota, old.quota_bytes != new.quota_bytes),
+                ];
+                self.report_differences(EventType::AccountChanged, about(new), &differences);
+            }
+            (Some(old), None) => self.report(EventType::AccountRemoved, about(old)),
+            (None, None) => {}
+        }
+        Ok(())
+    }
+
+    fn folder_rules(&mut self) -> Result<(), TableError> {
+        let rules_in = |view: View<'_>| -> Result<BTreeSet<_>, TableError> {
+            let rules = view.folder_rules()?.rules.into_iter();
+            Ok(rules.map(|rule| (rule.folder, rule.owner, rule.viewers)).collect())
+        };
+        let differing = &rules_in(self.before)? ^ &rules_in(self.after)?;
+
+        let folders: BTreeSet<_> = differing.into_iter().map(|(folder, ..)| folder).collect();
+        for folder in folders {
+            self.report(EventType::FolderChanged, About::Folder(folder));
+        }
+        Ok(())
+    }
+
+    fn report(&mut self, kind: EventType, about: About) {
+        self.reports.push(Report::new(kind, about));
+    }
+
+    fn report_status(&mut self, video: &VideoRecord, status: &IngestStatus) {
+        match status {
+            IngestStatus::Ready => self.report(EventType::VideoReady, about(video)),
+            IngestStatus::Failed { reason } => self.reports.push(Report {
+                detail: Some(reason.clone()),
+                ..Report::new(EventType::VideoFailed, about(video))
+            }),
+            IngestStatus::Uploading | IngestStatus::Processing => {}
+        }
+    }
+
+    /// Reports the parts that differ, if any does.
+    fn report_differences(&mut self, kind: EventType, about: About, parts: &[(Changed, bool)]) {
+        let differing = parts.iter().filter(|(_, differs)| *differs);
+        let changed: Vec<_> = differing.map(|(part, _)| *part).collect();
+        if !changed.is_empty() {
+            self.reports.push(Report { changed, ..Report::new(kind, about) });
+        }
+    }
+}
+
+fn about(video: &VideoRecord) -> About {
+    About::Video(video.into())
+}
+
+fn has_other_details(old: &VideoRecord, new: &VideoRecord) -> bool {
+    // A new title also counts as set, which is no second change.
+    let mut old_facts = old.facts.clone();
+    if old.title != new.title {
+        old_facts.is_title_set = new.facts.is_title_set;
+    }
+    old_facts != new.facts || old.created_ms != new.created_ms || old.file_name != new.file_name
+}

@@ -1,0 +1,67 @@
+//! Keeps one task running for each sink while this node leads.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use tokio::time::sleep;
+use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
+use vs_core::error::Failure;
+
+use super::delivery;
+use crate::meta::handle::Meta;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+const KEY_CHECK_INTERVAL: Duration = Duration::from_secs(5);
+
+struct RunningSink {
+    revision: u64,
+    stop: CancellationToken,
+    task: AbortOnDropHandle<()>,
+}
+
+/// Runs for ever.
+pub(crate) async fn keep_delivering(meta: Meta) {
+    let mut running = BTreeMap::new();
+    loop {
+        sleep(POLL_INTERVAL).await;
+        if let Err(failure) = reconcile(&meta, &mut running) {
+            tracing::warn!(%failure, "cannot read the sinks; will retry");
+        }
+    }
+}
+
+fn reconcile(meta: &Meta, running: &mut BTreeMap<String, RunningSink>) -> Result<(), Failure> {
+    // This comes before the read, which then has the last position of a task that has ended.
+    running.retain(|_, sink| !sink.task.is_finished());
+
+    let mut wanted =
+        if meta.leader_term().is_some() { meta.local().view().sinks()? } else { Vec::new() };
+    wanted.retain(|sink| !sink.is_paused);
+    for sink in running.values() {
+        if wanted.iter().all(|record| record.revision != sink.revision) {
+            sink.stop.cancel();
+        }
+    }
+
+    for sink in wanted {
+        running.entry(sink.spec.name.clone()).or_insert_with(|| {
+            let revision = sink.revision;
+            let stop = CancellationToken::new();
+            let task = tokio::spawn(delivery::run(meta.clone(), sink, stop.clone()));
+            RunningSink { revision, stop, task: AbortOnDropHandle::new(task) }
+        });
+    }
+    Ok(())
+}
+
+/// Opens the secrets of all sinks from time to time, which fetches their keys. A node that joins
+/// later then has them before the nodes that it replaces are gone. Runs for ever.
+pub(crate) async fn keep_sealing_keys(meta: Meta) {
+    loop {
+        let sinks = meta.local().view().sinks().into_iter().flatten();
+        for sealed in sinks.flat_map(|sink| [sink.spec.secret, sink.spec.query]).flatten() {
+            // The sink itself reports a key that is lost.
+            drop(meta.unseal(&sealed).await);
+        }
+        sleep(KEY_CHECK_INTERVAL).await;
+    }
+}

@@ -1,0 +1,162 @@
+//! HTTP/1.1 to one server, over connections that are kept open.
+//!
+//! Invariants:
+//! - No redirect is followed.
+//! - No link-local address is connected to, since clouds hand out credentials there. The address
+//!   that was checked is the one that is used, so a name cannot change in between.
+//! - No error has the path or the query of a request.
+
+use std::{
+    net::{IpAddr, Ipv6Addr, SocketAddr},
+    sync::{Arc, Mutex},
+};
+
+use bytes::Bytes;
+use http_body_util::Full;
+use hyper::{
+    Request, Response, Uri,
+    body::Incoming,
+    client::conn::http1::{self, SendRequest},
+    header::{self, HeaderValue},
+};
+use hyper_util::rt::TokioIo;
+use rustls::{ClientConfig, pki_types::ServerName};
+use tokio::net::{TcpStream, lookup_host};
+use tokio_rustls::TlsConnector;
+use vs_client::connect::connection::NodeStream;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    sync::lock,
+};
+
+use super::tls::client_config;
+
+const USER_AGENT: &str = concat!("v-stack/", env!("CARGO_PKG_VERSION"));
+const KEPT_CONNECTIONS_MAX: usize = 8;
+/// It does over IPv6 what a link-local address does over IPv4.
+const AWS_METADATA_IP: Ipv6Addr = Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254);
+
+type Connection = SendRequest<Full<Bytes>>;
+
+/// A client of one server. Its callers limit the time.
+#[derive(Debug)]
+pub(crate) struct HttpClient {
+    /// Without the brackets of an IPv6 address.
+    host: String,
+    port: u16,
+    host_header: HeaderValue,
+    tls: Option<Arc<ClientConfig>>,
+    kept: Mutex<Vec<Connection>>,
+}
+
+impl HttpClient {
+    /// Only the scheme, the host and the port of `url` count.
+    pub(crate) fn new(url: &Uri, authorities_pem: &str) -> Result<Self, Failure> {
+        let uses_tls = url.scheme_str() == Some("https");
+        let host = url.host().unwrap_or_default();
+        let named = url.port().map_or(host.to_owned(), |port| format!("{host}:{port}"));
+        Ok(Self {
+            host: host.trim_matches(['[', ']']).to_owned(),
+            port: url.port_u16().unwrap_or(if uses_tls { 443 } else { 80 }),
+            host_header: named.try_into().expect("the host of a URI is printable"),
+            tls: uses_tls.then(|| client_config(authorities_pem)).transpose()?,
+            kept: Mutex::default(),
+        })
+    }
+
+    /// Sends a request whose URI is a path. Its connection is used again once the body is read.
+    pub(crate) async fn send(
+        &self,
+        request: Request<Bytes>,
+    ) -> Result<Response<Incoming>, Failure> {
+        let mut request = request.map(Full::new);
+        request.headers_mut().insert(header::HOST, self.host_header.clone());
+        request.headers_mut().insert(header::USER_AGENT, HeaderValue::from_static(USER_AGENT));
+
+        let mut connection = match self.take_idle() {
+            Some(idle) => idle,
+            None => Box::pin(self.connect()).await?,
+        };
+        let answer = connection.send_request(request).await;
+        let answer = answer.map_err(|error| self.failure("no HTTP answer from", error))?;
+
+        let mut kept = lock(&self.kept);
+        if kept.len() < KEPT_CONNECTIONS_MAX {
+            kept.push(connection);
+        }
+        Ok(answer)
+    }
+
+    fn take_idle(&self) -> Option<Connection> {
+        let mut kept = lock(&self.kept);
+        kept.retain(|connection| !connection.is_closed());
+        let idle = kept.iter().position(Connection::is_ready)?;
+        Some(kept.swap_remove(idle))
+    }
+
+    async fn connect(&self) -> Result<Connection, Failure> {
+        let unreachable = |error| self.failure("cannot connect to", error);
+        let resolved = lookup_host((self.host.as_str(), self.port)).await.map_err(unreachable)?;
+        let addrs = allowed_addrs(resolved.collect())?;
+        let tcp = TcpStream::connect(addrs.as_slice()).await.map_err(unreachable)?;
+        tcp.set_nodelay(true).map_err(unreachable)?;
+
+        let stream: NodeStream = match &self.tls {
+            None => Box::new(tcp),
+            Some(config) => {
+                let name = ServerName::try_from(self.host.clone())
+                    .map_err(|error| self.failure("no TLS with", error))?;
+                let secured = TlsConnector::from(config.clone()).connect(name, tcp).await;
+                Box::new(secured.map_err(|error| self.failure("no TLS with", error))?)
+            }
+        };
+
+        let (connection, driver) = http1::handshake(TokioIo::new(stream))
+            .await
+            .map_err(|error| self.failure("no HTTP answer from", error))?;
+        // It ends when the connection is dropped, and its errors reach the request.
+        tokio::spawn(driver);
+        Ok(connection)
+    }
+
+    fn failure(&self, what: &str, why: impl std::fmt::Display) -> Failure {
+        let what = format!("{what} {} port {}", self.host, self.port);
+        Failure::new(ErrorCode::OtherServer, what).because(why)
+    }
+}
+
+/// A name in a home network often has a link-local address beside its usual ones.
+fn allowed_addrs(mut resolved: Vec<SocketAddr>) -> Result<Vec<SocketAddr>, Failure> {
+    let refusal = resolved.iter().find_map(|addr| check_not_link_local(addr.ip()).err());
+    resolved.retain(|addr| check_not_link_local(addr.ip()).is_ok());
+    refusal.filter(|_| resolved.is_empty()).map_or(Ok(resolved), Err)
+}
+
+pub(crate) fn check_not_link_local(ip: IpAddr) -> Result<(), Failure> {
+    let is_link_local = match ip.to_canonical() {
+        IpAddr::V4(ip) => ip.is_link_local(),
+        IpAddr::V6(ip) => ip.is_unicast_link_local() || ip == AWS_METADATA_IP,
+    };
+    if is_link_local {
+        return Err(Failure::new(ErrorCode::Invalid, format!("{ip} is a link-local address"))
+            .because("clouds hand out the credentials of a machine at such addresses")
+            .hint("use a loopback, private or public address"));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_is_reached_only_at_addresses_that_are_not_link_local() {
+        let addrs = |list: &str| -> Vec<SocketAddr> {
+            list.split(' ').map(|ip| SocketAddr::new(ip.parse().expect("an address"), 80)).collect()
+        };
+
+        assert!(allowed_addrs(addrs("169.254.7.7 ::ffff:169.254.7.7 fe80::1")).is_err());
+        let mixed = allowed_addrs(addrs("fe80::1 192.168.1.9 127.0.0.1"));
+        assert_eq!(mixed.ok(), Some(addrs("192.168.1.9 127.0.0.1")));
+    }
+}

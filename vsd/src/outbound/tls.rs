@@ -1,0 +1,33 @@
+//! Whom this node trusts when it connects to a server outside the cluster.
+
+use std::sync::Arc;
+
+use rustls::{
+    ClientConfig, RootCertStore,
+    pki_types::{CertificateDer, pem::PemObject},
+};
+use vs_client::connect::tls::PROVIDER;
+use vs_core::error::{ErrorCode, Failure};
+
+/// Trusts the authorities in this PEM text, or those of the machine if it is empty. This blocks.
+pub(crate) fn client_config(authorities_pem: &str) -> Result<Arc<ClientConfig>, Failure> {
+    let mut roots = RootCertStore::empty();
+    if authorities_pem.is_empty() {
+        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+    } else {
+        let pem = authorities_pem.trim_start_matches('\u{feff}').as_bytes();
+        roots.add_parsable_certificates(CertificateDer::pem_slice_iter(pem).flatten());
+        if roots.is_empty() {
+            return Err(Failure::new(
+                ErrorCode::Invalid,
+                "the file of authorities has no certificate",
+            )
+            .hint("give a PEM file, which has the line -----BEGIN CERTIFICATE-----"));
+        }
+    }
+
+    let builder = ClientConfig::builder_with_provider(PROVIDER.clone())
+        .with_safe_default_protocol_versions()
+        .expect("ring supports the default versions");
+    Ok(Arc::new(builder.with_root_certificates(roots).with_no_client_auth()))
+}
