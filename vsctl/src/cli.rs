@@ -12,8 +12,8 @@ use crate::{
         access::{audit, login, share, token, user},
         backup, chunk, cluster, config, context, doctor, download,
         events::{sink, stream},
-        folder, job, layout, logs, ls, maintenance, node, rebalance, redundancy, repair, series,
-        settings, shortcuts, show, space, status, top, track,
+        folder, job, layout, logs, ls, maintenance, node, rebalance, redundancy, repair, search,
+        series, settings, shortcuts, show, space, status, top, track,
         upload::{self, session},
         video,
     },
@@ -56,9 +56,16 @@ pub(crate) enum Commands {
     #[command(alias = "list")]
     Ls(ls::LsArgs),
     /// Find videos by title, description, tags or file name
-    #[command(alias = "search", after_help = ls::FIND_AFTER_HELP)]
+    #[command(after_help = ls::FIND_AFTER_HELP)]
     #[command(mut_arg("words", |words| words.required(true)))]
     Find(ls::LsArgs),
+    /// Search titles, chapters and subtitles; the best match is first
+    #[command(after_help = search::ranked::AFTER_HELP)]
+    #[command(mut_arg("words", |words| words.required(true).help("Double quotes make a phrase")))]
+    #[command(mut_arg("list", |list| list.hide(true)))]
+    Search(ls::LsArgs),
+    #[command(subcommand)]
+    SearchIndex(search::index::IndexCommand),
     #[command(aliases = ["get", "describe"])]
     Show(show::ShowArgs),
     #[command(aliases = ["delete", "remove"])]
@@ -165,9 +172,11 @@ impl Commands {
             Self::Track(command) => command.waits(),
             Self::Cluster(cluster::ClusterCommand::Watch(_))
             | Self::Job(job::JobCommand::Watch(_)) => true,
-            Self::Ls(args) | Self::Find(args) | Self::Video(video::VideoCommand::Ls(args)) => {
-                args.watch
-            }
+            Self::SearchIndex(search::index::IndexCommand::Rebuild { wait }) => *wait,
+            Self::Ls(args)
+            | Self::Find(args)
+            | Self::Search(args)
+            | Self::Video(video::VideoCommand::Ls(args)) => args.watch,
             Self::Video(command) => command.waits(),
             _ => false,
         }
@@ -193,6 +202,8 @@ impl Commands {
         match self {
             Self::Upload(args) => upload::run(*args, app).await,
             Self::Ls(args) | Self::Find(args) => ls::run(args, app).await,
+            Self::Search(args) => search::ranked::run(args, app).await,
+            Self::SearchIndex(command) => search::index::run(command, app).await,
             Self::Short(command) => shortcuts::run(command, app).await,
             Self::Df(space::DfArgs {}) => space::run(app).await,
             Self::Show(args) => show::run(args, app).await,

@@ -9,7 +9,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     (
         "Library",
         &[
-            "upload", "ls", "find", "show", "download", "rename", "tag", "mv", "folder", "rm",
+            "upload", "ls", "search", "show", "download", "rename", "tag", "mv", "folder", "rm",
             "trash", "restore", "purge",
         ],
     ),
@@ -23,7 +23,7 @@ const MORE: &[&[&str]] = &[
         "events", "settings",
     ],
     &["repair", "redundancy", "scrub", "rebalance", "compact", "chunk", "layout", "bench", "lab"],
-    &["sink", "context", "config", "completions", "man", "version", "help"],
+    &["find", "search-index", "sink", "context", "config", "completions", "man", "version", "help"],
 ];
 /// Words of other tools, and what does the same here.
 const SYNONYMS: &[(&[&str], &str)] = &[
@@ -34,7 +34,7 @@ const SYNONYMS: &[(&[&str], &str)] = &[
     (&["info", "stat", "inspect"], "vsctl show ID"),
     (&["undo", "undelete", "untrash", "recover"], "vsctl restore ID"),
     (&["du", "space", "usage", "free", "disk"], "vsctl df"),
-    (&["grep", "query", "locate"], "vsctl find WORDS"),
+    (&["grep", "query", "locate"], "vsctl search WORDS"),
     (&["untag", "label"], "vsctl tag --help"),
     (&["del", "erase"], "vsctl rm ID"),
     (&["health", "ping"], "vsctl status"),

@@ -35,6 +35,7 @@ mod raft;
 mod repair;
 mod rpc;
 mod sealing;
+mod search;
 mod steps;
 mod storage;
 mod system;

@@ -31,13 +31,13 @@ pub(crate) struct Histogram {
 }
 
 impl Histogram {
-    pub(crate) fn new(bounds_s: &[u32]) -> Self {
+    pub(crate) fn new(bounds_s: &[impl Copy + Into<f64>]) -> Self {
         Self {
             sum: 0.0,
             buckets: bounds_s
                 .iter()
                 .copied()
-                .map(f64::from)
+                .map(Into::into)
                 .chain([f64::INFINITY])
                 .map(|bound| (bound, 0))
                 .collect(),

@@ -31,3 +31,4 @@ pub mod sync;
 pub mod text;
 pub mod token;
 pub mod unit;
+pub mod words;

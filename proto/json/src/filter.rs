@@ -142,8 +142,13 @@ impl Filter {
         STATUSES.into_iter().filter(is_wanted).map(Into::into).collect()
     }
 
+    /// Whether it asks for videos in the trash.
+    pub fn wants_trash(&self) -> bool {
+        self.statuses().contains(&VideoStatus::Trashed.into())
+    }
+
     /// Texts that every match has.
-    fn words(&self) -> Vec<String> {
+    pub fn words(&self) -> Vec<String> {
         let of_title = self.conditions.iter().filter_map(|condition| {
             match (condition.key.as_str(), condition.op, &condition.operand) {
                 ("title", CompareOp::Is | CompareOp::Contains, Operand::Text(text)) => {

@@ -6,5 +6,6 @@ pub mod cluster;
 pub mod filter;
 pub mod library;
 pub mod query;
+pub mod search;
 pub mod values;
 pub mod video;

@@ -133,6 +133,16 @@ impl PageToken {
         Ok(Self { skip, token: token.to_owned() })
     }
 
+    /// The token of a list that is paged by position, as a ranked search is.
+    pub fn at_offset(offset: u64) -> Self {
+        Self { skip: usize::try_from(offset).unwrap_or(usize::MAX), token: String::new() }
+    }
+
+    /// `None` for a token that goes on after a certain video.
+    pub fn offset(&self) -> Option<u64> {
+        self.token.is_empty().then_some(self.skip as u64)
+    }
+
     /// The token as users see it.
     pub fn to_text(&self) -> String {
         format!("{}.{}", self.skip, self.token)

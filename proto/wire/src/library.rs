@@ -15,6 +15,11 @@ impl v1::Video {
         tag.map(|tag| FolderPath::of_tag(&tag.value)).unwrap_or_default()
     }
 
+    /// What a search has found in it, the best first.
+    pub fn moments(&self) -> impl Iterator<Item = &v1::Moment> {
+        self.best_moment.as_deref().into_iter().chain(&self.further_moments)
+    }
+
     /// Its title in a list of its series, where the name of that would only be repeated.
     #[must_use]
     pub fn title_in_series(&self) -> &str {

@@ -56,7 +56,7 @@ fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
     let expressions =
         texts.iter().flat_map(|text| text.lines()).filter(|line| line.contains("expr"));
     let asked: BTreeSet<_> = expressions.flat_map(series).collect();
-    assert!(texts.len() == 6 && asked.len() > 40, "{asked:?}");
+    assert!(texts.len() == 7 && asked.len() > 40, "{asked:?}");
     vs_tests::wait::poll_none_slowly(|| {
         let served: Vec<_> = node.metrics().into_keys().flat_map(|line| series(&line)).collect();
         asked

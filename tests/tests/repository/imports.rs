@@ -16,6 +16,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         &[
             "testing",
             "catalog",
+            "search",
             "access",
             "recorded",
             "repair",
@@ -45,6 +46,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "operations",
             "access",
             "admin",
+            "search",
             "events",
             "thumbnails",
             "encode",

@@ -51,20 +51,20 @@ const WATCH_INTERVAL: Duration = Duration::from_secs(2);
 pub(crate) struct LsArgs {
     /// Only videos with all these words in title, description, tags or file name
     #[arg(value_name = "WORD")]
-    words: Vec<String>,
+    pub(super) words: Vec<String>,
     /// List only videos for which all of these hold
     #[arg(long, value_name = "KEY OP VALUE,…", default_value = "", hide_default_value = true)]
-    filter: String,
+    pub(super) filter: String,
     /// Only videos in this folder or below it
     #[arg(long, value_name = "PATH", default_value = "", hide_default_value = true)]
-    folder: String,
+    pub(super) folder: String,
     /// continue, next, recent or recorded
     #[arg(long, value_name = "NAME")]
     #[arg(conflicts_with_all = ["words", "filter", "folder", "sort", "watch", "posters"])]
     list: Option<VideoList>,
     /// Sort by this key; -KEY for the greatest first
     #[arg(long, value_name = "[-]KEY", allow_hyphen_values = true)]
-    sort: Option<String>,
+    pub(super) sort: Option<String>,
     /// List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
@@ -76,10 +76,19 @@ pub(crate) struct LsArgs {
     pub(crate) watch: bool,
     /// Draw the poster of each video
     #[arg(long, conflicts_with = "watch")]
-    posters: bool,
+    pub(super) posters: bool,
 }
 
 impl LsArgs {
+    pub(super) fn to_query(&self, app: &App) -> Result<Query, Failure> {
+        Ok(Query {
+            filter: Filter::parse(&self.filter)?.with_words(&self.words).in_folder(&self.folder),
+            sort: self.sort.as_deref().map(Sort::parse).transpose()?,
+            limit: usize::try_from(app.list_limit(self.limit)).unwrap_or(usize::MAX),
+            from: self.page_token.as_deref().map(PageToken::parse).transpose()?.unwrap_or_default(),
+        })
+    }
+
     /// The arguments that list everything in the trash.
     pub(super) fn whole_trash() -> Self {
         Self { filter: "status=trashed".to_owned(), limit: Some(u32::MAX), ..Self::default() }
@@ -93,12 +102,7 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
     }
 
     VIDEOS.check(&app.style)?;
-    let query = Query {
-        filter: Filter::parse(&args.filter)?.with_words(&args.words).in_folder(&args.folder),
-        sort: args.sort.as_deref().map(Sort::parse).transpose()?,
-        limit: usize::try_from(app.list_limit(args.limit)).unwrap_or(usize::MAX),
-        from: args.page_token.as_deref().map(PageToken::parse).transpose()?.unwrap_or_default(),
-    };
+    let query = args.to_query(app)?;
     if args.watch {
         return watch(&query, app).await;
     }

@@ -12,7 +12,7 @@ use vs_client::{
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::JobId,
-    media::rendition::Rendition,
+    media::{rendition::Rendition, transcript::Transcript},
     text::sanitize,
 };
 use vs_json::{values::non_empty, video::TrackRow};
@@ -43,7 +43,8 @@ Examples:
 const ADD_AFTER_HELP: &str = "\
 Examples:
   vsctl track add 8f3c2a1e 720p,360p --wait
-  vsctl track add @last film.de.srt";
+  vsctl track add @last film.de.srt
+  vsctl track add @last transcript --language de";
 
 const RM_AFTER_HELP: &str = "\
 Examples:
@@ -57,7 +58,7 @@ pub(crate) enum TrackCommand {
     /// List the tracks of a video
     #[command(alias = "list", after_help = LS_AFTER_HELP)]
     Ls(VideoArg),
-    /// Make renditions, or add subtitles or a poster
+    /// Make renditions or a transcript, or add subtitles or a poster
     #[command(after_help = ADD_AFTER_HELP)]
     Add(AddArgs),
     /// Remove a track; asks first unless it is a rendition
@@ -81,15 +82,15 @@ pub(crate) struct VideoArg {
 pub(crate) struct AddArgs {
     #[command(flatten)]
     video: VideoArg,
-    /// auto, a list such as 720p,360p,a0-aac, or a file
+    /// auto, a list such as 720p,360p,a0-aac, transcript, or a file
     what: String,
-    /// Of subtitles [default: by the file's name]
+    /// Of subtitles or speech [default: by the file's name, or detected]
     #[arg(long, value_name = "CODE")]
     language: Option<String>,
     /// Of subtitles not in Unicode [default: detected]
     #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     encoding: Option<&'static encoding_rs::Encoding>,
-    /// Wait until the renditions are made
+    /// Wait until the tracks are made
     #[arg(long)]
     wait: bool,
 }
@@ -170,6 +171,14 @@ async fn add(
 ) -> anyhow::Result<Exit> {
     CHANGES.check(&app.style)?;
 
+    // The language of a transcript is part of its name.
+    let (what, language) = match language {
+        Some(language) if what == Transcript::default().to_string() => {
+            (format!("{what}-{language}"), None)
+        }
+        language => (what, language),
+    };
+
     // The argument is a file if it looks like a path or comes with a language, and otherwise a list
     // of renditions.
     let sidecar = (what.contains(['.', '/']) || language.is_some() || encoding.is_some())
@@ -189,6 +198,8 @@ async fn add(
 
     let nothing = if sidecar.is_some() {
         "has this file"
+    } else if Transcript::is_named(&what) {
+        "has this transcript"
     } else {
         "has these renditions, or no source that is large enough"
     };

@@ -12,6 +12,7 @@ pub(crate) mod maintenance;
 pub(crate) mod node;
 pub(crate) mod plan;
 pub(crate) mod redundancy;
+pub(crate) mod search;
 pub(crate) mod setting;
 
 pub(crate) mod video;

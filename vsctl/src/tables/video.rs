@@ -41,7 +41,7 @@ pub(crate) static VIDEOS: Schema = Schema {
 };
 
 /// A script that names its columns gets the bare status, and can ask for `private` too.
-fn show_status(video: &Value, style: &Style) -> String {
+pub(super) fn show_status(video: &Value, style: &Style) -> String {
     let status = text(video, "status");
     if video["private"] == true && style.columns.is_empty() { status + ",private" } else { status }
 }

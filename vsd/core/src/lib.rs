@@ -17,6 +17,7 @@ pub mod raft;
 mod rate;
 pub mod recorded;
 pub mod repair;
+pub mod search;
 pub mod storage;
 pub mod stream;
 pub mod testing;

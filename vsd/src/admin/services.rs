@@ -11,6 +11,7 @@ use crate::{
     maintenance::service::MaintenanceService,
     meta::handle::Meta,
     repair::service::RepairService,
+    search::service::SearchService,
     storage::store::ChunkStore,
     thumbnails::service::Thumbnails,
     upload::sessions::Uploader,
@@ -21,6 +22,7 @@ use crate::{
 pub(crate) struct Services {
     pub(crate) library: Library,
     pub(crate) events: EventService,
+    pub(crate) search: Arc<SearchService>,
     pub(crate) reader: Arc<NodeReader>,
     pub(crate) derived_chunks: DerivedChunks,
     pub(crate) thumbnails: Arc<Thumbnails>,

@@ -106,6 +106,7 @@ impl Scrape {
         let Self { counters, services, passwords, gateway } = &*self;
         // Metrics name no video, and count all of them whoever asks.
         let health = Health::of(services, &Caller::Node(services.node)).await;
+        let index = services.search.index().await;
 
         Metrics::of(|to| {
             services.store.metrics(to);
@@ -115,6 +116,7 @@ impl Scrape {
             services.reader.metrics(to);
             services.library.positions.metrics(to);
             services.thumbnails.metrics(to);
+            services.search.metrics(&index, to);
             counters.reserve.metrics(to);
             counters.gc.metrics(to);
             counters.repair_sender.metrics("repair", to);

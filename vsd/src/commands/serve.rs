@@ -14,6 +14,7 @@ use vs_client::connect::{chunk::ChunkClient, connection::reach_self_at};
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1;
 use vsd_core::{
+    encode::transcript::Transcriber,
     meta::{Command, table::Role},
     storage::cipher::KeyRing,
     timing::Timing,
@@ -28,7 +29,7 @@ use crate::{
     admin::services::Services,
     cluster::{chunks::ChunkSender, io::DaemonHost},
     config::{Config, node_spec},
-    encode::{EncodeTasks, original::WorkerTools},
+    encode::{EncodeTasks, original::WorkerTools, whisper::Whisper},
     events::{alarms, service::EventService, sinks::supervisor},
     faults::{
         faulty_disk::open_faulty,
@@ -64,6 +65,7 @@ use crate::{
     },
     repair::{executor::spawn_repairer, service::RepairService},
     sealing::SealingKeys,
+    search::service::SearchService,
     storage::{
         disk::RealDisk,
         key_file::{key_file, load_keys},
@@ -298,7 +300,7 @@ impl RunningNode {
         let pictures = Pictures::new(worker_tools.ffmpeg.clone(), small_cache_bytes(config));
         let thumbnails =
             Thumbnails::new(meta.clone(), library.clone(), reader.clone(), pictures, files);
-        let encoding = EncodeTasks::start(worker_tools, &uploader.options().roles);
+        let encoding = EncodeTasks::start(worker_tools, config);
 
         let services = Services {
             meta: meta.clone(),
@@ -307,6 +309,7 @@ impl RunningNode {
             repair: RepairService { meta: meta.clone(), node, repairer },
             derived_chunks: DerivedChunks::new(library.clone(), reader.clone()),
             thumbnails: Arc::new(thumbnails),
+            search: Arc::new(SearchService::new(config, meta, &library, &reader)?),
             events: EventService { meta: meta.clone() },
             library,
             reader,
@@ -410,6 +413,7 @@ fn spawn_background(
     let tasks = [
         tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
         tokio::spawn(upgrade.run()),
+        tokio::spawn(services.search.clone().run()),
         tokio::spawn(alarms::keep_watching(meta.clone(), services.repair.repairer.clone())),
         tokio::spawn(supervisor::keep_delivering(meta.clone())),
         tokio::spawn(supervisor::keep_sealing_keys(meta.clone())),
@@ -451,6 +455,8 @@ fn local_node_info(
     let roles: Vec<_> = config.node.roles.iter().map(Role::to_string).collect();
     let encrypts = key_file(&config.storage).is_some();
     let gateway_url = config.gateway.url.clone();
+    let is_worker = config.node.roles.contains(&Role::Worker);
+    let whisper = Whisper::new(config);
     let store = store.clone();
     let reserve = reserve.clone();
 
@@ -468,7 +474,7 @@ fn local_node_info(
             encrypts,
             gateway_url: gateway_url.clone(),
             filling_percent: store.filling_percent(),
-            transcribes: false,
+            transcribes: is_worker && whisper.is_installed(),
         };
         v1::NodeInfo {
             report: Some(report),

@@ -2,6 +2,7 @@
 
 use std::{net::SocketAddr, path::PathBuf, time::Duration};
 
+use axum::http::Uri;
 use tracing_subscriber::{EnvFilter, filter::LevelFilter};
 use vs_client::cli::flags::{is_host_port, not_host_port};
 use vsd_core::{
@@ -10,7 +11,7 @@ use vsd_core::{
 };
 
 use super::{
-    keys::{Config, GatewayConfig, NodeConfig, StorageConfig, parse_network},
+    keys::{Config, GatewayConfig, NodeConfig, SearchConfig, StorageConfig, parse_network},
     units::ByteSize,
 };
 
@@ -23,7 +24,8 @@ const LOG_TARGETS: &[&str] =
 
 /// Every key with a wrong value, and why it is wrong.
 pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
-    let Config { node, log, metadata, storage, upload, media, gateway, limits: _ } = config;
+    let Config { node, log, metadata, storage, upload, media, gateway, limits: _, search, speech } =
+        config;
     let mut found = Findings::default();
     found.check_node(node);
     found.check_log_level(&log.level);
@@ -42,6 +44,8 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
 
     found.check_storage(storage, &config.chunk_dirs());
     found.check_gateway(gateway);
+    found.check_search(search);
+    found.require(speech.memory_max.0 >= 1 << 30, "speech.memory_max", "must be at least 1GiB");
 
     found.check_percent("upload.spool_full_percent", upload.spool_full_percent);
     let is_below = upload.spool_full_percent <= storage.full_percent;
@@ -61,6 +65,7 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
         ("node.data_dir", &node.data_dir),
         ("media.ffmpeg", &media.ffmpeg),
         ("media.ffprobe", &media.ffprobe),
+        ("speech.program", &speech.program),
     ] {
         found.require(!path.as_os_str().is_empty(), key, "is empty");
     }
@@ -79,6 +84,29 @@ impl Findings {
 
     fn check_percent(&mut self, key: &'static str, value: u8) {
         self.require((1..=99).contains(&value), key, format!("{value} is not between 1 and 99"));
+    }
+
+    fn check_search(&mut self, search: &SearchConfig) {
+        let is_server =
+            |url: Uri| matches!(url.scheme_str(), Some("http" | "https")) && url.query().is_none();
+        let is_valid = search.url.is_empty() || search.url.parse().is_ok_and(is_server);
+        self.require(is_valid, "search.url", "must be empty, or like http://search.lan:9200");
+        let why = "must have no user or password: set search.user and search.password_file";
+        self.require(!search.url.contains('@'), "search.url", why);
+
+        let has_both_or_none =
+            search.user.is_empty() == search.password_file.as_os_str().is_empty();
+        self.require(has_both_or_none, "search.user", "and search.password_file need each other");
+
+        self.require(
+            (1..=1_024).contains(&search.shards),
+            "search.shards",
+            "must lie between 1 and 1024",
+        );
+        self.require(search.replicas <= 16, "search.replicas", "must be at most 16");
+        let allowed = Duration::from_millis(100)..=Duration::from_secs(3_600);
+        let why = "must lie between 100ms and 1h";
+        self.require(allowed.contains(&search.refresh_interval.0), "search.refresh_interval", why);
     }
 
     fn check_node(&mut self, node: &NodeConfig) {

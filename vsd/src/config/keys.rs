@@ -27,6 +27,8 @@ pub struct Config {
     pub media: MediaConfig,
     pub gateway: GatewayConfig,
     pub limits: LimitsConfig,
+    pub search: SearchConfig,
+    pub speech: SpeechConfig,
 }
 
 /// The section `[node]`: the node's data directory, roles and addresses.
@@ -135,6 +137,52 @@ pub struct LimitsConfig {
     pub address_uploads: usize,
     pub address_connections: usize,
     pub failed_logins_per_min: u64,
+}
+
+/// The section `[search]`. All keys but `subtitles` are for OpenSearch or Elasticsearch.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct SearchConfig {
+    pub subtitles: bool,
+    /// Empty means the embedded engine.
+    pub url: String,
+    pub user: String,
+    pub password_file: PathBuf,
+    pub ca_file: PathBuf,
+    pub shards: u32,
+    pub replicas: u32,
+    pub refresh_interval: HumanDuration,
+}
+
+impl Default for SearchConfig {
+    fn default() -> Self {
+        Self {
+            subtitles: true,
+            url: String::new(),
+            user: String::new(),
+            password_file: PathBuf::new(),
+            ca_file: PathBuf::new(),
+            shards: 1,
+            replicas: 1,
+            refresh_interval: HumanDuration(Duration::from_secs(1)),
+        }
+    }
+}
+
+/// The section `[speech]`: whisper.cpp, with which a worker makes transcripts.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct SpeechConfig {
+    pub program: PathBuf,
+    /// Empty means that this node makes no transcripts.
+    pub model: PathBuf,
+    pub memory_max: ByteSize,
+}
+
+impl Default for SpeechConfig {
+    fn default() -> Self {
+        Self { program: "whisper-cli".into(), model: PathBuf::new(), memory_max: ByteSize(8 << 30) }
+    }
 }
 
 impl Default for LimitsConfig {

@@ -13,7 +13,7 @@ mod units;
 
 pub use keys::{
     Config, LimitsConfig, LogConfig, LogFormat, MediaConfig, MetadataConfig, NodeConfig,
-    StorageConfig, UploadConfig,
+    SearchConfig, SpeechConfig, StorageConfig, UploadConfig,
 };
 pub(crate) use keys::{node_spec, parse_network};
 pub(crate) use load::environment;

@@ -5,6 +5,7 @@
 //! as tasks.
 
 pub(crate) mod original;
+pub(crate) mod whisper;
 
 use std::sync::Arc;
 
@@ -19,8 +20,9 @@ use vsd_core::{
     upload::index::keep_indexing,
 };
 
-use crate::cluster::io::DaemonHost;
+use crate::{cluster::io::DaemonHost, config::Config};
 use original::WorkerTools;
+use whisper::Whisper;
 
 /// The tasks of this node that index and encode.
 #[derive(Debug, Default)]
@@ -32,12 +34,16 @@ pub(crate) struct EncodeTasks {
 impl EncodeTasks {
     /// Starts the indexer, which every node runs. A node with the role `worker` also plans and
     /// does the jobs for workers.
-    pub(crate) fn start(tools: WorkerTools, roles: &[Role]) -> Self {
+    pub(crate) fn start(tools: WorkerTools, config: &Config) -> Self {
         let running = Self::default();
 
         running.spawn(index_fragments(tools.host.clone()));
-        if roles.contains(&Role::Worker) {
-            running.spawn(work(tools));
+        if config.node.roles.contains(&Role::Worker) {
+            if !config.speech.model.as_os_str().is_empty() {
+                let host = tools.host.clone();
+                running.spawn(async move { keep_planning(&*host, Planned::Transcripts).await });
+            }
+            running.spawn(work(tools, Whisper::new(config)));
         }
         running
     }
@@ -59,13 +65,13 @@ async fn index_fragments(host: Arc<DaemonHost>) {
     Box::pin(keep_indexing(&*host, warn)).await;
 }
 
-async fn work(tools: WorkerTools) {
+async fn work(tools: WorkerTools, whisper: Whisper) {
     let host = &*tools.host;
     let warn = |job, failure: &Failure| tracing::warn!(%job, %failure, "cannot make a track");
     futures::future::join3(
         Box::pin(keep_planning(host, Planned::Renditions)),
         Box::pin(keep_planning(host, Planned::Probes)),
-        Box::pin(keep_encoding(host, &*tools.ffmpeg, &tools, warn)),
+        Box::pin(keep_encoding(host, &*tools.ffmpeg, &tools, &whisper, warn)),
     )
     .await;
 }

@@ -1,4 +1,4 @@
-//! Runs ffprobe and ffmpeg on untrusted files.
+//! Runs ffprobe, ffmpeg and whisper.cpp on untrusted files.
 //!
 //! Each has a process group of its own, low priority, no terminal, limited memory and processor
 //! time, and cannot write a regular file (its outputs are pipes). It is stopped with SIGTERM, then
@@ -18,7 +18,7 @@ use nix::{
     unistd::Pid,
 };
 use tokio::{
-    io::AsyncReadExt,
+    io::{AsyncReadExt, AsyncWriteExt},
     net::unix::pipe,
     process::{Child, ChildStderr, ChildStdout, Command},
     task::JoinHandle,
@@ -322,7 +322,7 @@ pub(crate) fn summarize_stderr(messages: &str, input: &str) -> String {
     if lines.is_empty() { "no reason was given".to_owned() } else { lines.join("; ") }
 }
 
-/// Longest answer of ffprobe.
+/// Longest standard output of a program.
 const ANSWER_BYTES_MAX: usize = 4 << 20;
 
 /// Probes the file at this URL and plans its tracks.
@@ -355,12 +355,38 @@ pub(crate) async fn output_of(
     args: &[&str],
     source: &str,
 ) -> Result<Vec<u8>, ProcessError> {
+    run_to_end(media, program, args, source, None).await
+}
+
+/// The same for a program that reads these bytes from its standard input.
+pub(crate) async fn output_for_input(
+    media: &MediaConfig,
+    program: &Path,
+    args: &[&str],
+    input: Vec<u8>,
+) -> Result<Vec<u8>, ProcessError> {
+    run_to_end(media, program, args, "standard input", Some(input)).await
+}
+
+async fn run_to_end(
+    media: &MediaConfig,
+    program: &Path,
+    args: &[&str],
+    source: &str,
+    input: Option<Vec<u8>>,
+) -> Result<Vec<u8>, ProcessError> {
     let args: Vec<_> = args.iter().map(|&arg| arg.to_owned()).collect();
-    let started = ChildProcess::start(media, program, &args, 0, Stdio::null());
+    let stdin = if input.is_some() { Stdio::piped() } else { Stdio::null() };
+    let started = ChildProcess::start(media, program, &args, 0, stdin);
     let mut child =
         started.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
 
-    let answer = match read(media, &mut child).await {
+    // The task ends with the input or with the process, whose status then tells what went wrong.
+    if let Some((mut stdin, input)) = child.child.stdin.take().zip(input) {
+        tokio::spawn(async move { stdin.write_all(&input).await });
+    }
+
+    let answer = match read(media, program, &mut child).await {
         Ok(answer) => answer,
         Err(failed) => {
             child.stop().await;
@@ -371,18 +397,24 @@ pub(crate) async fn output_of(
     Ok(answer)
 }
 
-async fn read(media: &MediaConfig, child: &mut ChildProcess) -> Result<Vec<u8>, ProcessError> {
+async fn read(
+    media: &MediaConfig,
+    program: &Path,
+    child: &mut ChildProcess,
+) -> Result<Vec<u8>, ProcessError> {
+    let work =
+        if program == media.ffprobe { "the probe".into() } else { program.to_string_lossy() };
     let deadline = ReadDeadline::new(media);
     let mut answer = Vec::new();
     let mut buffer = vec![0; 64 << 10];
     loop {
         let read = deadline.read(child.stdout.read(&mut buffer)).await;
-        match read.map_err(|stopped| stopped.to_process_error("the probe"))? {
+        match read.map_err(|stopped| stopped.to_process_error(&work))? {
             0 => return Ok(answer),
             read if answer.len() + read <= ANSWER_BYTES_MAX => {
                 answer.extend_from_slice(&buffer[..read])
             }
-            _ => return Err(ProcessError::Failed("the answer of ffprobe is too long".to_owned())),
+            _ => return Err(ProcessError::Failed(format!("the answer of {work} is too long"))),
         }
     }
 }

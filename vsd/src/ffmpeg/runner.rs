@@ -15,7 +15,7 @@ use tokio_stream::StreamMap;
 use tokio_util::io::ReaderStream;
 use vs_core::error::Failure;
 use vsd_core::{
-    encode::worker::Encoder,
+    encode::encoder::Encoder,
     upload::{
         ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
         host::{ProcessError, Program},

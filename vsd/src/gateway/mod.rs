@@ -23,6 +23,7 @@ mod json;
 mod lists;
 mod original;
 pub(crate) mod routes;
+mod search;
 mod sidecars;
 pub(crate) mod state;
 mod streams;

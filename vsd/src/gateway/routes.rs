@@ -26,7 +26,7 @@ use super::{
     cluster, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
-    lists, original, sidecars,
+    lists, original, search, sidecars,
     state::Gateway,
     streams::{self, DASH, HLS},
     thumbnails, tus, uploads, videos, watching,
@@ -64,10 +64,10 @@ fn video_routes() -> Routes {
             .summary("List videos")
             .query::<videos::ListParams>()
             .gives_json::<Page<Video>>(),
-        Route::new("GET /search", READ, videos::list)
-            .summary("The same as /videos")
+        Route::new("GET /search", READ, search::find)
+            .summary("Search names, descriptions, chapters and subtitles; the best match is first")
             .query::<videos::ListParams>()
-            .gives_json::<Page<Video>>(),
+            .gives_json::<search::Matches>(),
         Route::new("GET /videos/{id}", READ, videos::get)
             .summary("One video")
             .gives_json::<VideoDetail>(),

@@ -42,13 +42,15 @@ use crate::{
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct ListParams {
-    /// Words in title, description, tags or file name.
+    /// Words in title, description, tags or file name. A search also looks into chapters and
+    /// subtitles.
     pub(super) q: String,
     /// As `vsctl ls --filter`: `status=ready,views>1000`.
     pub(super) filter: String,
     /// Only videos in this folder or below it.
     pub(super) folder: String,
-    /// `recent` (default), `popular`, a key, or `-key` for the greatest first.
+    /// `recent`, `popular`, a key, or `-key` for the greatest first. By default a list has the newest
+    /// first, and a search the best.
     pub(super) sort: String,
     /// 1 to 1,000; 100 by default.
     pub(super) limit: u32,

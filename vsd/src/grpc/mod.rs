@@ -11,4 +11,5 @@ mod library;
 mod meta;
 mod operations;
 pub(crate) mod router;
+mod search;
 mod upload;

@@ -11,7 +11,8 @@ use vs_wire::{
         access_server::AccessServer, admin_server::AdminServer, backup_server::BackupServer,
         cluster_server::ClusterServer, events_server::EventsServer, fault_server::FaultServer,
         library_server::LibraryServer, meta_server::MetaServer,
-        operations_server::OperationsServer, upload_server::UploadServer,
+        operations_server::OperationsServer, search_server::SearchServer,
+        upload_server::UploadServer,
     },
 };
 
@@ -61,6 +62,7 @@ pub(crate) fn router(
         .add_service(upload)
         .add_service(LibraryServer::new(services.clone()))
         .add_service(EventsServer::new(services.events.clone()))
+        .add_service(SearchServer::new(services.clone()))
         .add_service(access)
         .add_service(BackupServer::new(BackupService { meta: services.meta.clone() }))
         .add_service(AdminServer::new(services.clone()))

@@ -128,7 +128,7 @@ impl Library {
     }
 
     /// Reads the catalog as the caller sees it. Also returns the state that it is of.
-    pub(super) async fn with_shelves<T>(
+    pub(crate) async fn with_shelves<T>(
         &self,
         caller: &Caller,
         history: &History,
@@ -138,6 +138,28 @@ impl Library {
         let sight = Sight::new(&state.view(), caller)?;
         let found = block_in_place(|| read(Shelves { catalog: &catalog, sight: &sight, history }))?;
         Ok((state, found))
+    }
+
+    /// Those of these videos that the caller sees now, and that are not in the trash. This blocks.
+    pub(crate) fn describe_shown(
+        &self,
+        caller: &Caller,
+        ids: &[VideoId],
+    ) -> Result<Vec<v1::Video>, Failure> {
+        let state = self.meta.local();
+        let view = state.view();
+        let sight = Sight::new(&view, caller)?;
+        let context = self.describe_context(&view, caller)?;
+
+        let mut videos = Vec::new();
+        for id in ids {
+            if let Some(record) =
+                view.video(*id)?.filter(|it| it.trashed.is_none() && sight.sees(it))
+            {
+                videos.push(self.describe(&view, &record, &context)?.0);
+            }
+        }
+        Ok(videos)
     }
 
     fn describe_entries(
@@ -215,7 +237,7 @@ fn folder_to_wire(
     })
 }
 
-fn series_to_wire(series: SeriesSummary) -> v1::Series {
+pub(crate) fn series_to_wire(series: SeriesSummary) -> v1::Series {
     v1::Series {
         name: series.name,
         seasons: series.seasons as u64,

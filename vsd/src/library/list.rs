@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// Longest page, in bytes: descriptions may be long, and a message may not.
-pub(super) const PAGE_BYTES_MAX: usize = 4 << 20;
+pub(crate) const PAGE_BYTES_MAX: usize = 4 << 20;
 const WORDS_MAX: usize = 100;
 
 /// The order of a list, and the last video that was read.

@@ -84,7 +84,7 @@ impl Positions {
     }
 
     /// All that a viewer has played. This blocks.
-    pub(super) fn history(&self, viewer: ViewerId) -> Result<History, Failure> {
+    pub(crate) fn history(&self, viewer: ViewerId) -> Result<History, Failure> {
         let own = (viewer, VideoId(Uuid::nil()))..=(viewer, VideoId(Uuid::max()));
         let mut history: History = lock(&self.waiting)
             .range(own)

@@ -161,6 +161,16 @@ impl NodeReader {
         }
     }
 
+    /// A stored chunk for work that reads the whole library once, and should displace nothing.
+    pub(crate) async fn uncached_chunk(
+        &self,
+        video: &OpenVideo,
+        listed: &ListedChunk,
+    ) -> Result<Bytes, Failure> {
+        let cache = &ChunkCache::new(0);
+        Stored { of: video, reader: self, client: &self.client, cache }.read(listed).await
+    }
+
     /// The verified bytes of a chunk of the video's derived original.
     pub(super) async fn derived_chunk(
         &self,

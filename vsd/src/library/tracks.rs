@@ -5,7 +5,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     manifest::POSTER_TRACK,
-    media::{details::TrackDetails, picture::poster_codec, rendition::Rendition},
+    media::{
+        details::TrackDetails, picture::poster_codec, rendition::Rendition, transcript::Transcript,
+    },
     text::sanitize,
 };
 use vs_wire::v1;
@@ -34,7 +36,7 @@ use crate::{
 };
 
 impl Library {
-    /// Adds a subtitle or a poster at once, or opens a job that makes renditions.
+    /// Adds a subtitle or a poster at once, or opens a job that makes renditions or a transcript.
     pub(crate) async fn add_track(
         &self,
         call: &Call,
@@ -54,7 +56,11 @@ impl Library {
         }
 
         let presentation = Presentation::load(&state.view(), &asset)?.ok_or_else(not_indexed)?;
-        let tracks = missing_renditions(&presentation, Rendition::parse_list(&request.renditions)?);
+        let tracks = if Transcript::is_named(&request.renditions) {
+            Vec::from_iter(self.missing_transcript(&asset, &request.renditions)?)
+        } else {
+            missing_renditions(&presentation, Rendition::parse_list(&request.renditions)?)
+        };
         if tracks.is_empty() || request.dry_run {
             return Ok(v1::AddTrackResponse { tracks, job: None });
         }

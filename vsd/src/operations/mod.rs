@@ -10,6 +10,7 @@ pub(crate) mod health;
 mod node_checks;
 pub(crate) mod probes;
 pub(crate) mod safety;
+mod search_checks;
 pub(crate) mod service;
 mod sink_check;
 pub(crate) mod upgrade;

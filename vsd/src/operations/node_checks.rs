@@ -18,7 +18,10 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_core::{maintenance::RunState, meta::table::Role, storage::Stats};
 
-use super::check::{Check, list_or};
+use super::{
+    check::{Check, list_or},
+    search_checks,
+};
 use crate::{
     access::first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE},
     admin::{problems::STORAGE_FAULT_REMEDY, services::Services},
@@ -53,6 +56,7 @@ pub(super) async fn run(
     checks.push(scrub(config, services, call, fix).await);
     checks.extend(machine(services));
     checks.extend(media(config).await);
+    checks.extend(search_checks::run(config, services).await);
     checks.extend(security(config, services, call, fix).await);
     checks.push(election_timing(config, services).await);
     checks
@@ -246,6 +250,7 @@ async fn security(config: &Config, services: &Services, call: &Call, fix: bool) 
         config.node.token_file.clone(),
         config.storage.key_file.clone(),
         config.gateway.key.clone(),
+        config.search.password_file.clone(),
     ];
     let open: Vec<_> = secrets
         .iter()

@@ -17,7 +17,7 @@ use vs_core::{
     manifest::{Track, TrackKind},
 };
 use vsd_core::{
-    encode::worker::Encoder,
+    encode::encoder::Encoder,
     stream::{
         presentation::Stream,
         retime::Retimer,

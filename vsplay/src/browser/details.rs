@@ -36,6 +36,7 @@ pub(super) fn draw(
     cells: &mut Buffer,
     area: Rect,
     row: &Row,
+    marked_moment: Option<&v1::Moment>,
     poster: Option<&Frame>,
     palette: Palette,
 ) {
@@ -64,10 +65,36 @@ pub(super) fn draw(
         },
     };
     let mut lines = vec![Line::styled(sanitize(title), theme.strong())];
+    if let Row::Item(item) = row
+        && let Item::Video(video) = &**item
+    {
+        lines.extend(moment_lines(video, marked_moment, theme));
+    }
     lines.extend(facts.iter().map(|fact| Line::styled(sanitize(fact), theme.dim())));
     lines.push(Line::default());
     lines.extend(description.lines().map(|line| Line::from(sanitize(line))));
     Paragraph::new(lines).wrap(Wrap { trim: true }).render(text_area, cells);
+}
+
+/// What a search has found. It begins with the marked moment, so that this is always in view.
+fn moment_lines(
+    video: &v1::Video,
+    marked: Option<&v1::Moment>,
+    theme: Theme,
+) -> Vec<Line<'static>> {
+    let line = |moment: &v1::Moment| {
+        let text = sanitize(&format!("{} {}", format_length(moment.start_ms), moment.excerpt));
+        if marked == Some(moment) {
+            Line::styled(format!("› {text}"), theme.accent())
+        } else {
+            Line::from(text)
+        }
+    };
+    video
+        .moments()
+        .skip_while(|moment| marked.is_some_and(|marked| marked != *moment))
+        .map(line)
+        .collect()
 }
 
 /// A half block shows two pixels, so each row of cells takes two of the picture.

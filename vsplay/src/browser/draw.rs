@@ -75,13 +75,23 @@ pub(super) fn draw(
             .border_style(theme.dim())
             .padding(Padding::horizontal(1));
         if let Some(row) = state.listing.row(state.listing.cursor) {
-            details::draw(&mut cells, frame.inner(side), row, poster, palette);
+            details::draw(
+                &mut cells,
+                frame.inner(side),
+                row,
+                state.listing.marked_moment(),
+                poster,
+                palette,
+            );
         }
         frame.render(side, &mut cells);
     }
 
     Paragraph::new(footer_lines(state, footer.width.into(), theme)).render(footer, &mut cells);
-    if let Some(message) = &state.message {
+    let notice = state.listing.loaded.as_ref().map(|rows| &rows.notice);
+    let notice = notice
+        .filter(|text| !text.is_empty() && matches!(state.mode, Mode::Searching | Mode::Browsing));
+    if let Some(message) = state.message.as_ref().or(notice) {
         draw_message(&mut cells, &sanitize(message), theme);
     }
     cells
@@ -105,7 +115,9 @@ fn draw_header(cells: &mut Buffer, area: Rect, state: &State, theme: Theme) {
         .block(Block::new().borders(Borders::BOTTOM).border_style(theme.dim()))
         .render(area, cells);
     if listing.place != Place::Home && listing.total() > 0 {
-        let position = format!(" {}/{} ", listing.cursor + 1, listing.total());
+        let or_more =
+            if listing.loaded.as_ref().is_some_and(|rows| rows.is_total_open) { "+" } else { "" };
+        let position = format!(" {}/{}{or_more} ", listing.cursor + 1, listing.total());
         Line::from(Span::styled(position, theme.dim())).right_aligned().render(area, cells);
     }
 }
@@ -114,7 +126,7 @@ fn draw_list(cells: &mut Buffer, area: Rect, listing: &Listing, theme: Theme) {
     if listing.loaded.is_some() && listing.total() == 0 {
         let why = match listing.place {
             Place::Home => "The library is empty. Fill it with: vsctl upload -r FOLDER",
-            Place::Shelf(Shelf::Search, _) => "No title, series or folder has all these words.",
+            Place::Shelf(Shelf::Search, _) => "No video has all these words.",
             Place::Shelf(..) => "There is nothing here.",
         };
         Line::from(format!("  {why}")).render(area, cells);
@@ -179,6 +191,9 @@ fn texts_of_video(video: &v1::Video, place: &Place) -> (String, String) {
             video.status_name().to_owned()
         }
         Place::Shelf(Shelf::Recorded, _) => day(video.recorded_at_ms).unwrap_or_default(),
+        _ if let Some(moment) = &video.best_moment => {
+            format!("at {}", format_length(moment.start_ms))
+        }
         _ if video.position_ms > 0 => {
             format!("{} left", format_length(video.duration_ms.saturating_sub(video.position_ms)))
         }
@@ -188,7 +203,7 @@ fn texts_of_video(video: &v1::Video, place: &Place) -> (String, String) {
 }
 
 fn footer_lines(state: &State, columns: usize, theme: Theme) -> Vec<Line<'static>> {
-    let enter = if state.listing.marked_video().is_some() { "play" } else { "open" };
+    let enter = what_enter_does(&state.listing);
     let leave = if state.can_go_back() { "back" } else { "quit" };
     let keys = match &state.mode {
         Mode::Help => {
@@ -199,8 +214,20 @@ fn footer_lines(state: &State, columns: usize, theme: Theme) -> Vec<Line<'static
         Mode::Browsing => format!(" type to search  ↑↓ move  enter {enter}  ? help  q {leave}"),
     };
 
-    let changes = if state.listing.marked_video().is_some() { CHANGE_KEYS } else { "" };
+    let changes = match state.listing.marked_video() {
+        Some(video) if !video.further_moments.is_empty() => " ctrl-n next moment",
+        Some(_) => CHANGE_KEYS,
+        None => "",
+    };
     vec![Line::styled(changes, theme.dim()), Line::styled(keys, theme.dim())]
+}
+
+fn what_enter_does(listing: &Listing) -> String {
+    match listing.marked_moment() {
+        Some(moment) => format!("play from {}", format_length(moment.start_ms)),
+        None if listing.marked_video().is_some() => "play".to_owned(),
+        None => "open".to_owned(),
+    }
 }
 
 fn editor_lines(field: Field, text: &str, columns: usize, theme: Theme) -> Vec<Line<'static>> {

@@ -33,6 +33,10 @@ pub(super) struct Rows {
     pub(super) total: usize,
     /// The position to put the cursor on when the list is opened.
     pub(super) start: usize,
+    /// A search may have more matches than `total`.
+    pub(super) is_total_open: bool,
+    /// Why a search was less thorough than usual. It is empty otherwise.
+    pub(super) notice: String,
 }
 
 #[derive(Debug)]
@@ -45,11 +49,13 @@ pub(super) struct Listing {
     pub(super) cursor: usize,
     /// The first row on the screen.
     pub(super) top: usize,
+    /// How often the next moment of the marked video was chosen.
+    pub(super) moments_skipped: usize,
 }
 
 impl Listing {
     pub(super) fn new(place: Place) -> Self {
-        Self { place, loaded: None, is_outdated: true, cursor: 0, top: 0 }
+        Self { place, loaded: None, is_outdated: true, cursor: 0, top: 0, moments_skipped: 0 }
     }
 
     pub(super) fn total(&self) -> usize {
@@ -72,6 +78,15 @@ impl Listing {
         if let Item::Video(video) = self.marked_item()? { Some(video) } else { None }
     }
 
+    /// Where the marked video would start. `None` is where it was left, as for a match in its title.
+    pub(super) fn marked_moment(&self) -> Option<&v1::Moment> {
+        let video = self.marked_video()?;
+        match self.moments_skipped % (video.further_moments.len() + 1) {
+            0 => video.best_moment.as_deref(),
+            nth => video.further_moments.get(nth - 1),
+        }
+    }
+
     /// The words, if this is a search.
     pub(super) fn search(&self) -> Option<&str> {
         if let Place::Shelf(Shelf::Search, words) = &self.place { Some(words) } else { None }
@@ -79,6 +94,9 @@ impl Listing {
 
     /// Moves the cursor, and scrolls a screen of `height` rows so that it stays in view.
     pub(super) fn move_by(&mut self, rows: isize, height: usize) {
+        if rows != 0 {
+            self.moments_skipped = 0;
+        }
         self.cursor = self.cursor.saturating_add_signed(rows).min(self.total().saturating_sub(1));
         let top_min = (self.cursor + 1).saturating_sub(height.max(1));
         self.top = self.top.min(self.total().saturating_sub(height)).clamp(top_min, self.cursor);

@@ -36,7 +36,9 @@ pub(super) async fn rows(
         offset: wanted.start as u64,
         ..v1::BrowseRequest::of(shelf, &name, limit)
     };
-    let listed = library.browse(request).await?;
+    let is_search = shelf == Shelf::Search && !name.trim().is_empty();
+    let listed =
+        if is_search { library.search(request).await? } else { library.browse(request).await? };
 
     let next_episode = listed.series.as_ref().map(|series| &series.next);
     let start = listed.videos().position(|video| Some(&video.id) == next_episode).unwrap_or(0);
@@ -44,6 +46,8 @@ pub(super) async fn rows(
         offset: wanted.start,
         total: usize::try_from(listed.total).unwrap_or(usize::MAX),
         start,
+        is_total_open: listed.is_total_open,
+        notice: listed.notice.clone(),
         rows: items_of(listed).collect(),
     })
 }
@@ -64,7 +68,7 @@ async fn home(library: &Library) -> Result<Rows, Failure> {
     if !rows.is_empty() {
         rows.push(Row::Heading(Shelf::Recorded, None));
     }
-    Ok(Rows { offset: 0, total: rows.len(), start: 1, rows })
+    Ok(Rows { offset: 0, total: rows.len(), start: 1, rows, ..Rows::default() })
 }
 
 fn items_of(listed: v1::BrowseResponse) -> impl Iterator<Item = Row> {

@@ -11,7 +11,7 @@ mod listing;
 mod load;
 mod state;
 
-use std::collections::HashMap;
+use std::{collections::HashMap, time::Duration};
 
 use futures::{
     FutureExt,
@@ -36,7 +36,7 @@ type PosterKey = (String, u16);
 /// How the user has left the library.
 #[derive(Debug)]
 pub(crate) enum Choice {
-    Play(String),
+    Play { video: String, moment: Option<Duration> },
     Exit(Exit),
 }
 
@@ -97,9 +97,9 @@ impl Browser {
                 continue;
             }
             match self.state.press(key, height) {
-                Some(Request::Play(video)) => {
+                Some(Request::Play { video, moment }) => {
                     self.state.listing.is_outdated = true;
-                    return Choice::Play(video);
+                    return Choice::Play { video, moment };
                 }
                 Some(Request::Change(change)) => {
                     match Box::pin(change.apply(&self.library)).await {

@@ -2,6 +2,8 @@
 //!
 //! Letters start a search, so changes are on keys with ctrl.
 
+use std::time::Duration;
+
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use vs_core::{error::Exit, limit::TITLE_CHARS_MAX};
 use vs_wire::v1::{self, Shelf, create_token_request::Grant, entry::Item};
@@ -13,7 +15,8 @@ use super::{
 
 /// All keys, as the help shows them.
 pub(super) const HELP: &[(&str, &str)] = &[
-    ("a-z 0-9 /", "search titles, series and folders"),
+    ("a-z 0-9 /", "search titles, folders, chapters and subtitles"),
+    ("ctrl-n", "choose the next moment that was found in a video"),
     ("↑ ↓", "move; also page up, page down, home, end"),
     ("enter →", "play a video, or open a list"),
     ("esc ←", "back"),
@@ -30,7 +33,7 @@ pub(super) const HELP: &[(&str, &str)] = &[
 /// What a key asks for beyond the screen.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Request {
-    Play(String),
+    Play { video: String, moment: Option<Duration> },
     Change(Change),
     Exit(Exit),
 }
@@ -133,7 +136,13 @@ impl State {
         self.open(match row {
             Row::Heading(shelf, _) => Place::Shelf(shelf, String::new()),
             Row::Item(item) => match *item {
-                Item::Video(video) => return Some(Request::Play(video.id)),
+                Item::Video(video) => {
+                    let moment = self
+                        .listing
+                        .marked_moment()
+                        .map(|moment| Duration::from_millis(moment.start_ms));
+                    return Some(Request::Play { video: video.id, moment });
+                }
                 Item::Folder(folder) => Place::Shelf(Shelf::Folder, folder.path),
                 Item::Series(series) => Place::Shelf(Shelf::Series, series.name),
             },
@@ -176,6 +185,7 @@ impl State {
     fn command(&mut self, letter: char) -> Option<Change> {
         match (letter, self.listing.marked_item()) {
             ('l', _) => self.listing.is_outdated = true,
+            ('n', _) => self.listing.moments_skipped += 1,
             ('z', _) => return self.trashed.pop().map(Change::Restore),
             ('s', Some(Item::Folder(folder))) => {
                 let grant = v1::FolderLinkGrant { folder: folder.path.clone(), download: false };

@@ -34,6 +34,8 @@ pub(crate) struct Library {
     pub(crate) connect: Duration,
     /// What was chosen in this run. It counts more than the account's languages.
     pub(crate) chosen: Languages,
+    /// The moment that a search has found, at which the next video starts.
+    pub(crate) moment: Option<Duration>,
 }
 
 impl Library {
@@ -49,10 +51,34 @@ impl Library {
         Ok(self.cluster.query(ANSWER_TIMEOUT, request, rpc!(library.browse)).await?.value)
     }
 
+    /// The ranked matches for the words of a request of the list [`v1::Shelf::Search`].
+    pub(crate) async fn search(
+        &self,
+        request: v1::BrowseRequest,
+    ) -> Result<v1::BrowseResponse, Failure> {
+        let ranked = v1::FindRequest {
+            text: request.name.clone(),
+            offset: request.offset,
+            limit: request.limit,
+            consistency: self.consistency().into(),
+            with_series: true,
+            ..Default::default()
+        };
+        match self.cluster.query(ANSWER_TIMEOUT, ranked, rpc!(search.find)).await {
+            // An earlier release searches only names.
+            Err(failure)
+                if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) =>
+            {
+                self.browse(request).await
+            }
+            found => Ok(found?.value),
+        }
+    }
+
     /// Loads the manifest of a video and prepares its playback. The times of the report count from
     /// `began`.
     pub(crate) async fn open(&self, video: &str, began: Instant) -> Result<Engine, Failure> {
-        let Self { cluster, options, stale, connect, chosen } = self.clone();
+        let Self { cluster, options, stale, connect, chosen, moment } = self.clone();
         let mut options = Options::clone(&options);
         let timeout = options.settings.progress_timeout;
 
@@ -90,12 +116,14 @@ impl Library {
         }
 
         let end = options.settings.end.unwrap_or(end);
-        let resumed = if options.resumes {
+        // Subtitles may go on after the end of their video.
+        let moment = moment.filter(|moment| *moment < end);
+        let resumed = if options.resumes && moment.is_none() {
             positions::load(manifest.id, &manifest.video).filter(|position| *position < end)
         } else {
             None
         };
-        options.settings.start = resumed.unwrap_or(options.settings.start);
+        options.settings.start = moment.or(resumed).unwrap_or(options.settings.start);
 
         if let Some(links) = &options.netem {
             netem::install(links, &manifest);

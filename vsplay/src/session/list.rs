@@ -58,6 +58,11 @@ impl PlayList {
         Ok(())
     }
 
+    /// Has the first video start at this moment, in place of where it was left.
+    pub(super) fn start_at(&mut self, moment: Option<Duration>) {
+        self.library.moment = moment;
+    }
+
     /// Queues the episode after this video. Returns the video's place in its season, as in `2 of 11`.
     pub(super) async fn follow(&mut self, current: &Engine) -> Option<String> {
         if !self.follows_series {
@@ -122,7 +127,8 @@ impl PlayList {
         let mut notices = Vec::new();
         while let Some(video) = self.videos.pop_front() {
             let opened = self.open(&video, began).await;
-            // `--start` applies only to the first video.
+            // `--start` and the moment of a search apply only to the first video.
+            self.library.moment = None;
             Arc::make_mut(&mut self.library.options).settings.start = Duration::ZERO;
 
             match opened {

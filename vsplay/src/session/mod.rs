@@ -113,6 +113,7 @@ async fn prepare(
         stale: connection.stale.value,
         connect: connecting.elapsed(),
         chosen: Default::default(),
+        moment: None,
     };
     if options.saves_position {
         positions::hand_over(&library.cluster).await;
@@ -159,7 +160,10 @@ impl Session {
                 exit = &mut self.signal => Choice::Exit(exit),
             };
             match choice {
-                Choice::Play(video) => self.list.fill(vec![video]).await?,
+                Choice::Play { video, moment } => {
+                    self.list.fill(vec![video]).await?;
+                    self.list.start_at(moment);
+                }
                 Choice::Exit(exit) => return Ok(exit),
             }
 

@@ -33,8 +33,11 @@ pub(super) async fn interpret(library: &Library) -> Start {
     // If the search fails or finds nothing, opening the names says what is wrong.
     let typed = words.join(" ");
     let search = v1::BrowseRequest::of(Shelf::Search, &typed, MATCHES_MAX);
-    let Ok(matches) = library.browse(search).await else { return as_names };
-    if matches.total == 0 || all_name_videos(library, words).await {
+    let Ok(matches) = library.browse(search.clone()).await else { return as_names };
+    // Typos and what is said are offered, but never played unasked.
+    let has_matches =
+        matches.total > 0 || library.search(search).await.is_ok_and(|found| found.total > 0);
+    if !has_matches || all_name_videos(library, words).await {
         return as_names;
     }
 

@@ -17,15 +17,18 @@ pub enum TrackFlag {
     HearingImpaired,
     Commentary,
     AudioDescription,
+    /// Subtitles that a model has made from speech.
+    Generated,
 }
 
 impl TrackFlag {
-    const ALL: [Self; 5] = [
+    const ALL: [Self; 6] = [
         Self::Default,
         Self::Forced,
         Self::HearingImpaired,
         Self::Commentary,
         Self::AudioDescription,
+        Self::Generated,
     ];
 
     /// Its name in messages and in JSON.
@@ -37,6 +40,7 @@ impl TrackFlag {
             Self::HearingImpaired => "hearing_impaired",
             Self::Commentary => "commentary",
             Self::AudioDescription => "audio_description",
+            Self::Generated => "generated",
         }
     }
 

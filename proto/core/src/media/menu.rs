@@ -69,6 +69,7 @@ fn flag_label(flag: TrackFlag, kind: TrackKind) -> Option<&'static str> {
         (TrackFlag::HearingImpaired, _) => Some("SDH"),
         (TrackFlag::Commentary, _) => Some("Commentary"),
         (TrackFlag::AudioDescription, _) => Some("Audio description"),
+        (TrackFlag::Generated, _) => Some("Generated"),
     }
 }
 
@@ -96,6 +97,7 @@ pub fn best_in_language(tracks: &[Track], kind: TrackKind, wanted: &LanguageTag)
         (
             track.kind == TrackKind::Subtitle && track.has_flag(TrackFlag::Forced),
             is_extra(track),
+            track.has_flag(TrackFlag::Generated),
             track.has_flag(TrackFlag::HearingImpaired),
             track.language_tag().as_ref() != Some(wanted),
             audio_rank(track),

@@ -10,3 +10,4 @@ pub mod picture;
 pub mod rendition;
 #[doc(hidden)]
 pub mod sample_mp4;
+pub mod transcript;

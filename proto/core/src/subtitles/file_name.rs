@@ -11,13 +11,14 @@ use crate::{
 };
 
 /// Words for flags. The first word of a flag is the one that is written.
-const FLAG_WORDS: [(&str, TrackFlag); 6] = [
+const FLAG_WORDS: [(&str, TrackFlag); 7] = [
     ("forced", TrackFlag::Forced),
     ("foreign", TrackFlag::Forced),
     ("sdh", TrackFlag::HearingImpaired),
     ("cc", TrackFlag::HearingImpaired),
     ("default", TrackFlag::Default),
     ("commentary", TrackFlag::Commentary),
+    ("generated", TrackFlag::Generated),
 ];
 /// Stands in place of a language, where a number could be taken for part of a title.
 pub const UNKNOWN_LANGUAGE: &str = "und";

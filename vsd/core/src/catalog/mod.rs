@@ -1,6 +1,8 @@
 //! A summary of the library in memory, so that a search or a status decodes no records. It is not
 //! replicated.
 
+mod episode_query;
+mod ranked_search;
 mod searchable;
 mod series;
 pub mod shelves;

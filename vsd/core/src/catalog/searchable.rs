@@ -20,6 +20,10 @@ impl Searchable {
         Self { trigrams: Trigrams::of([&text]), text: text.as_str().into() }
     }
 
+    pub(super) fn as_str(&self) -> &str {
+        &self.text
+    }
+
     pub(super) fn has(&self, wanted: &Wanted) -> bool {
         self.trigrams.may_contain(&wanted.trigrams) && wanted.are_all_in(&self.text)
     }
@@ -28,6 +32,10 @@ impl Searchable {
 impl Wanted {
     pub(super) fn new(words: Vec<String>) -> Self {
         Self { trigrams: Trigrams::of(&words), words }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.words.is_empty()
     }
 
     pub(super) fn are_all_in(&self, text: &str) -> bool {

@@ -137,8 +137,10 @@ fn by_series<'a>(
     videos: impl Iterator<Item = &'a VideoSummary>,
 ) -> HashMap<&'a NaturalKey, Vec<&'a VideoSummary>> {
     let mut series: HashMap<_, Vec<_>> = HashMap::new();
-    for episode in videos.filter(|video| video.series().is_some()) {
-        series.entry(&episode.name_key).or_default().push(episode);
+    let episodes: Vec<_> = videos.filter(|video| video.series().is_some()).collect();
+    // A series is mostly uploaded in one go, so its name is hashed once for many episodes.
+    for run in episodes.chunk_by(|a, b| a.name_key == b.name_key) {
+        series.entry(&run[0].name_key).or_default().extend(run);
     }
     series
 }

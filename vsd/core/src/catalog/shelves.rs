@@ -88,10 +88,14 @@ pub struct ShelfPage {
 /// Collects a [`ShelfPage`] from the sections of a list.
 pub(super) struct Pager {
     wanted: Range<usize>,
-    page: ShelfPage,
+    pub(super) page: ShelfPage,
 }
 
 impl Pager {
+    pub(super) fn new(wanted: Range<usize>) -> Self {
+        Self { wanted, page: ShelfPage::default() }
+    }
+
     /// Appends a section to the list. No two of its items may be equal in `order`, or pages could
     /// overlap.
     pub(super) fn add<T>(
@@ -190,7 +194,7 @@ impl<'a> Shelves<'a> {
     /// The entries of a list that have these positions.
     #[must_use]
     pub fn page(&self, shelf: &Shelf, wanted: Range<usize>) -> ShelfPage {
-        let mut pager = Pager { wanted, page: ShelfPage::default() };
+        let mut pager = Pager::new(wanted);
         match shelf {
             Shelf::Continue => pager.add_by_time(self.begun()),
             Shelf::NextEpisodes => pager.add_by_time(self.next_episodes()),

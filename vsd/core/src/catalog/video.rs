@@ -6,8 +6,9 @@ use vs_core::{
         folder::FolderPath,
         naming::{Naming, episode_label, stem_of},
     },
-    natural::{NaturalKey, without_case_and_accents},
+    natural::NaturalKey,
     text::fold,
+    words::searchable_words,
 };
 
 use super::searchable::Searchable;
@@ -36,7 +37,7 @@ pub struct VideoSummary {
     pub(super) sequence: Option<Box<Sequence>>,
     /// Titles, description, file name and tags, folded. This is what `vsctl find` searches.
     pub(super) text: Searchable,
-    /// Title, series, episode and folder, without case and accents.
+    /// The searchable words of its title, folder, series and episode, each on a line.
     pub(super) names: Searchable,
 }
 
@@ -97,7 +98,7 @@ impl VideoSummary {
             created_ms: record.created_ms,
             sequence: sequence.map(Box::new),
             text: Searchable::new(fold(&text)),
-            names: Searchable::new(without_case_and_accents(&names_of(&naming, &folder))),
+            names: Searchable::new(names_of(&naming, &folder)),
             folder,
         }
     }
@@ -106,6 +107,10 @@ impl VideoSummary {
     pub fn placed(&self) -> Placed<'_> {
         let is_trashed = self.trashed_at.is_some();
         Placed { id: self.id, folder: &self.folder, access: &self.access, is_trashed }
+    }
+
+    pub(super) fn title_words(&self) -> &str {
+        self.names.as_str().split('\n').next().unwrap_or_default()
     }
 
     pub(super) fn series(&self) -> Option<&str> {
@@ -128,13 +133,15 @@ impl VideoSummary {
 
 /// An episode is there in all the ways in which people type it.
 fn names_of(naming: &Naming, folder: &FolderPath) -> String {
-    let mut names = format!("{}\n{}", naming.title, folder.as_str());
+    let mut names =
+        format!("{}\n{}", searchable_words(&naming.title), searchable_words(folder.as_str()));
     if let Some(series) = naming.series.as_ref().filter(|series| !naming.title.contains(*series)) {
-        names.extend(["\n", series]);
+        names.extend(["\n", &searchable_words(series)]);
     }
     if let Some(episode) = naming.episode {
         let season = naming.season.unwrap_or(1);
-        names += &format!("\n{} s{season}e{episode}", episode_label(season, episode));
+        names +=
+            &format!("\n {} s{season}e{episode} ", episode_label(season, episode).to_lowercase());
     }
     names
 }

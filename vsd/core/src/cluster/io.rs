@@ -64,6 +64,7 @@ impl Purpose {
 pub enum BackgroundWork {
     PlanRenditions,
     PlanProbes,
+    PlanTranscripts,
     Encode,
     Index,
     ReadParts,
@@ -78,6 +79,7 @@ impl BackgroundWork {
         match self {
             Self::PlanRenditions => "plan renditions",
             Self::PlanProbes => "look for videos to probe again",
+            Self::PlanTranscripts => "look for videos without subtitles",
             Self::Encode => "begin a rendition",
             Self::Index => "look for videos to index",
             Self::ReadParts => "read a manifest part",

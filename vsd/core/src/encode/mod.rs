@@ -4,9 +4,11 @@
 //! Each added track is written as a pending version under a lease, and committed alone
 //! (`meta/apply/tracks.rs` has the rules).
 
+pub mod encoder;
 pub mod ladder;
 pub mod new_track;
 pub mod planner;
 pub mod reprocess;
 mod revision;
+pub mod transcript;
 pub mod worker;

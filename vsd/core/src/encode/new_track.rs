@@ -25,6 +25,7 @@ use crate::{
         command::Command,
         table::{assets::AssetRecord, response::Response},
     },
+    stream::presentation::Presentation,
     upload::{
         host::{TrackHost, UploadEvent},
         sidecar::{Sidecar, sidecar_tracks},
@@ -93,6 +94,13 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
             committed: Mutex::default(),
         };
         Ok(Self { asset, writer, bytes_done: Arc::default(), bytes_total: 0.into() })
+    }
+
+    /// The tracks that the new one can be made of.
+    pub(crate) fn presentation(&self) -> Result<Presentation, Failure> {
+        let state = self.writer.host.0.local_state();
+        let loaded = Presentation::load(&state.view(), &self.asset).map_err(Unavailable::from)?;
+        loaded.ok_or_else(|| Failure::new(ErrorCode::Busy, "the video is not indexed yet"))
     }
 
     /// Keeps the lease while the track is written, and commits it. Fails with `Fenced` once the

@@ -1,5 +1,6 @@
 //! Opens a job for each video with a missing rendition: one that its upload asked for, or one that
-//! browsers need. Also opens one for each video that an earlier release has probed.
+//! browsers need. Also opens one for each video that an earlier release has probed, and for each that
+//! is to get a transcript.
 //!
 //! Every worker does this; the log takes one such job for an asset. Few are open at a time, so the
 //! library is the queue.
@@ -9,9 +10,14 @@ use std::{
     time::Duration,
 };
 
-use vs_core::{id::AssetId, limit::PAGE_ITEMS_MAX, media::rendition::Rendition};
+use vs_core::{
+    id::AssetId,
+    limit::PAGE_ITEMS_MAX,
+    manifest::{Track, TrackKind},
+    media::{details::TrackFlag, rendition::Rendition, transcript::Transcript},
+};
 
-use super::ladder::missing_renditions;
+use super::{ladder::missing_renditions, transcript::transcript_of};
 use crate::{
     cluster::io::{BackgroundWork, MetaState, NodeHost, Unavailable},
     meta::{
@@ -19,6 +25,7 @@ use crate::{
         table::{
             assets::{AssetRecord, AssetState},
             jobs::{JobKind, JobState},
+            settings::SettingName,
         },
         view::View,
     },
@@ -35,12 +42,14 @@ const WAITING_JOBS_MAX: usize = 10;
 
 /// Few, so that the renditions of a new upload do not wait for an old library.
 const OPEN_PROBES_MAX: usize = 2;
+const WAITING_TRANSCRIPTS_MAX: usize = 2;
 
 /// What a planner opens jobs for. Each has its own, because it waits while its jobs do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Planned {
     Renditions,
     Probes,
+    Transcripts,
 }
 
 /// When a probe is opened again, if its job has failed by then.
@@ -56,6 +65,7 @@ pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
     let work = match planned {
         Planned::Renditions => BackgroundWork::PlanRenditions,
         Planned::Probes => BackgroundWork::PlanProbes,
+        Planned::Transcripts => BackgroundWork::PlanTranscripts,
     };
 
     let mut last_seen = None;
@@ -76,6 +86,7 @@ pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
             let is_planned = match planned {
                 Planned::Renditions => plan_renditions(node, asset).await,
                 Planned::Probes => plan_probe(node, asset, &mut opened_probes).await,
+                Planned::Transcripts => plan_transcript(node, asset).await,
             };
             let is_planned = is_planned.unwrap_or_else(|error| {
                 work.report(node, error);
@@ -169,15 +180,58 @@ async fn plan_probe(
     Ok(false)
 }
 
+/// Returns whether nothing is left to plan for the asset.
+async fn plan_transcript(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
+    {
+        let state = node.local_state();
+        let view = state.view();
+        let asset = view
+            .asset(id)?
+            .filter(|asset| asset.state != AssetState::Dead && asset.wants_transcript);
+        let Some(asset) = asset else { return Ok(true) };
+        if !is_in_use(&view, &asset)? || view.setting(SettingName::TranscriptsAuto)? == 0 {
+            return Ok(false);
+        }
+
+        let is_full_subtitles =
+            |track: &Track| track.kind == TrackKind::Subtitle && !track.has_flag(TrackFlag::Forced);
+        let has_audio = asset.tracks.iter().any(|track| track.kind == TrackKind::Audio);
+        if !has_audio || asset.tracks.iter().any(is_full_subtitles) {
+            return Ok(true);
+        }
+
+        // What browsers need comes first, because a video takes one new track at a time.
+        let Some(presentation) = Presentation::load(&view, &asset)? else { return Ok(false) };
+        let awaits_renditions =
+            !asset.has_automatic_job && !missing_renditions(&presentation, Vec::new()).is_empty();
+        let mut waiting = view.jobs(None, PAGE_ITEMS_MAX)?;
+        waiting.retain(|job| job.state == JobState::Waiting && transcript_of(job).is_some());
+        if awaits_renditions || waiting.len() >= WAITING_TRANSCRIPTS_MAX {
+            return Ok(false);
+        }
+    }
+
+    // It is not the asset's one automatic job, which is for its renditions.
+    let renditions = vec![Transcript::default().to_string()];
+    let response =
+        node.propose(Command::EncodeRequest { asset: id, renditions, is_automatic: false }).await?;
+    Ok(response.into_result().is_ok())
+}
+
 /// Whether the asset is finished, and one of its videos is not in the trash.
 fn is_in_use(view: &View<'_>, asset: &AssetRecord) -> Result<bool, Unavailable> {
     let videos = view.videos_of(asset.id, PAGE_ITEMS_MAX)?;
     Ok(asset.is_finished() && videos.iter().any(|video| video.trashed.is_none()))
 }
 
-/// How many encode jobs are waiting or paused.
+/// How many jobs for renditions are waiting or paused.
 fn waiting_jobs(node: &impl NodeHost) -> Result<usize, Unavailable> {
     let jobs = node.local_state().view().jobs(None, PAGE_ITEMS_MAX)?;
     let is_held = |state| matches!(state, JobState::Waiting | JobState::Paused);
-    Ok(jobs.iter().filter(|job| job.kind == JobKind::Encode && is_held(job.state)).count())
+    Ok(jobs
+        .iter()
+        .filter(|job| {
+            job.kind == JobKind::Encode && transcript_of(job).is_none() && is_held(job.state)
+        })
+        .count())
 }

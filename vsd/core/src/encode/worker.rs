@@ -1,4 +1,4 @@
-//! The worker: takes the oldest job that can run, and makes its next rendition, or
+//! The worker: takes the oldest job that can run, and makes its next rendition, its transcript, or
 //! [its tracks anew](super::reprocess).
 //!
 //! The stored track flows through ffmpeg into new chunks, so a rendition needs neither the
@@ -7,19 +7,17 @@
 
 use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed, time::Duration};
 
-use bytes::Bytes;
 use futures::{
-    SinkExt, StreamExt,
+    SinkExt,
     channel::{mpsc, oneshot},
     future::try_join3,
-    stream,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, JobId, NodeId},
     layout::Layout,
     limit::PAGE_ITEMS_MAX,
-    manifest::{Segment, Track},
+    manifest::Track,
     media::{
         index::FragmentRef,
         mp4::{Mp4Piece, Splitter},
@@ -28,13 +26,15 @@ use vs_core::{
 };
 
 use super::{
+    encoder::{Encoder, feed, invalid},
     ladder::{plan, source_of},
     new_track::{NewTrack, OneTrack},
     reprocess::{Attempts, Originals, reprocess},
+    transcript::{Transcriber, transcribe, transcript_of},
 };
 use crate::{
     cluster::{
-        io::{BackgroundWork, MetaState, NodeHost, Unavailable},
+        io::{BackgroundWork, MetaState, NodeHost},
         view::ClusterView,
     },
     meta::{
@@ -43,14 +43,12 @@ use crate::{
         kv::TableError,
         table::jobs::{JobKind, JobRecord},
     },
-    stream::{presentation::Presentation, retime::Retimer},
     upload::{
         ffmpeg_args::FfmpegVersion,
         host::Program,
         index::index_commands,
         pass::MadeTrack,
         segment::{MediaSegment, Segmenter},
-        stored_part::StoredPart,
         writer::ChunkedSegment,
     },
 };
@@ -61,41 +59,20 @@ pub const DISK_PERCENT_MAX: u64 = 85;
 /// A job fails after this many failures in a row on one worker.
 const ATTEMPTS_MAX: u32 = 3;
 
-/// ffmpeg, reading from memory.
-pub trait Encoder: Sync {
-    type Process: Program;
-
-    /// The version of ffmpeg.
-    ///
-    /// # Errors
-    /// When it cannot be run.
-    fn version(&self) -> impl Future<Output = Result<FfmpegVersion, Failure>> + Send;
-
-    /// Starts it with one input and one output. Arguments are separated by spaces.
-    ///
-    /// # Errors
-    /// When it cannot be run.
-    fn start(
-        &self,
-        input_args: &str,
-        input: mpsc::Receiver<Bytes>,
-        output_args: &str,
-    ) -> impl Future<Output = Result<Self::Process, Failure>> + Send;
-}
-
 /// Does the jobs for workers, one at a time. Never returns. `on_failure` is told of each failed
 /// attempt.
 pub async fn keep_encoding(
     node: &impl NodeHost,
     encoder: &impl Encoder,
     originals: &impl Originals,
+    transcriber: &impl Transcriber,
     on_failure: impl Fn(JobId, &Failure) + Send,
 ) {
     let host = OneTrack(node);
     let mut failures = BTreeMap::new();
     loop {
         node.sleep(POLL_INTERVAL).await;
-        let next = next_job(node).unwrap_or_else(|error| {
+        let next = next_job(node, transcriber).unwrap_or_else(|error| {
             BackgroundWork::Encode.report(node, error);
             None
         });
@@ -124,7 +101,9 @@ pub async fn keep_encoding(
         };
 
         let mut attempts: Attempts = failures.remove(&job.id).unwrap_or_default();
-        let done = if job.kind == JobKind::Encode {
+        let done = if let Some(transcript) = transcript_of(&job) {
+            new.commit(Box::pin(transcribe(&new, &transcript, encoder, transcriber))).await
+        } else if job.kind == JobKind::Encode {
             new.commit(Box::pin(encode(&new, &job, encoder, version))).await
         } else {
             Box::pin(reprocess(&new, job.kind, originals, &mut attempts)).await
@@ -158,16 +137,24 @@ pub fn node_short_of_space(cluster: &ClusterView, layout: &Layout) -> Option<Nod
 }
 
 /// The oldest job that this node could begin. None also while a disk is too full.
-fn next_job(node: &impl NodeHost) -> Result<Option<(AssetId, JobRecord)>, TableError> {
+fn next_job(
+    node: &impl NodeHost,
+    transcriber: &impl Transcriber,
+) -> Result<Option<(AssetId, JobRecord)>, TableError> {
     let state = node.local_state();
     let Some(layout) = node.layouts().current(&state.view())? else { return Ok(None) };
     if node_short_of_space(&node.cluster_view(), &layout).is_some() {
         return Ok(None);
     }
 
-    let jobs = state.view().jobs(None, PAGE_ITEMS_MAX)?;
+    // Somebody may be waiting to watch a rendition, and nobody has to wait for a transcript.
+    let mut jobs = state.view().jobs(None, PAGE_ITEMS_MAX)?;
+    jobs.sort_by_key(|job| transcript_of(job).is_some());
     for job in jobs {
         if !job.kind.is_for_workers() || job.state.is_over() {
+            continue;
+        }
+        if transcript_of(&job).is_some() && !transcriber.is_installed() {
             continue;
         }
         let Some(asset) = job.asset else { continue };
@@ -186,10 +173,7 @@ async fn encode<N: NodeHost>(
     encoder: &impl Encoder,
     version: FfmpegVersion,
 ) -> Result<Track, Failure> {
-    let presentation = Presentation::load(&new.writer.host.0.local_state().view(), &new.asset)
-        .map_err(Unavailable::from)?;
-    let presentation = presentation
-        .ok_or_else(|| Failure::new(ErrorCode::Busy, "the video is not indexed yet"))?;
+    let presentation = new.presentation()?;
 
     // Progress is that of the whole job, so the renditions that exist count as done.
     let mut next = None;
@@ -238,33 +222,6 @@ async fn encode<N: NodeHost>(
     Ok(track)
 }
 
-/// Sends the stored track to ffmpeg. Returns whether ffmpeg took all of it.
-async fn feed<N: NodeHost>(
-    new: &NewTrack<'_, N>,
-    track: &Track,
-    mut input: mpsc::Sender<Bytes>,
-) -> Result<bool, Failure> {
-    let node = new.writer.host.0;
-    let head = new.asset.clone().into_head().ok_or_else(|| invalid("the video was purged"))?;
-    let (mut retimer, init) = Retimer::new(&track.init);
-    let mut slices = vec![init];
-
-    for no in 0..track.parts.len() {
-        let stored = StoredPart::load(node, &head, track, no).await?;
-        for Segment { chunks, .. } in &stored.part.segments {
-            for chunk in chunks {
-                slices.extend(retimer.push(stored.read(chunk).await?));
-                let mut batch = stream::iter(std::mem::take(&mut slices)).map(Ok);
-                if input.send_all(&mut batch).await.is_err() {
-                    return Ok(false);
-                }
-                new.bytes_done.fetch_add(chunk.bytes.into(), Relaxed);
-            }
-        }
-    }
-    Ok(true)
-}
-
 /// Cuts what ffmpeg writes into segments. Returns the fragments of each.
 async fn cut_output<N: NodeHost>(
     new: &NewTrack<'_, N>,
@@ -304,8 +261,4 @@ async fn cut_output<N: NodeHost>(
     let last = segmenter.finish().ok_or_else(|| invalid("ffmpeg wrote no frames"))?;
     segments.send(chunked(last)).await.map_err(invalid)?;
     Ok(index)
-}
-
-fn invalid(why: impl ToString) -> Failure {
-    Failure::new(ErrorCode::MediaRejected, why.to_string())
 }

@@ -15,7 +15,11 @@ use vs_core::{
     layout::{DesiredState, Layout, Scheme},
     library::naming::VideoFacts,
     manifest::{Track, TrackKind},
-    media::{details::TrackDetails, index::IndexPage},
+    media::{
+        details::{TrackDetails, TrackFlag},
+        index::IndexPage,
+        transcript::Transcript,
+    },
 };
 
 use super::{
@@ -422,6 +426,7 @@ impl Command {
 
             Self::SettingSet { name, .. } | Self::SettingReset { name } => name.command_version(),
             Self::Events(_) => 11,
+            _ if self.has_transcript() => 11,
 
             Self::Library(_) => 10,
             Self::UploadBegin(begin) if !begin.facts.is_empty() => 10,
@@ -503,6 +508,22 @@ impl Command {
             | Self::MovesStop { .. }
             | Self::MovesStart
             | Self::Housekeep { .. } => 3,
+        }
+    }
+
+    /// Whether it asks for generated subtitles, or brings some.
+    fn has_transcript(&self) -> bool {
+        let is_generated = |track: &Track| track.has_flag(TrackFlag::Generated);
+        match self {
+            Self::EncodeRequest { renditions, .. } => {
+                renditions.iter().any(|name| Transcript::is_named(name))
+            }
+            Self::TrackCommit { track, .. } => is_generated(track),
+            Self::TrackDescribe { details, .. } => details.flags.contains(&TrackFlag::Generated),
+            Self::OriginalStored { sidecars: tracks, .. }
+            | Self::Commit { tracks, .. }
+            | Self::CommitDerived { tracks, .. } => tracks.iter().any(is_generated),
+            _ => false,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Subtitles in the pieces that HLS wants, and chapters.
+//! Subtitles in the pieces that HLS wants and as plain text, and chapters.
 
 use vs_core::{
     media::details::Chapter,
@@ -9,6 +9,17 @@ use vs_core::{
 pub(crate) const PIECE_US: u64 = 6_000_000;
 /// Cues are on the clock of the other tracks.
 const HEAD: &str = "WEBVTT\nX-TIMESTAMP-MAP=MPEGTS:0,LOCAL:00:00:00.000\n\n";
+/// `&amp;` is last, so that what it gives is not replaced again.
+const ENTITIES: [(&str, &str); 8] = [
+    ("&lt;", "<"),
+    ("&gt;", ">"),
+    ("&quot;", "\""),
+    ("&#39;", "'"),
+    ("&nbsp;", " "),
+    ("&lrm;", ""),
+    ("&rlm;", ""),
+    ("&amp;", "&"),
+];
 
 /// The cues that are shown during a piece, with their whole times.
 #[must_use]
@@ -33,6 +44,28 @@ pub fn piece(subtitles: &str, no: u32) -> String {
         }
     }
     text
+}
+
+/// The start of each cue, and its text as one line without markup.
+pub(crate) fn plain_cues(subtitles: &str) -> Vec<(u64, String)> {
+    let plain_cue = |cue: &[&str]| {
+        let times_at = cue.iter().take(2).position(|line| line.contains("-->"))?;
+        let (from, _) = cue[times_at].split_once("-->")?;
+        Some((parse_us(from.trim())?, without_markup(&cue[times_at + 1..].join(" "))))
+    };
+    let lines: Vec<_> = subtitles.lines().collect();
+    lines.split(|line| line.is_empty()).filter_map(plain_cue).collect()
+}
+
+fn without_markup(payload: &str) -> String {
+    let mut pieces = payload.split('<');
+    let mut text = pieces.next().unwrap_or_default().to_owned();
+    text.extend(pieces.map(|piece| piece.split_once('>').map_or(piece, |(_tag, after)| after)));
+
+    if text.contains('&') {
+        text = ENTITIES.iter().fold(text, |text, (entity, plain)| text.replace(entity, plain));
+    }
+    Vec::from_iter(text.split_whitespace()).join(" ")
 }
 
 /// A cue for each chapter of a video of this length.
@@ -70,4 +103,21 @@ pub(crate) fn timestamp(us: u64) -> String {
         seconds % 60,
         us / 1_000 % 1_000
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn no_cue_keeps_the_next_from_being_read(noise in r"(\PC|[<>&:.0-9\n\t]|-->|00:01.000){0,40}") {
+            let text = format!("{noise}\n\nid\n01:02.500 --> 01:03.000 line:0\n<v Ana><i>a</i> &amp;lt;\n&lt;b");
+            let cues = plain_cues(&text);
+            prop_assert_eq!(cues.last(), Some(&(62_500_000, "a &lt; <b".to_owned())));
+            prop_assert!(cues.iter().all(|(_, text)| !text.contains(['\n', '\t'])));
+        }
+    }
 }

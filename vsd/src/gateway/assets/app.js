@@ -9,6 +9,7 @@ import {
   offerWayBack,
 } from './conveniences.js';
 import { keepLive, reloadSoon } from './live.js';
+import { suggestWhileTyping } from './suggestions.js';
 
 document.querySelectorAll('.menu').forEach(closeWhenLeft);
 document.querySelectorAll('#selection').forEach(countSelected);
@@ -18,3 +19,4 @@ document.querySelectorAll('#live').forEach(keepLive);
 document.querySelectorAll('[data-reload]').forEach(reloadSoon);
 document.querySelectorAll('[data-guarded]').forEach(guardUnsaved);
 document.querySelectorAll('[data-back]').forEach(offerWayBack);
+document.querySelectorAll('[role="search"]').forEach(suggestWhileTyping);

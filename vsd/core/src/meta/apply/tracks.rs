@@ -14,7 +14,7 @@ use vs_core::{
     id::{AssetId, JobId, NodeId, Version},
     limit::TRACKS_MAX,
     manifest::{Track, TrackKind},
-    media::{details::TrackDetails, rendition::Rendition},
+    media::{details::TrackDetails, rendition::Rendition, transcript::Transcript},
 };
 
 use super::{
@@ -45,7 +45,7 @@ impl ApplyContext<'_, '_> {
         renditions: &[String],
         is_automatic: bool,
     ) -> ApplyResult {
-        let asset = self.require_changeable_asset(id)?;
+        let mut asset = self.require_changeable_asset(id)?;
         check_count(Subject::Renditions, renditions.len(), TRACKS_MAX)?;
         if !renditions.iter().all(|name| is_track_name(name)) {
             return reject(Reason::InvalidTrackName);
@@ -55,10 +55,9 @@ impl ApplyContext<'_, '_> {
         if is_automatic && asset.has_automatic_job {
             return Ok(Response::Done);
         }
-        self.txn.put::<Assets>(
-            &id,
-            &AssetRecord { has_automatic_job: asset.has_automatic_job || is_automatic, ..asset },
-        );
+        asset.has_automatic_job |= is_automatic;
+        asset.wants_transcript &= !renditions.iter().any(|name| Transcript::is_named(name));
+        self.txn.put::<Assets>(&id, &asset);
 
         self.open_worker_job(id, JobKind::Encode, renditions)
     }

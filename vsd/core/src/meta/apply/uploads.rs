@@ -144,6 +144,7 @@ impl ApplyContext<'_, '_> {
             no_migration_until: ClusterTime::default(),
             has_automatic_job: false,
             is_not_derivable: false,
+            wants_transcript: self.view().setting(SettingName::TranscriptsAuto)? == 1,
         };
 
         layouts::add_epoch_ref(self.txn, upload.since)?;

@@ -193,6 +193,9 @@ pub struct AssetRecord {
     /// Deriving its original was tried and is of no use, so it is not tried again.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_not_derivable: bool,
+    /// It was uploaded while `transcripts.auto` was on, and has had no job for a transcript yet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub wants_transcript: bool,
 }
 
 impl AssetRecord {
@@ -453,6 +456,7 @@ mod tests {
             missing_bytes: number,
             no_migration_until: ClusterTime(number),
             is_not_derivable: false,
+            wants_transcript: false,
         }
     }
 

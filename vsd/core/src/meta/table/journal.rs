@@ -92,17 +92,6 @@ pub enum About {
     Account { id: AccountId, name: String, role: AccountRole },
 }
 
-impl About {
-    /// The video of an event about a video or a track.
-    #[must_use]
-    pub fn video(&self) -> Option<&VideoSnapshot> {
-        match self {
-            Self::Video(video) | Self::Track { video, .. } => Some(video),
-            _ => None,
-        }
-    }
-}
-
 /// Enough of a video to name it and to tell who saw it, even after it is purged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VideoSnapshot {

@@ -105,13 +105,15 @@ settings! {
         "how long events are kept for sinks and followers";
     EventsMax = "events.max", Count, default 100_000, 10 => 10_000_000,
         "how many events are kept at most";
+    TranscriptsAuto = "transcripts.auto", Switch, default 0, 0 => 1,
+        "whether new videos without subtitles get them from speech";
 }
 
 impl SettingName {
     /// The command version that brought it.
     pub(crate) fn command_version(self) -> u32 {
         match self {
-            Self::EventsKeep | Self::EventsMax => 11,
+            Self::EventsKeep | Self::EventsMax | Self::TranscriptsAuto => 11,
             Self::OriginalsDerive => 9,
             Self::AuditKeep => 8,
             _ => 3,

@@ -1,6 +1,9 @@
 //! Command version 11: the journal, sinks and alarms.
 
-use vs_core::event_type::{EventType, TypeFilter};
+use vs_core::{
+    event_type::{EventType, TypeFilter},
+    media::details::{TrackDetails, TrackFlag},
+};
 
 use super::{tracks::with_video, *};
 use crate::meta::table::{
@@ -62,9 +65,21 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         node_down(Some("silent")),
         EventsCommand::SearchRebuild,
     ];
-    let settings = [SettingName::EventsKeep, SettingName::EventsMax]
+    let settings = [SettingName::EventsKeep, SettingName::EventsMax, SettingName::TranscriptsAuto]
         .map(|name| Command::SettingReset { name });
-    commands.into_iter().map(Command::from).chain(settings).map(entry).collect()
+    let transcripts = [
+        Command::EncodeRequest {
+            asset: AssetId(1),
+            renditions: vec!["transcript-de".to_owned()],
+            is_automatic: false,
+        },
+        Command::TrackDescribe {
+            asset: AssetId(1),
+            track: "s0".to_owned(),
+            details: TrackDetails::new("", None, [TrackFlag::Generated].into()),
+        },
+    ];
+    commands.into_iter().map(Command::from).chain(settings).chain(transcripts).map(entry).collect()
 }
 
 fn last_id(meta: &TestMeta) -> u64 {

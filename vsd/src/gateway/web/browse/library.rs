@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use vs_wire::v1::{Consistency, Shelf};
 use vsd_core::meta::table::Scope;
 
-use super::lists::read_shelf;
+use super::{lists::read_shelf, search};
 use crate::{
     call::Call,
     gateway::{
@@ -40,7 +40,7 @@ const ORDERS: [(&str, &str); 3] =
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct Shown {
-    /// Words in title, description, tags or file name.
+    /// What to search for.
     #[serde(skip_serializing_if = "String::is_empty")]
     q: String,
     /// `trash`, or how to sort, as `sort` of `/videos`.
@@ -48,6 +48,8 @@ pub(crate) struct Shown {
     tab: String,
     /// A page token.
     page: Option<String>,
+    /// How many matches of a search to skip.
+    from: Option<u64>,
 }
 
 impl Shown {
@@ -85,7 +87,7 @@ pub(crate) async fn page(
     } else if shown.q.trim().is_empty() {
         first_page(&gateway, &call).await
     } else {
-        search(&gateway, &call, &shown).await
+        search::page(&gateway, &call, &shown.q, shown.from.unwrap_or(0)).await
     }
 }
 
@@ -112,22 +114,6 @@ async fn first_page(gateway: &Gateway, call: &Call) -> Reply {
         @for row in rows { (row) }
     };
     Ok(Frame::titled("Library").around(call, content))
-}
-
-/// Matches in names come first. Descriptions and tags are searched if there are none.
-async fn search(gateway: &Gateway, call: &Call, shown: &Shown) -> Reply {
-    let everywhere = Shown { tab: "title".to_owned(), ..shown.clone() };
-    let listed = read_shelf(gateway, call, Shelf::Search, &shown.q, 0, PAGE_CARDS).await?;
-    if listed.total == 0 {
-        return all_videos(gateway, call, &everywhere).await;
-    }
-
-    let content = html! {
-        .heading { h1 { "Videos with “" (shown.q) "”" } (selection_bar(call, &shown.url(), false)) }
-        ul.cards { @for item in listed.items() { (card(call, item)) } }
-        .empty { a.button href=(everywhere.url()) { "All matches, also in descriptions and tags" } }
-    };
-    Ok(Frame { search: &shown.q, ..Frame::titled("Search") }.around(call, content))
 }
 
 async fn all_videos(gateway: &Gateway, call: &Call, shown: &Shown) -> Reply {
@@ -173,7 +159,7 @@ fn orders(shown: &Shown) -> Markup {
     html! {
         nav.tabs aria-label="Order" {
             @for (label, tab) in ORDERS {
-                @let target = Shown { q: shown.q.clone(), tab: tab.to_owned(), page: None };
+                @let target = Shown { q: shown.q.clone(), tab: tab.to_owned(), ..Shown::default() };
                 a href=(target.url()) aria-current=[(tab == shown.tab).then_some("page")] {
                     (label)
                 }

@@ -2,4 +2,5 @@
 
 pub(super) mod library;
 pub(super) mod lists;
+mod search;
 pub(super) mod shared;

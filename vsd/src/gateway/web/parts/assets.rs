@@ -28,6 +28,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "dom.js",
     "conveniences.js",
     "live.js",
+    "suggestions.js",
     "player/player.css",
     "player/player.js",
     "player/input.js",

@@ -16,6 +16,8 @@ use super::{
 use crate::call::Call;
 
 pub(crate) const PAGE_CARDS: u32 = 48;
+/// Further moments of a video are folded away.
+const OPEN_MOMENTS: usize = 2;
 /// A season from this number on is the year of dated episodes.
 pub(crate) const FIRST_YEAR: u32 = 1_900;
 
@@ -41,10 +43,15 @@ pub(crate) fn video_card(call: &Call, video: &v1::Video) -> Markup {
         _ => "Being prepared".to_owned(),
     };
 
+    let url = match &video.best_moment {
+        Some(moment) => urls::watch_page_at(call, &video.id, moment.start_ms),
+        None => urls::watch_page(call, &video.id),
+    };
+
     // The text comes first, so that the name of the link begins with the title.
     html! {
         li {
-            a href=(urls::watch_page(call, &video.id)) {
+            a href=(url) {
                 strong dir="auto" {
                     @if is_trashed { (video.title) } @else { (short_title(video)) }
                 }
@@ -59,11 +66,34 @@ pub(crate) fn video_card(call: &Call, video: &v1::Video) -> Markup {
                     @if is_begun { (progress(video.position_ms, video.duration_ms)) }
                 }
             }
+            (moments(call, video))
             @if call.link.is_none() {
                 label.pick {
                     input type="checkbox" name="video" value=(video.id) form="selection"
                         aria-label={ "Select " (video.title) };
                 }
+            }
+        }
+    }
+}
+
+/// What a search has found in a video, as links that play from there.
+fn moments(call: &Call, video: &v1::Video) -> Markup {
+    let link = |moment: &v1::Moment| {
+        html! {
+            a.moment href=(urls::watch_page_at(call, &video.id, moment.start_ms)) {
+                b { (format_length(moment.start_ms)) } " " span dir="auto" { (moment.excerpt) }
+            }
+        }
+    };
+    let folded: Vec<_> = video.moments().skip(OPEN_MOMENTS).collect();
+
+    html! {
+        @for moment in video.moments().take(OPEN_MOMENTS) { (link(moment)) }
+        @if !folded.is_empty() {
+            details {
+                summary.muted { (counted(folded.len(), "more moment")) }
+                @for moment in folded { (link(moment)) }
             }
         }
     }

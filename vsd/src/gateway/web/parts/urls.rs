@@ -20,6 +20,11 @@ pub(crate) fn watch_page(call: &Call, id: &str) -> String {
     format!("{}/watch/{id}", call.link.as_deref().unwrap_or_default())
 }
 
+/// It plays from the whole second before, so that no syllable is cut off.
+pub(crate) fn watch_page_at(call: &Call, id: &str, start_ms: u64) -> String {
+    format!("{}?t={}", watch_page(call, id), start_ms / 1_000)
+}
+
 /// What the URLs of a video's files begin with.
 pub(crate) fn video_files(call: &Call, id: &str) -> String {
     let link = call.link.clone().unwrap_or_default();

@@ -1,0 +1,110 @@
+//! `vsctl search`: the best matches first, with the moments at which the words are said.
+
+use vs_client::{cli::OutputFormat, rpc};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    limit::PAGE_ITEMS_MAX,
+    text::sanitize,
+    unit::format_length,
+};
+use vs_json::query::PageToken;
+use vs_wire::v1;
+
+use crate::{
+    app::App,
+    commands::{
+        ls::{self, LsArgs},
+        posters,
+    },
+    output,
+    tables::search::{FOUND_VIDEOS, FoundRow},
+};
+
+pub(crate) const AFTER_HELP: &str = "\
+Examples:
+  vsctl search coast episode 10
+  vsctl search '\"happy birthday\"' --folder Family
+
+It forgives case, accents and a typo in a title. With -q, --watch or
+status=trashed it lists only what `vsctl find` does.";
+
+/// Runs `vsctl search`.
+pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
+    // Scripts pipe bare ids into `rm`, so those must not grow by near matches.
+    let list = args.to_query(app)?;
+    let is_ranked =
+        app.style.format != OutputFormat::Name && !args.watch && !list.filter.wants_trash();
+    let Some(offset) = list.from.offset().filter(|_| is_ranked) else {
+        return ls::run(args, app).await;
+    };
+    FOUND_VIDEOS.check(&app.style)?;
+
+    let found = match fetch(&args, offset, list.limit, app).await {
+        // An earlier release does not know the call.
+        Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
+            return ls::run(args, app).await;
+        }
+        found => found?,
+    };
+    app.print_staleness(found.age_ms);
+    if !found.notice.is_empty() {
+        app.print_message(&format!("! {}", sanitize(&found.notice)));
+    }
+
+    let next = found.next_offset(offset).map(|next| PageToken::at_offset(next).to_text());
+    if args.posters {
+        posters::draw(&Vec::from_iter(found.videos().cloned()), app).await?;
+    } else {
+        let rows: Vec<_> = found.videos().map(FoundRow::new).collect();
+        output::list(&app.style, &FOUND_VIDEOS, &rows, next.as_deref())?;
+    }
+    app.print_next_page(next.as_deref());
+
+    if app.style.is_for_people() {
+        print_advice(&found, app);
+    }
+    Ok(Exit::Ok)
+}
+
+/// Up to `count` matches, in as many calls as that takes.
+async fn fetch(
+    args: &LsArgs,
+    offset: u64,
+    count: usize,
+    app: &App,
+) -> Result<v1::BrowseResponse, Failure> {
+    let mut entries = Vec::new();
+    loop {
+        let request = v1::FindRequest {
+            text: args.words.join(" "),
+            filter: args.filter.clone(),
+            folder: args.folder.clone(),
+            sort: args.sort.clone().unwrap_or_default(),
+            offset: offset.saturating_add(entries.len() as u64),
+            limit: u32::try_from(count - entries.len()).unwrap_or(u32::MAX).min(PAGE_ITEMS_MAX),
+            consistency: app.consistency(),
+            with_series: false,
+        };
+        let page_offset = request.offset;
+        let mut page = app.query_long_running("Find", request, rpc!(search.find)).await?;
+
+        let is_last = page.next_offset(page_offset).is_none();
+        entries.append(&mut page.entries);
+        if is_last || entries.len() >= count {
+            return Ok(v1::BrowseResponse { entries, ..page });
+        }
+    }
+}
+
+fn print_advice(found: &v1::BrowseResponse, app: &App) {
+    let Some(first) = found.videos().next() else {
+        return app.print_message("no video has all these words");
+    };
+    if let Some(moment) = &first.best_moment {
+        let short_id = first.id.split('-').next().unwrap_or_default();
+        app.print_message(&format!(
+            "play the first: vsplay {short_id} --start {}",
+            format_length(moment.start_ms / 1_000 * 1_000)
+        ));
+    }
+}
