@@ -10,6 +10,8 @@
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
+#   make opensearch             search against OpenSearch, which it installs
+#   make speech                 a transcript by whisper.cpp, which it installs with a model; needs espeak-ng
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
 #   make packages               the ways to install, in a fresh Debian root under systemd; needs root
@@ -24,7 +26,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed brokers test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb packages check-config release help demo install mixed brokers opensearch speech test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -110,7 +112,7 @@ fix: need-lint
 
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
-	  --skip events::brokers::
+	  --skip events::brokers:: --skip search::
 
 mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
@@ -119,6 +121,15 @@ mixed: test-build
 brokers: test-build
 	@.dev/servers.sh install rabbitmq-server && .dev/servers.sh install python
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture events::brokers::
+
+opensearch: test-build
+	@.dev/servers.sh install opensearch
+	@$(CARGO) $(BLACK_BOX) --ignored --test-threads 1 search::opensearch::
+
+speech: test-build
+	@command -v espeak-ng > /dev/null || { echo "espeak-ng is missing: apt-get install espeak-ng"; exit 1; }
+	@.dev/servers.sh install whisper.cpp && .dev/servers.sh install whisper-model
+	@$(CARGO) $(BLACK_BOX) --ignored search::speech::
 
 model: need
 	@$(CARGO) model -- --minutes $(or $(MINUTES),10)

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Installs and runs the outside programs that `make brokers`, `make opensearch`, `make speech` and benchmarks need.
-# They come from conda-forge and PyPI, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
+# They come from conda-forge, PyPI and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
 #
-#   servers.sh install rabbitmq-server|opensearch|whisper.cpp|python     prints the folder
+#   servers.sh install rabbitmq-server|opensearch|whisper.cpp|whisper-model|python     prints the folder
 #   servers.sh rabbitmq DATA PORT      takes PORT to PORT+3; TLS is on PORT+3 if DATA has server.pem and server.key
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
@@ -18,6 +18,8 @@ install_once() {
     if [ "$1" = python ]; then
       python3 -m venv "$prefix" &&
         "$prefix/bin/pip" install --quiet pika confluent-kafka standardwebhooks numpy safetensors huggingface_hub
+    elif [ "$1" = whisper-model ]; then
+      mkdir -p "$prefix" && "$0" python "$(dirname "$0")/../tests/outside/whisper_model.py" "$prefix/ggml-tiny.bin"
     elif command -v micromamba > /dev/null; then
       micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$1"
     else

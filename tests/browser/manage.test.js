@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { PASSWORD, PHONE, accept, copyVideo, logIn, press, subtitles, write } from './household.js';
-import { Node, clock, inRepo, remux } from './nodes.js';
+import { Node, clock, inRepo, remux, until } from './nodes.js';
 import { menu, scenario, visit } from './players.js';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -186,6 +186,27 @@ async function lookAroundAsViewer(page, node) {
   await page.getByRole('searchbox').waitFor();
 }
 
+/**
+ * @param {Page} page
+ * @param {Node} node
+ */
+async function searchWhatIsSaid(page, node) {
+  const said = write('said.en.vtt', 'WEBVTT\n\n00:01.000 --> 00:02.000\nPuffins &lt;img src=x&gt;\n');
+  await node.vsctl('track', 'add', 'Coast S01E01', said);
+  await until('the index', async () => (await node.vsctl('search', 'puffins')).includes('Coast'));
+
+  await page.getByRole('searchbox').pressSequentially('puff');
+  await page.getByRole('navigation', { name: 'Suggestions' }).getByText('Puffins <img src=x>').waitFor();
+  for (const key of ['ArrowDown', 'Enter']) await page.keyboard.press(key);
+  await page.waitForURL(/\/watch\/.*\?t=1$/);
+
+  await page.getByRole('searchbox').fill('puffins');
+  await page.keyboard.press('Enter');
+  await inspect(page, 'Videos with “puffins”');
+  await press(page, '0:01 Puffins <img src=x>');
+  await until('the moment', () => page.locator('video').evaluate((video) => video.played.length && video.played.start(0) >= 0.9));
+}
+
 scenario('an admin manages videos and people on a phone, and a viewer meets no dead end', {}, () => visit(PHONE, async (page) => {
   const node = await Node.withAccounts();
   const clip = await clock('clip.mp4', 2);
@@ -208,6 +229,7 @@ scenario('an admin manages videos and people on a phone, and a viewer meets no d
   await visit(PHONE, async (bens) => {
     await accept(bens, invitation);
     await lookAroundAsViewer(bens, node);
+    await searchWhatIsSaid(bens, node);
 
     await openMenu(page, 'People');
     await page.getByText('ben', { exact: true }).tap();

@@ -16,6 +16,7 @@ mod operations;
 mod playback;
 mod redundancy;
 mod repository;
+mod search;
 mod security;
 mod space;
 mod storage;

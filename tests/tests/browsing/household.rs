@@ -13,10 +13,10 @@ use vs_tests::{
     media::{Clip, numbered},
 };
 
-pub(super) const SUBTITLES: &str = "1\n00:00:00,500 --> 00:00:09,000\nGuten Abend\n";
+pub(crate) const SUBTITLES: &str = "1\n00:00:00,500 --> 00:00:09,000\nGuten Abend\n";
 
 /// Writes a file below `videos` in the home folder.
-pub(super) fn write(tools: &Tools, name: &str, bytes: impl AsRef<[u8]>) -> PathBuf {
+pub(crate) fn write(tools: &Tools, name: &str, bytes: impl AsRef<[u8]>) -> PathBuf {
     let path = tools.home().join("videos").join(name);
     fs::create_dir_all(path.parent().expect("it is in a folder")).expect("the folder is made");
     fs::write(&path, bytes).expect("the file is written");
@@ -24,19 +24,19 @@ pub(super) fn write(tools: &Tools, name: &str, bytes: impl AsRef<[u8]>) -> PathB
 }
 
 /// A video of 12 seconds, with other bytes for each name.
-pub(super) fn video_bytes(tools: &Tools, name: &str) -> Vec<u8> {
+pub(crate) fn video_bytes(tools: &Tools, name: &str) -> Vec<u8> {
     let mut hasher = DefaultHasher::new();
     name.hash(&mut hasher);
     fs::read(numbered(Clip::Tiny, hasher.finish(), tools.home())).expect("the clip is readable")
 }
 
-pub(super) fn write_video(tools: &Tools, name: &str) -> PathBuf {
+pub(crate) fn write_video(tools: &Tools, name: &str) -> PathBuf {
     write(tools, name, video_bytes(tools, name))
 }
 
 /// Adds these videos to `videos`, and uploads that folder.
 #[track_caller]
-pub(super) fn upload(tools: &Tools, names: &[&str]) {
+pub(crate) fn upload(tools: &Tools, names: &[&str]) {
     for name in names {
         write_video(tools, name);
     }
@@ -44,24 +44,24 @@ pub(super) fn upload(tools: &Tools, names: &[&str]) {
 }
 
 #[track_caller]
-pub(super) fn id_of(tools: &Tools, name: &str) -> String {
+pub(crate) fn id_of(tools: &Tools, name: &str) -> String {
     text(&tools.show(name)["id"]).to_owned()
 }
 
 /// One key of every item.
 #[track_caller]
-pub(super) fn column(items: &[Value], key: &str) -> Vec<String> {
+pub(crate) fn column(items: &[Value], key: &str) -> Vec<String> {
     items.iter().map(|item| text(&item[key]).to_owned()).collect()
 }
 
 #[track_caller]
-pub(super) fn titles(tools: &Tools, flags: &[&str]) -> Vec<String> {
+pub(crate) fn titles(tools: &Tools, flags: &[&str]) -> Vec<String> {
     column(&tools.ls(flags), "title")
 }
 
 /// The whole tree, as `PATH VIDEOS`.
 #[track_caller]
-pub(super) fn tree(tools: &Tools) -> Vec<String> {
+pub(crate) fn tree(tools: &Tools) -> Vec<String> {
     let folders = tools.items(&["folder", "ls", "--recursive"]);
     folders.iter().map(|folder| format!("{} {}", text(&folder["path"]), folder["videos"])).collect()
 }

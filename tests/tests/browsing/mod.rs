@@ -2,7 +2,7 @@
 
 mod folder_access;
 mod folders;
-mod household;
+pub(crate) mod household;
 mod terminal;
 mod watch_folder;
 mod watching;

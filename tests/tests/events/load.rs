@@ -81,7 +81,7 @@ pub(super) fn edit_under_faults(
     }
 
     let edits = events(&tools, "video.edited");
-    let moves = edits.iter().filter(|event| event["data"]["changed"][1] == "folder");
+    let moves = edits.iter().filter(|event| event["data"]["changed"] == json!(["folder"]));
     assert!(moves.count() >= count, "{} edits", edits.len());
     edits
 }

@@ -136,6 +136,11 @@ fn nobody_gets_an_event_about_what_they_may_not_see() {
         types(&events(admin, "account,folder")),
         "account.added account.added account.changed folder.changed"
     );
+
+    must(admin, &format!("rename {public} Bicycle"));
+    must(admin, &format!("rename {public} Present"));
+    must(admin, "folder viewers Family ana");
+    assert!(events(&ana, "*").iter().all(|event| event["data"]["title"] != "Bicycle"));
 }
 
 #[test]

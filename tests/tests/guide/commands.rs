@@ -370,6 +370,7 @@ test_pages! {
     performance: "man/guide/performance.md",
     player: "man/guide/player.md",
     remote: "man/guide/remote.md",
+    search: "man/guide/search.md",
     security: "man/guide/security.md",
     space: "man/guide/space.md",
     upgrade: "man/guide/upgrade.md",

@@ -12,7 +12,7 @@ use crate::{
         BenchResult,
         http::Connection,
         server::Server,
-        table::{Row, Samples, Target},
+        table::{Row, Samples, Target, print_line},
         terminal::Terminal,
         tools::Tools,
     },
@@ -40,6 +40,7 @@ pub(crate) fn keys(lab: &mut BenchContext<'_>, server: &Server) -> BenchResult<(
     let tools = Tools::new(&lab.root.join("viewer"), server.addr.to_string())?;
     let mut first_screen = Samples::default();
     let mut any_key = Samples::default();
+    let mut each_key = KEYS.map(|_| Samples::default());
     let mut slowest_key = Samples::default();
 
     for _ in 0..lab.effort.rounds {
@@ -49,13 +50,14 @@ pub(crate) fn keys(lab: &mut BenchContext<'_>, server: &Server) -> BenchResult<(
         first_screen.push(began.elapsed().as_secs_f64() * 1e3);
 
         let mut slowest_ms = 0.0_f64;
-        for key in KEYS {
+        for (key, samples) in KEYS.iter().zip(&mut each_key) {
             let began = Instant::now();
             let mut took_ms = terminal.press(key, |_| true)?;
             while terminal.updates.recv_timeout(QUIET).is_ok() {
                 took_ms = began.elapsed().as_secs_f64() * 1e3;
             }
             any_key.push(took_ms);
+            samples.push(took_ms);
             slowest_ms = slowest_ms.max(took_ms);
         }
         slowest_key.push(slowest_ms);
@@ -69,6 +71,8 @@ pub(crate) fn keys(lab: &mut BenchContext<'_>, server: &Server) -> BenchResult<(
         let target = Some(Target::OursAtMost(limit));
         lab.table.row(&Row { what, unit: "ms", ours, peer: None, target });
     }
+    let medians = each_key.map(|samples| samples.median());
+    print_line(&format!("  … each key in turn: {medians:.0?}"));
     Ok(())
 }
 

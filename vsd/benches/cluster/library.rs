@@ -24,17 +24,17 @@ use crate::{
         BenchResult,
         server::{Server, resident_mb},
         table::{Row, Samples, Target, print_line},
-        tools::Tools,
+        tools::{Tools, wait_until},
     },
     load::{connect, value},
-    videos::VideoLibrary,
+    videos::{Content, VideoLibrary},
     vsd::cluster_id,
 };
 
 /// Snapshot interval during the fill. A snapshot every 3,000 videos would dominate the time.
 const FILL_SNAPSHOT_ENTRIES: &str = "metadata.snapshot_entries=200000";
 /// The videos have no chunks, so a worker would only fail to probe them and to make thumbnails.
-const WITHOUT_WORKER: &str = "node.roles=metadata,storage,uploader,gateway";
+pub(crate) const WITHOUT_WORKER: &str = "node.roles=metadata,storage,uploader,gateway";
 /// Poll interval during startup.
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
@@ -56,11 +56,12 @@ struct LargeLibrary<'a> {
 
 pub(crate) fn measure(lab: &mut BenchContext<'_>, videos: u64) -> BenchResult<()> {
     let dir = lab.root.join(format!("library-{videos}"));
-    let ids = fill(lab, &dir, videos)?;
+    let ids = fill(lab, &dir, videos, Content::Absent)?;
     let video = *ids.first().ok_or("no videos")?;
     let server = Server::vsd(&dir, &["--set", WITHOUT_WORKER])?;
     let mut large = LargeLibrary { runtime: lab.runtime, server, video };
     large.start_ms()?;
+    await_index(lab, &large.server)?;
     snapshots(lab, &large, &dir)?;
     restarts(lab, &mut large)?;
     let after_start = Samples::from_iter([resident_mb(large.server.pid())?]);
@@ -80,12 +81,26 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>, videos: u64) -> BenchResult<()
     browsing::positions(lab, &large.server, &ids)
 }
 
+/// Waits until the search index has taken in every event. Returns the seconds that this took.
+pub(crate) fn await_index(lab: &BenchContext<'_>, server: &Server) -> BenchResult<f64> {
+    let tools = Tools::new(&lab.root.join("operator"), server.addr.to_string())?;
+    wait_until("the search index", || {
+        let index = &tools.vsctl(&["search-index", "status"])?["items"][0];
+        Ok(index["state"] == "ready" && index["lag"] == 0 && index["incomplete"] == 0)
+    })
+}
+
 fn report_own(lab: &mut BenchContext<'_>, what: &str, unit: &str, ours: &Samples) {
     lab.table.row(&Row { what, unit, ours, peer: None, target: None });
 }
 
 /// Makes the library in `dir`.
-fn fill(lab: &BenchContext<'_>, dir: &Path, count: u64) -> BenchResult<Vec<VideoId>> {
+pub(crate) fn fill(
+    lab: &BenchContext<'_>,
+    dir: &Path,
+    count: u64,
+    content: Content,
+) -> BenchResult<Vec<VideoId>> {
     let mut server = Server::vsd(
         dir,
         &["--bootstrap", "--set", FILL_SNAPSHOT_ENTRIES, "--set", WITHOUT_WORKER],
@@ -100,7 +115,7 @@ fn fill(lab: &BenchContext<'_>, dir: &Path, count: u64) -> BenchResult<Vec<Video
     let began = Instant::now();
     let videos = lab.runtime.block_on(async {
         let mut library = VideoLibrary::new(cluster_id(&server).await?, NodeId(1), server.addr);
-        library.fill(count).await
+        library.fill(count, content).await
     })?;
     let took_s = began.elapsed().as_secs_f64();
     print_line(&format!("a library of {} videos on one node, made in {took_s:.0} s", videos.len()));

@@ -3,8 +3,8 @@
 //! Three `vsd serve` and three `etcd` run with default settings on loopback and one disk. They
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
-//! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`) to run only
-//! those.
+//! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `events`,
+//! `search`) to run only those. The last two install RabbitMQ and OpenSearch.
 //!
 //! # Compared operations
 //!
@@ -31,11 +31,14 @@ mod common;
 
 mod browsing;
 mod calls;
+mod dialogue;
 mod etcd;
+mod events;
 mod failover;
 mod library;
 mod load;
 mod parts;
+mod search;
 mod videos;
 mod vsd;
 
@@ -78,7 +81,7 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 4] = ["calls", "parts", "death", "library"];
+const PARTS: [&str; 6] = ["calls", "parts", "death", "library", "events", "search"];
 
 fn main() -> ExitCode {
     common::exit(Options::parse(&common::args(), &PARTS).and_then(|options| measure(&options)))
@@ -97,9 +100,15 @@ fn measure(options: &Options) -> BenchResult<()> {
     if PARTS[..3].iter().any(|part| options.wants(part)) {
         compare_with_etcd(&mut lab, options)?;
     }
-    if options.wants("library") {
-        for videos in [effort.videos / 10, effort.videos] {
+    if options.wants("events") {
+        events::measure(&mut lab)?;
+    }
+    for videos in [effort.videos / 10, effort.videos] {
+        if options.wants("library") {
             library::measure(&mut lab, videos)?;
+        }
+        if options.wants("search") {
+            search::measure(&mut lab, videos)?;
         }
     }
     lab.table.close(options.json.as_deref())
@@ -107,7 +116,7 @@ fn measure(options: &Options) -> BenchResult<()> {
 
 /// Runs the comparisons with etcd. Both clusters stay up throughout.
 fn compare_with_etcd(lab: &mut BenchContext<'_>, options: &Options) -> BenchResult<()> {
-    let mut vsd = Vsd::start(lab)?;
+    let mut vsd = Vsd::start(lab, "vsd")?;
     let mut etcd = match Etcd::start(lab) {
         Ok(etcd) => Some(etcd),
         Err(why) => {

@@ -1,4 +1,4 @@
-//! Metadata-only videos: all commands of an upload, without chunks.
+//! Videos that are made by the commands of an upload alone, without media.
 
 use std::{
     collections::BTreeMap,
@@ -6,9 +6,11 @@ use std::{
     time::{Duration, Instant},
 };
 
+use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use tokio::runtime::Handle;
 use uuid::Uuid;
+use vs_client::connect::chunk::{ChunkClient, PutHeaders};
 use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, ClusterId, NodeId, UploadId, Version, VideoId},
@@ -26,7 +28,7 @@ use vsd_core::{
     upload::manifest::{EncodedPart, GroupData, StoredGroup, TrackBuilder},
 };
 
-use crate::common::BenchResult;
+use crate::{common::BenchResult, dialogue};
 
 /// Videos created concurrently.
 const CONCURRENCY: usize = 512;
@@ -39,10 +41,20 @@ const SEGMENTS: u64 = 12;
 const PICTURE_CHUNKS: usize = 2;
 const AUDIO_CHUNK_BYTES: u32 = 160_000;
 
+/// What is stored of a video.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Content {
+    /// Its manifest lists chunks that no node has.
+    Absent,
+    Subtitles,
+}
+
 /// Proposes commands to a cluster.
 #[derive(Debug)]
 pub(crate) struct VideoLibrary {
     log: LogClient,
+    chunks: ChunkClient,
+    addr: SocketAddr,
     leader: NodeId,
     /// The node that owns the uploads.
     uploader: NodeId,
@@ -51,12 +63,16 @@ pub(crate) struct VideoLibrary {
 impl VideoLibrary {
     pub(crate) fn new(cluster: ClusterId, leader: NodeId, addr: SocketAddr) -> Self {
         let direct = LogClient::new(cluster, [(leader, &*addr.to_string())], Handle::current());
-        Self { log: direct, leader, uploader: leader }
+        Self { log: direct, chunks: ChunkClient::new(), addr, leader, uploader: leader }
     }
 
     /// Creates videos on behalf of a node that never runs. A running node resumes its own uploads
     /// twice a minute, which would interfere with a long fill.
-    pub(crate) async fn fill(&mut self, videos: u64) -> BenchResult<Vec<VideoId>> {
+    pub(crate) async fn fill(
+        &mut self,
+        videos: u64,
+        content: Content,
+    ) -> BenchResult<Vec<VideoId>> {
         let spec = NodeSpec {
             addr: String::new(),
             zone: "default".to_owned(),
@@ -69,7 +85,7 @@ impl VideoLibrary {
             return Err("the uploader was not registered".into());
         };
         self.uploader = node;
-        let made = create_videos(self, videos).await?;
+        let made = create_videos(self, videos, content).await?;
         self.propose(Command::NodeRemove { node, layout: None, lost: false, job: None }).await?;
         self.uploader = self.leader;
         Ok(made)
@@ -95,16 +111,24 @@ impl VideoLibrary {
 }
 
 /// Creates the given number of videos.
-pub(crate) async fn create_videos(library: &VideoLibrary, count: u64) -> BenchResult<Vec<VideoId>> {
+pub(crate) async fn create_videos(
+    library: &VideoLibrary,
+    count: u64,
+    content: Content,
+) -> BenchResult<Vec<VideoId>> {
     stream::iter(0..count)
-        .map(|nth| make(library, nth))
+        .map(|nth| make(library, nth, content))
         .buffer_unordered(CONCURRENCY)
         .try_collect()
         .await
 }
 
-async fn make(library: &VideoLibrary, nth: u64) -> BenchResult<VideoId> {
+async fn make(library: &VideoLibrary, nth: u64, content: Content) -> BenchResult<VideoId> {
     let upload = Upload::begin(library, nth).await?;
+    if matches!(content, Content::Subtitles) {
+        return upload.finish_with_subtitles(dialogue::webvtt(&dialogue::cues(nth)).into()).await;
+    }
+
     let (original, parts) = upload.gather(original(), ORIGINAL_CHUNKS, 1, chunk_bytes_max());
     for part in parts {
         upload.put(part).await?;
@@ -205,8 +229,43 @@ impl<'a> Upload<'a> {
         Ok(())
     }
 
-    /// Lists the video and creates its tracks. The original's parts must be committed.
-    pub(crate) async fn finish(&self, original: Track) -> BenchResult<VideoId> {
+    /// Stores one chunk, and lists it in every track, so that nothing needs repair.
+    pub(crate) async fn finish_with_subtitles(&self, webvtt: Bytes) -> BenchResult<VideoId> {
+        let VideoLibrary { chunks, addr, leader, .. } = self.library;
+        let headers = PutHeaders { node: *leader, index: 0, frees_space: false };
+        let hash = Hash::of(&webvtt);
+        chunks
+            .put(&addr.to_string(), headers, self.asset, hash, webvtt.clone(), TIME_LIMIT)
+            .await?;
+
+        self.list(self.with_one_chunk(original(), 0, &webvtt).await?).await?;
+        let subtitles = Track::new("s0", TrackKind::Subtitle, "webvtt");
+        let tracks = vec![
+            self.with_one_chunk(audio(), SEGMENT_SECONDS * 1_000_000, &webvtt).await?,
+            self.with_one_chunk(subtitles, 0, &webvtt).await?,
+        ];
+        self.commit(tracks).await
+    }
+
+    async fn with_one_chunk(
+        &self,
+        track: Track,
+        duration_us: u64,
+        chunk: &Bytes,
+    ) -> BenchResult<Track> {
+        let mut builder = TrackBuilder::new(track, self.ballot, Scheme::REPLICATED);
+        builder.push_segment(0, duration_us, vec![chunk.clone()]);
+        let data = vec![ChunkRef { hash: Hash::of(chunk), bytes: u32::try_from(chunk.len())? }];
+        let parts = builder.group_stored(0, StoredGroup { data, ..StoredGroup::default() });
+
+        let (track, last) = builder.finish();
+        for part in parts.into_iter().chain(last) {
+            self.put(part).await?;
+        }
+        Ok(track)
+    }
+
+    async fn list(&self, original: Track) -> BenchResult<()> {
         let upload = self.id;
         let ballot = self.ballot;
         let sha256 = original.sha256;
@@ -224,6 +283,12 @@ impl<'a> Upload<'a> {
             sidecars: Vec::new(),
         };
         self.library.propose_with_retry(stored).await?;
+        Ok(())
+    }
+
+    /// Lists the video and creates its tracks. The original's parts must be committed.
+    pub(crate) async fn finish(&self, original: Track) -> BenchResult<VideoId> {
+        self.list(original).await?;
 
         let picture = Track {
             width: 1280,
@@ -231,11 +296,9 @@ impl<'a> Upload<'a> {
             fps_milli: 25_000,
             ..Track::new("v0", TrackKind::Video, "h264")
         };
-        let audio =
-            Track { sample_rate: 48_000, channels: 2, ..Track::new("a0", TrackKind::Audio, "aac") };
         let made = [
             self.gather(picture, SEGMENTS, PICTURE_CHUNKS, chunk_bytes_max()),
-            self.gather(audio, SEGMENTS, 1, AUDIO_CHUNK_BYTES),
+            self.gather(audio(), SEGMENTS, 1, AUDIO_CHUNK_BYTES),
         ];
 
         let mut tracks = Vec::new();
@@ -245,7 +308,11 @@ impl<'a> Upload<'a> {
             }
             tracks.push(track);
         }
+        self.commit(tracks).await
+    }
 
+    async fn commit(&self, tracks: Vec<Track>) -> BenchResult<VideoId> {
+        let Self { id: upload, ballot, .. } = *self;
         let commit = Command::Commit { upload, ballot, tracks, source: None, failure: None };
         match self.library.propose_with_retry(commit).await? {
             Response::Listed { video, .. } => Ok(video),
@@ -260,4 +327,8 @@ pub(crate) fn chunk_bytes_max() -> u32 {
 
 pub(crate) fn original() -> Track {
     Track::new(ORIGINAL_TRACK, TrackKind::Original, "mp4")
+}
+
+fn audio() -> Track {
+    Track { sample_rate: 48_000, channels: 2, ..Track::new("a0", TrackKind::Audio, "aac") }
 }

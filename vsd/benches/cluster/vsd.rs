@@ -18,7 +18,7 @@ use crate::{
         server::{FailoverTarget, Server, Writer},
     },
     load::{Caller, connect, value},
-    videos::{self, VideoLibrary},
+    videos::{self, Content, VideoLibrary},
 };
 
 const NODES: usize = 3;
@@ -41,8 +41,8 @@ pub(crate) struct Vsd {
 }
 
 impl Vsd {
-    pub(crate) fn start(lab: &BenchContext<'_>) -> BenchResult<Self> {
-        let dir = |nth: usize| lab.root.join(format!("vsd{nth}"));
+    pub(crate) fn start(lab: &BenchContext<'_>, name: &str) -> BenchResult<Self> {
+        let dir = |nth: usize| lab.root.join(format!("{name}{nth}"));
         let mut first = Server::vsd(&dir(1), &["--bootstrap"])?;
         first.start()?;
         first.await_ready()?;
@@ -59,7 +59,7 @@ impl Vsd {
             let mut vsd = Self { servers, cluster, videos: Vec::new() };
             let leader = vsd.wait_until_healthy().await?;
             let library = vsd.library(leader).await?;
-            vsd.videos = videos::create_videos(&library, VIDEOS).await?;
+            vsd.videos = videos::create_videos(&library, VIDEOS, Content::Absent).await?;
             Ok(vsd)
         })
     }

@@ -4,6 +4,7 @@
 pub(crate) mod disk;
 pub(crate) mod http;
 pub(crate) mod nginx;
+pub(crate) mod outside;
 pub(crate) mod package;
 pub(crate) mod server;
 pub(crate) mod table;

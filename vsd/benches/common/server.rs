@@ -212,6 +212,11 @@ pub(crate) fn resident_mb(pid: u32) -> BenchResult<f64> {
     Ok(figure(&format!("/proc/{pid}/status"), "VmRSS:")? * 1024.0 / 1e6)
 }
 
+/// The most that was ever resident.
+pub(crate) fn peak_mb(pid: u32) -> BenchResult<f64> {
+    Ok(figure(&format!("/proc/{pid}/status"), "VmHWM:")? * 1024.0 / 1e6)
+}
+
 fn figure(file: &str, name: &str) -> BenchResult<f64> {
     let text = fs::read_to_string(file)?;
     let line = text.lines().find_map(|line| line.strip_prefix(name));

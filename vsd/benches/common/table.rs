@@ -17,6 +17,7 @@ pub(crate) enum Target {
     AtMost(f64),
     /// An absolute limit, independent of the peer.
     OursAtMost(f64),
+    OursAtLeast(f64),
 }
 
 impl Target {
@@ -25,12 +26,13 @@ impl Target {
             Self::AtLeast(least) => ratio >= least,
             Self::AtMost(most) => ratio <= most,
             Self::OursAtMost(most) => ours <= most,
+            Self::OursAtLeast(least) => ours >= least,
         }
     }
 
     fn show(self) -> String {
         match self {
-            Self::AtLeast(least) => format!(">= {least}"),
+            Self::AtLeast(least) | Self::OursAtLeast(least) => format!(">= {least}"),
             Self::AtMost(most) | Self::OursAtMost(most) => format!("<= {most}"),
         }
     }

@@ -5,6 +5,7 @@ use std::{
     io::Write,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
+    time::{Duration, Instant},
 };
 
 use serde_json::Value;
@@ -53,7 +54,7 @@ impl Tools {
     /// Waits until no upload is in flight.
     pub(crate) fn await_uploads(&self) -> BenchResult<()> {
         while self.vsctl(&["session", "ls"])?["items"][0].is_object() {
-            std::thread::sleep(std::time::Duration::from_millis(100));
+            std::thread::sleep(Duration::from_millis(100));
         }
         Ok(())
     }
@@ -118,6 +119,23 @@ impl Tools {
         command.env("VSCTL_ENDPOINT", &self.endpoints).env("VSPLAY_ENDPOINT", &self.endpoints);
         Ok(command)
     }
+}
+
+/// Returns the seconds that it took. It looks less often as time goes on, and is at most 5 % late.
+pub(crate) fn wait_until(
+    what: &str,
+    mut is_done: impl FnMut() -> BenchResult<bool>,
+) -> BenchResult<f64> {
+    const TIME_LIMIT: Duration = Duration::from_secs(1_200);
+
+    let began = Instant::now();
+    while !is_done()? {
+        if began.elapsed() > TIME_LIMIT {
+            return Err(format!("waited in vain for {what}").into());
+        }
+        std::thread::sleep(began.elapsed() / 20);
+    }
+    Ok(began.elapsed().as_secs_f64())
 }
 
 /// Appends an element that players skip, so that the upload is not deduplicated.

@@ -88,6 +88,10 @@ impl EventService {
 impl Follower {
     /// Reads on in this node's state, without waiting.
     pub(crate) fn next_page(&mut self) -> Result<Page, Failure> {
+        if matches!(self.caller, Caller::Anybody) && !self.meta.tls().is_open() {
+            self.caller = Caller::Nobody;
+        }
+
         let state = self.meta.local();
         let view = state.view();
         let bounds = view.journal_bounds()?;

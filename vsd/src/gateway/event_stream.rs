@@ -1,6 +1,9 @@
 //! `GET /events/stream`: the event stream as server-sent events.
 
-use std::{convert::Infallible, time::Duration};
+use std::{
+    convert::Infallible,
+    time::{Duration, Instant},
+};
 
 use axum::{
     extract::State,
@@ -34,6 +37,8 @@ pub(super) const LAST_EVENT_ID: Header =
     Header::optional("Last-Event-ID", "As `since`, which it overrides.");
 /// A busy log does not wake each follower for each entry.
 const GATHER_TIME: Duration = Duration::from_millis(20);
+/// A client is told so often how far the stream has got, also if none of the events were for it.
+const MARK_INTERVAL: Duration = Duration::from_secs(600);
 
 type Client = mpsc::Sender<Result<Event, Infallible>>;
 
@@ -92,6 +97,7 @@ async fn send_events(
     // An id without data is no event. A client that loses the connection resumes from it.
     let mark = |id: u64| Event::default().id(id.to_string());
     client.send(Ok(mark(follower.after))).await?;
+    let mut marked_at = Instant::now();
 
     loop {
         applied.mark_unchanged();
@@ -102,6 +108,10 @@ async fn send_events(
         }
         for message in page.messages {
             client.send(Ok(Event::default().id(message.id).data(message.json))).await?;
+        }
+        if marked_at.elapsed() >= MARK_INTERVAL {
+            client.send(Ok(mark(follower.after))).await?;
+            marked_at = Instant::now();
         }
 
         if page.has_more {

@@ -7,8 +7,10 @@
 //! - No error has the path or the query of a request.
 
 use std::{
+    io,
     net::{IpAddr, Ipv6Addr, SocketAddr},
     sync::{Arc, Mutex},
+    time::Duration,
 };
 
 use bytes::Bytes;
@@ -33,6 +35,7 @@ use super::tls::client_config;
 
 const USER_AGENT: &str = concat!("v-stack/", env!("CARGO_PKG_VERSION"));
 const KEPT_CONNECTIONS_MAX: usize = 8;
+const ADDRESS_TIMEOUT: Duration = Duration::from_secs(2);
 /// It does over IPv6 what a link-local address does over IPv4.
 const AWS_METADATA_IP: Ipv6Addr = Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254);
 
@@ -98,7 +101,7 @@ impl HttpClient {
         let unreachable = |error| self.failure("cannot connect to", error);
         let resolved = lookup_host((self.host.as_str(), self.port)).await.map_err(unreachable)?;
         let addrs = allowed_addrs(resolved.collect())?;
-        let tcp = TcpStream::connect(addrs.as_slice()).await.map_err(unreachable)?;
+        let tcp = connect_to_any(&addrs).await.map_err(unreachable)?;
         tcp.set_nodelay(true).map_err(unreachable)?;
 
         let stream: NodeStream = match &self.tls {
@@ -123,6 +126,17 @@ impl HttpClient {
         let what = format!("{what} {} port {}", self.host, self.port);
         Failure::new(ErrorCode::OtherServer, what).because(why)
     }
+}
+
+/// An address that drops packets, as broken IPv6 does, must leave time for the next one.
+async fn connect_to_any(addrs: &[SocketAddr]) -> io::Result<TcpStream> {
+    let (last, earlier) = addrs.split_last().ok_or(io::ErrorKind::AddrNotAvailable)?;
+    for addr in earlier {
+        if let Ok(Ok(tcp)) = tokio::time::timeout(ADDRESS_TIMEOUT, TcpStream::connect(addr)).await {
+            return Ok(tcp);
+        }
+    }
+    TcpStream::connect(last).await
 }
 
 /// A name in a home network often has a link-local address beside its usual ones.

@@ -479,7 +479,10 @@ impl<D: Disk + 'static> Directory<D> {
 
     /// How full its disk is, while that is above the mark for a warning.
     pub(crate) fn filling_percent(&self) -> Option<u64> {
-        self.is_above_warning.load(Relaxed).then(|| self.stats().space.map_or(0, used_percent))
+        // The flag is not set before the first refresh, and stays set until well below the mark.
+        let percent = self.stats().space.map_or(0, used_percent);
+        (percent >= self.warn_percent.into() || self.is_above_warning.load(Relaxed))
+            .then_some(percent)
     }
 
     /// Warnings for an operator.

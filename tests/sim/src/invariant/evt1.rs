@@ -1,7 +1,8 @@
 //! EVT-1: a change and its event are in the same log entry.
 //!
 //! A consumer that knows nothing but the events keeps a mirror of the videos, nodes and jobs. After
-//! every entry, that mirror equals the state. So no event is missing, late, early or made up.
+//! every entry, that mirror equals the state. So no event about what it holds is missing, late,
+//! early or made up. Accounts and viewers are left to the black-box tests.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -94,6 +94,11 @@ impl Publisher {
 
     /// Publishes the first of these messages, and returns how many of them are in a queue.
     pub(super) async fn publish(&mut self, messages: &[Message]) -> Result<usize, Failure> {
+        // A batch is at most as long as all before it. A full queue ends the connection, so it is
+        // not flooded with the same events at every retry.
+        let proven = usize::try_from(self.last_tag).unwrap_or(usize::MAX);
+        let messages = &messages[..proven.clamp(1, messages.len())];
+
         // A type that no queue may take ends the batch, or the messages behind it would overtake it.
         let untried = messages.iter().position(|message| !self.routed.contains(&message.kind));
         let batch = untried.map_or(messages, |at| &messages[..=at]);

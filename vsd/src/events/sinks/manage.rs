@@ -175,9 +175,13 @@ impl EventService {
         check_secret(&address, settings.secret.as_deref(), has_other_secret)?;
 
         if let Some(url) = &settings.url {
-            spec.url.clone_from(url);
+            let old_url = std::mem::replace(&mut spec.url, url.clone());
             match url.split_once('?').filter(|_| is_webhook(url)) {
                 None => spec.query = None,
+                Some((_, HIDDEN_QUERY)) if spec.query.is_some() && *url != old_url => {
+                    return Err(invalid("the hidden query is not sent to another address")
+                        .hint("give the whole URL, with its query in place of `...`"));
+                }
                 // The URL is from a list or a backup.
                 Some((_, HIDDEN_QUERY)) => {}
                 Some((shown, query)) => {

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use vs_core::{
     event_type::EventType,
     id::{AccountId, AssetId, DirId, JobId, NodeId, VideoId},
+    library::folder::FOLDER_TAG,
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
 };
@@ -44,6 +45,7 @@ pub(super) fn reports_of(txn: &Txn<'_>) -> Result<Vec<Report>, TableError> {
             _ => {}
         }
     }
+    found.add_viewers_of_folders()?;
     Ok(found.reports)
 }
 
@@ -80,7 +82,7 @@ impl Comparison<'_> {
         let differences = [
             (Changed::Title, old.title != new.title),
             (Changed::Description, old.description != new.description),
-            (Changed::Tags, old.tags != new.tags),
+            (Changed::Tags, tags_without_folder(old).ne(tags_without_folder(new))),
             (Changed::Folder, old.folder() != new.folder()),
             (Changed::Details, has_other_details(old, new)),
             (Changed::Owner, old.access.owner != new.access.owner),
@@ -270,6 +272,25 @@ impl Comparison<'_> {
         }
     }
 
+    /// Narrows the viewers in each report to those that the video's folders have now. Otherwise,
+    /// opening a folder would show the titles that its videos had while it was closed.
+    fn add_viewers_of_folders(&mut self) -> Result<(), TableError> {
+        if self.reports.is_empty() {
+            return Ok(());
+        }
+
+        let rules = self.after.folder_rules()?;
+        for report in &mut self.reports {
+            if let About::Video(video) | About::Track { video, .. } = &mut report.about
+                && let Some(allowed) = rules.viewers(&video.folder, video.access.owner)
+            {
+                let viewers = video.access.viewers.get_or_insert_with(|| allowed.clone());
+                viewers.retain(|viewer| allowed.contains(viewer));
+            }
+        }
+        Ok(())
+    }
+
     /// Reports the parts that differ, if any does.
     fn report_differences(&mut self, kind: EventType, about: About, parts: &[(Changed, bool)]) {
         let differing = parts.iter().filter(|(_, differs)| *differs);
@@ -284,11 +305,19 @@ fn about(video: &VideoRecord) -> About {
     About::Video(video.into())
 }
 
+fn tags_without_folder(video: &VideoRecord) -> impl Iterator<Item = (&String, &String)> {
+    video.tags.iter().filter(|(key, _)| *key != FOLDER_TAG)
+}
+
 fn has_other_details(old: &VideoRecord, new: &VideoRecord) -> bool {
-    // A new title also counts as set, which is no second change.
+    // A new title also counts as set, and a move notes the first folder. Neither is a second change.
     let mut old_facts = old.facts.clone();
+    old_facts.source_folder.clone_from(&new.facts.source_folder);
     if old.title != new.title {
         old_facts.is_title_set = new.facts.is_title_set;
     }
-    old_facts != new.facts || old.created_ms != new.created_ms || old.file_name != new.file_name
+    old_facts != new.facts
+        || old.created_ms != new.created_ms
+        || old.file_name != new.file_name
+        || old.file_modified_ms != new.file_modified_ms
 }

@@ -1,0 +1,71 @@
+//! The servers of `.dev/servers.sh`.
+
+use std::{fs, net::SocketAddr, os::unix::process::CommandExt, path::Path, process::Command};
+
+use nix::{
+    sys::signal::{Signal, killpg},
+    unistd::Pid,
+};
+use tempfile::TempDir;
+
+use super::{
+    BenchResult,
+    server::{Server, free_addr},
+    tools::{output_of, wait_until},
+};
+
+/// Runs the script to its end.
+pub(crate) fn run_script(args: &[&str]) -> BenchResult<()> {
+    output_of("servers.sh", script(args).output()?).map(drop)
+}
+
+fn script(args: &[&str]) -> Command {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let mut command = Command::new(root.join(".dev/servers.sh"));
+    command.args(args).current_dir(root);
+    command
+}
+
+/// It is killed with all its processes when this is dropped.
+pub(crate) struct OutsideServer {
+    pub(crate) addr: SocketAddr,
+    server: Server,
+    _data: TempDir,
+}
+
+impl OutsideServer {
+    /// Installs `rabbitmq`, `kafka` or `opensearch` if need be, and waits until it listens.
+    pub(crate) fn start(name: &str) -> BenchResult<Self> {
+        // It also takes the ports after its own.
+        let [mut addr, ..] = [free_addr()?, free_addr()?, free_addr()?];
+        let data = TempDir::with_prefix("vs-server-")?;
+        let mut command = script(&[name]);
+        command.arg(data.path()).arg(addr.port().to_string()).process_group(0);
+        let mut server = Server::new(addr, command, &data.path().join("output"))?;
+        server.start()?;
+
+        wait_until(name, || {
+            if server.has_ended()? {
+                return Err(server.failed(&format!("{name} does not start")));
+            }
+            // The mock of Kafka chooses its port itself.
+            if let Ok(port) =
+                fs::read_to_string(data.path().join("port")).unwrap_or_default().parse()
+            {
+                addr.set_port(port);
+            }
+            Ok(std::net::TcpStream::connect(addr).is_ok())
+        })?;
+        Ok(Self { addr, server, _data: data })
+    }
+
+    pub(crate) fn pid(&self) -> u32 {
+        self.server.pid()
+    }
+}
+
+impl Drop for OutsideServer {
+    fn drop(&mut self) {
+        let _ = killpg(Pid::from_raw(self.pid().cast_signed()), Signal::SIGKILL);
+    }
+}
