@@ -166,6 +166,17 @@ fn assert_reads(tools: &Tools, expected: &Value, work_dir: &Path) {
     }
 }
 
+/// Libraries have both from command version 11 on.
+#[track_caller]
+fn assert_has_events_and_sink(tools: &Tools, expected: &Value) {
+    let Some(events) = expected["events"].as_array() else { return };
+    let now = Value::from(&tools.items(&["events", "--type", "video"])[..events.len()]);
+    assert_eq!(with_keys_of(&now, &expected["events"]), expected["events"]);
+
+    // It fails at the receiver, and so has unsealed its secrets.
+    vsctl(tools, "sink test hook").fails(7, "VS-E0706");
+}
+
 /// Waits until every track has its fragment index.
 #[track_caller]
 fn await_indexed(tools: &Tools, expected: &Value) {
@@ -211,6 +222,7 @@ fn a_stored_node_can_be_opened_at_another_address_and_extended() {
         assert_shows(&tools, &expected);
         assert_reads(&tools, &expected, &work_dir);
         await_indexed(&tools, &expected);
+        assert_has_events_and_sink(&tools, &expected);
         let _ = restore_and_upload(&tools, &expected, &work_dir);
         assert_stops_clean(cluster.node_mut(0));
     }

@@ -94,6 +94,7 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl video owner diary", "vsctl user add ben --role uploader ", End::Succeeds),
     ("vsctl node add", "", End::RunsOn),
     ("vsctl job watch", "ID=$(vsctl job ls --all -q | head -1)", End::RunsOn),
+    ("vsctl track add @last transcript", "", End::Refused(6)),
     ("vsctl track", "vsctl upload large.mp4", End::Succeeds),
     ("vsctl upload -r ~/Phone", "mkdir Phone", End::RunsOn),
     ("vsctl upload clip.mp4", "cp bunny.mp4 clip.mp4", End::Succeeds),

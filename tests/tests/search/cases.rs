@@ -68,6 +68,9 @@ fn matches_have_moments_filters_and_pages(node: &Node) {
     assert_eq!(listed(&["--folder", "Coast"]), [all[1]]);
     assert_eq!(listed(&["--filter", "title~turns"]), [all[0]]);
     assert_eq!(listed(&["--sort", "title"]), [all[2], all[0], all[1]]);
+    let mut newest_first = titles(tools, &[]);
+    newest_first.retain(|title| all.contains(&title.as_str()));
+    assert_eq!(listed(&["--sort", "-created_at"]), newest_first);
 
     let first_page = vsctl(tools, "search happy --limit 2 -o json").ok().json();
     assert_eq!(listed(&["--page-token", text(&first_page["next"])]), listed(&[])[2..]);

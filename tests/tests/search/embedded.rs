@@ -104,7 +104,6 @@ fn enter_plays_from_the_marked_moment() {
     screen.press(&["C-n"]);
     screen.shows(&["0:07 More cake"]);
     screen.press(&["Enter"]);
-    screen.shows(&["/ 0:12"]);
-    screen.press(&["Space"]);
-    screen.shows(&["0:07 / 0:12"]);
+    let playing = screen.shows(&["PLAYING", " / 00:00:12"]);
+    assert!((7..=12).any(|second| playing.contains(&format!("00:00:{second:02} /"))), "{playing}");
 }

@@ -9,7 +9,6 @@ use vs_tests::{
     line::{must, vsctl},
     program,
     servers::script,
-    wait::poll_slowly,
 };
 
 use super::shelf::{await_titles, write_with_cues};
@@ -56,8 +55,8 @@ fn a_worker_makes_searchable_subtitles_when_asked_and_for_new_videos() {
     await_titles(tools, "heard nl", &["Old"]);
     assert_eq!(track_of(tools, "Has subtitles", "transcript"), None);
 
-    let failed = vsctl(tools, "track add Old transcript --language fr --wait");
-    assert_ne!(failed.says(&["the model is broken"]).code, 0);
+    assert_eq!(vsctl(tools, "track add Old transcript --language fr --wait").code, 1);
+    vsctl(tools, "job logs j3").says(&["the model is broken"]);
 }
 
 #[test]
@@ -76,9 +75,11 @@ fn whisper_hears_what_espeak_says() {
     let film = "ffmpeg -v error -f lavfi -i color=s=64x64:d=5 -i said.wav Talk.mp4";
     let _ = tools.shell(&format!("{speak} && {film}")).ok();
     must(tools, "upload Talk.mp4");
-    must(tools, "track add Talk transcript");
 
-    let track = poll_slowly("the transcript", || track_of(tools, "Talk", "transcript"));
+    // This build of whisper.cpp has no vector instructions, and may outlast the usual time limit.
+    let made = tools.shell_command("vsctl track add Talk transcript --wait").status();
+    assert!(made.expect("it runs").success());
+    let track = track_of(tools, "Talk", "transcript").expect("it is listed");
     assert_eq!(track["language"], "eng");
     await_titles(tools, "morning weather", &["Talk"]);
 }

@@ -14,7 +14,7 @@ use vs_core::error::Failure;
 use vsd_core::{
     encode::{
         planner::{Planned, keep_planning},
-        worker::keep_encoding,
+        worker::{Lane, keep_encoding},
     },
     meta::table::Role,
     upload::index::keep_indexing,
@@ -68,10 +68,12 @@ async fn index_fragments(host: Arc<DaemonHost>) {
 async fn work(tools: WorkerTools, whisper: Whisper) {
     let host = &*tools.host;
     let warn = |job, failure: &Failure| tracing::warn!(%job, %failure, "cannot make a track");
-    futures::future::join3(
+    let encode = |lane| Box::pin(keep_encoding(lane, host, &*tools.ffmpeg, &tools, &whisper, warn));
+    futures::future::join4(
         Box::pin(keep_planning(host, Planned::Renditions)),
         Box::pin(keep_planning(host, Planned::Probes)),
-        Box::pin(keep_encoding(host, &*tools.ffmpeg, &tools, &whisper, warn)),
+        encode(Lane::Media),
+        encode(Lane::Transcripts),
     )
     .await;
 }

@@ -80,6 +80,8 @@ pub(super) trait Engine: Debug + Send + Sync {
     /// `None` if the live index is missing or damaged.
     async fn checkpoint(&self) -> Result<Option<Checkpoint>, Failure>;
 
+    async fn delete_live(&self) -> Result<(), Failure>;
+
     /// Makes an empty next index, in place of any that was begun earlier.
     async fn begin_next(&self) -> Result<(), Failure>;
 

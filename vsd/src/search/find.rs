@@ -112,7 +112,8 @@ impl SearchService {
         };
 
         search.take_steps(request.with_series && !is_filtered && sort.is_none()).await?;
-        let entries = search.page(wanted, sort.as_ref()).await?;
+        let is_sorted = search.sort_in_catalog(&request.sort).await?;
+        let entries = search.page(wanted, sort.as_ref().filter(|_| !is_sorted)).await?;
 
         lock(&self.durations).add(began.elapsed());
         self.fallbacks.fetch_add(search.engine.is_err().into(), Relaxed);
@@ -227,6 +228,9 @@ impl Search<'_> {
 
             let mut ids: Vec<_> =
                 group.iter().copied().filter(|id| self.seen.insert(*id)).collect();
+            if ids.is_empty() {
+                continue;
+            }
             self.in_catalog(|shelves| shelves.retain_shown(&mut ids, &texts)).await?;
             if let Some(filter) = &self.filter {
                 let described = self.describe(&ids)?;
@@ -235,6 +239,18 @@ impl Search<'_> {
             self.videos.extend(ids);
         }
         Ok(())
+    }
+
+    /// The two most common orders need no records. Returns whether this is one of them.
+    async fn sort_in_catalog(&mut self, order: &str) -> Result<bool, Failure> {
+        let mut ids = self.videos.clone();
+        match order {
+            "-created_at" => self.in_catalog(|shelves| shelves.sort_newest_first(&mut ids)).await?,
+            "-views" => self.in_catalog(|shelves| shelves.sort_most_viewed_first(&mut ids)).await?,
+            _ => return Ok(false),
+        }
+        self.videos = ids;
+        Ok(true)
     }
 
     async fn page(

@@ -125,7 +125,7 @@ impl Indexer {
 
     /// Takes in one page of events, or builds the index again. Returns whether more may wait.
     async fn take_in_events(&self) -> Result<bool, Failure> {
-        let checkpoint = self.engine.checkpoint().await?.filter(|it| it.origin == self.origin);
+        let checkpoint = self.trusted_checkpoint().await?;
         let events = {
             let state = self.meta.local();
             let dropped = state.view().journal_bounds()?.dropped;
@@ -148,6 +148,20 @@ impl Indexer {
         let checkpoint = Checkpoint { origin: self.origin, position: last.position };
         self.index(Generation::Live, ids, Some(checkpoint)).await?;
         Ok(events.len() == PAGE_ITEMS_MAX as usize)
+    }
+
+    /// Deletes an index that was made of something else, since it must not be searched any more.
+    async fn trusted_checkpoint(&self) -> Result<Option<Checkpoint>, Failure> {
+        let Some(checkpoint) = self.engine.checkpoint().await? else { return Ok(None) };
+
+        // Either this node is still catching up, or the metadata was put back from a copy.
+        let is_ahead = self.last_event() < Some(checkpoint.position.id)
+            && self.meta.read().await?.view().journal_bounds()?.last < checkpoint.position;
+        if is_ahead || checkpoint.origin != self.origin {
+            self.engine.delete_live().await?;
+            return Ok(None);
+        }
+        Ok(Some(checkpoint))
     }
 
     async fn rebuild(&self) -> Result<(), Failure> {
@@ -243,14 +257,17 @@ impl Indexer {
         }
 
         let video = block_in_place(|| self.library.open_asset(asset))?;
+        let mut outcome = Ok(());
         for track in tracks {
             let mut webvtt = Vec::new();
             for listed in video.lists.get(&track.name).map_or(&[][..], |list| list.chunks()) {
                 let read =
                     timeout(SUBTITLE_TIMEOUT, self.reader.uncached_chunk(&video, listed)).await;
-                webvtt.extend_from_slice(
-                    &read.map_err(|_| Failure::new(ErrorCode::Timeout, "no node answers"))??,
-                );
+                // A lost chunk must not hide the other tracks.
+                match read.map_err(|_| Failure::new(ErrorCode::Timeout, "no node answers"))? {
+                    Ok(chunk) => webvtt.extend_from_slice(&chunk),
+                    Err(failure) => outcome = Err(failure),
+                }
                 if webvtt.len() > SIDECAR_BYTES_MAX {
                     break;
                 }
@@ -259,7 +276,7 @@ impl Indexer {
                 document.add_subtitles(&track.name, &String::from_utf8_lossy(&webvtt))
             });
         }
-        Ok(())
+        outcome
     }
 }
 

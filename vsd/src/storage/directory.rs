@@ -481,7 +481,7 @@ impl<D: Disk + 'static> Directory<D> {
     pub(crate) fn filling_percent(&self) -> Option<u64> {
         // The flag is not set before the first refresh, and stays set until well below the mark.
         let percent = self.stats().space.map_or(0, used_percent);
-        (percent >= self.warn_percent.into() || self.is_above_warning.load(Relaxed))
+        (percent >= u64::from(self.warn_percent) || self.is_above_warning.load(Relaxed))
             .then_some(percent)
     }
 

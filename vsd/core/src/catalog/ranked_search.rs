@@ -1,5 +1,7 @@
 //! The [steps](crate::search::query::Step) of a search that need no index.
 
+use std::cmp::Reverse;
+
 use vs_core::{
     id::VideoId,
     text::fold,
@@ -150,6 +152,14 @@ impl Shelves<'_> {
             video.text.has(&as_typed) || (may_be_inside && video.names.has(&plain))
         };
         self.videos().filter(matches).map(|video| video.id).collect()
+    }
+
+    pub fn sort_newest_first(&self, ids: &mut [VideoId]) {
+        ids.sort_by_cached_key(|id| Reverse(self.video(*id).map(|video| video.created_ms)));
+    }
+
+    pub fn sort_most_viewed_first(&self, ids: &mut [VideoId]) {
+        ids.sort_by_cached_key(|id| Reverse(self.video(*id).map(|video| video.views)));
     }
 
     /// Keeps the videos that the caller sees, and that have these texts as `vsctl find` means it.

@@ -59,9 +59,17 @@ pub const DISK_PERCENT_MAX: u64 = 85;
 /// A job fails after this many failures in a row on one worker.
 const ATTEMPTS_MAX: u32 = 3;
 
-/// Does the jobs for workers, one at a time. Never returns. `on_failure` is told of each failed
+/// A transcript can take hours, and a rendition that somebody waits for must not queue behind it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lane {
+    Media,
+    Transcripts,
+}
+
+/// Does the jobs of one lane, one at a time. Never returns. `on_failure` is told of each failed
 /// attempt.
 pub async fn keep_encoding(
+    lane: Lane,
     node: &impl NodeHost,
     encoder: &impl Encoder,
     originals: &impl Originals,
@@ -72,7 +80,10 @@ pub async fn keep_encoding(
     let mut failures = BTreeMap::new();
     loop {
         node.sleep(POLL_INTERVAL).await;
-        let next = next_job(node, transcriber).unwrap_or_else(|error| {
+        if lane == Lane::Transcripts && !transcriber.is_installed() {
+            continue;
+        }
+        let next = next_job(node, lane).unwrap_or_else(|error| {
             BackgroundWork::Encode.report(node, error);
             None
         });
@@ -137,24 +148,16 @@ pub fn node_short_of_space(cluster: &ClusterView, layout: &Layout) -> Option<Nod
 }
 
 /// The oldest job that this node could begin. None also while a disk is too full.
-fn next_job(
-    node: &impl NodeHost,
-    transcriber: &impl Transcriber,
-) -> Result<Option<(AssetId, JobRecord)>, TableError> {
+fn next_job(node: &impl NodeHost, lane: Lane) -> Result<Option<(AssetId, JobRecord)>, TableError> {
     let state = node.local_state();
     let Some(layout) = node.layouts().current(&state.view())? else { return Ok(None) };
     if node_short_of_space(&node.cluster_view(), &layout).is_some() {
         return Ok(None);
     }
 
-    // Somebody may be waiting to watch a rendition, and nobody has to wait for a transcript.
-    let mut jobs = state.view().jobs(None, PAGE_ITEMS_MAX)?;
-    jobs.sort_by_key(|job| transcript_of(job).is_some());
-    for job in jobs {
-        if !job.kind.is_for_workers() || job.state.is_over() {
-            continue;
-        }
-        if transcript_of(&job).is_some() && !transcriber.is_installed() {
+    for job in state.view().jobs(None, PAGE_ITEMS_MAX)? {
+        let is_in_lane = transcript_of(&job).is_some() == (lane == Lane::Transcripts);
+        if !job.kind.is_for_workers() || job.state.is_over() || !is_in_lane {
             continue;
         }
         let Some(asset) = job.asset else { continue };

@@ -45,7 +45,11 @@ impl MomentFinder {
 
         let mut found = Vec::new();
         let mut phrases = 0;
+        let mut buffer = String::new();
         for passage in passages.lines().filter_map(Passage::parse) {
+            if !self.may_fit(passage.text, &mut buffer) {
+                continue;
+            }
             let Some(fit) = self.fit(&searchable_words(passage.text), &unexplained) else {
                 continue;
             };
@@ -58,6 +62,17 @@ impl MomentFinder {
             }
         }
         best_of(found)
+    }
+
+    /// Rules out most cues of a film without splitting them into words.
+    fn may_fit(&self, text: &str, buffer: &mut String) -> bool {
+        if !text.is_ascii() || text.contains(['\'', '`']) {
+            return true;
+        }
+        text.clone_into(buffer);
+        buffer.make_ascii_lowercase();
+        let mut first_words = self.needles.iter().filter_map(|needle| needle.split(' ').nth(1));
+        first_words.any(|word| buffer.contains(word))
     }
 
     fn fit(&self, words: &str, unexplained: &[&String]) -> Option<Fit> {

@@ -19,7 +19,7 @@ const EARLIER_PREFIX_CHARS_MIN: usize = 5;
 pub struct Term {
     /// Letters and digits, with single spaces between words.
     pub words: String,
-    /// It also matches longer words. Only a single word can.
+    /// Its last word also matches longer ones.
     pub is_prefix: bool,
 }
 
@@ -141,7 +141,13 @@ impl Query {
             all_in(Field::Everything, vec![self.phrase()]),
         ];
 
-        if self.terms.len() > 1 {
+        if let [_, .., last] = &self.terms[..] {
+            if last.with_prefix_from(PREFIX_CHARS_MIN).is_prefix {
+                steps.push(all_in(
+                    Field::Everything,
+                    vec![Term { is_prefix: true, ..self.phrase() }],
+                ));
+            }
             let terms = self.terms.iter().map(|term| Term::whole(term.words.clone())).collect();
             steps.push(Step::Index(Clause { field: Field::Everything, terms, must_be_near: true }));
         }

@@ -80,8 +80,12 @@ pub(super) fn search(clause: &Clause, after: Option<Value>) -> Value {
         json!({ "intervals": { field: { "all_of": { "intervals": intervals, "max_gaps": NEAR_WORDS } } } })
     } else {
         let whole = |term: &Term| json!({ "match_phrase": { field: term.words } });
-        let as_typed = |term: &Term| {
-            if term.is_prefix { json!({ "prefix": { field: term.words } }) } else { whole(term) }
+        let as_typed = |term: &Term| match term.is_prefix {
+            true if term.words.contains(' ') => {
+                json!({ "match_phrase_prefix": { field: term.words } })
+            }
+            true => json!({ "prefix": { field: term.words } }),
+            false => whole(term),
         };
         // A prefix has no score, so its whole word gives one.
         let scoring = Vec::from_iter(clause.terms.iter().filter(|term| term.is_prefix).map(whole));

@@ -1,6 +1,9 @@
 //! Sends JSON to the server of `search.url`.
 
-use std::{path::Path, time::Duration};
+use std::{
+    path::Path,
+    time::{Duration, Instant},
+};
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use http_body_util::{BodyExt, Limited};
@@ -59,7 +62,14 @@ impl Client {
         body: String,
     ) -> Result<T, Failure> {
         let method = if body.is_empty() { Method::GET } else { Method::POST };
-        self.call(method, path, body, READ_TIMEOUT).await
+        let began = Instant::now();
+        match self.call(method.clone(), path, body.clone(), READ_TIMEOUT).await {
+            // A read fails if the alias moves to a new index meanwhile.
+            Err(_) if began.elapsed() < READ_TIMEOUT => {
+                self.call(method, path, body, READ_TIMEOUT).await
+            }
+            answer => answer,
+        }
     }
 
     pub(super) async fn change<T: DeserializeOwned>(

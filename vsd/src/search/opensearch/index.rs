@@ -120,6 +120,13 @@ impl Engine for OpenSearchEngine {
         }
     }
 
+    async fn delete_live(&self) -> Result<(), Failure> {
+        for index in self.indexes(Generation::Live).await? {
+            self.change(Method::DELETE, &index, String::new()).await?;
+        }
+        Ok(())
+    }
+
     async fn begin_next(&self) -> Result<(), Failure> {
         let unfinished = self.indexes(Generation::Next).await.map_err(|failure| {
             if failure == no_index() {

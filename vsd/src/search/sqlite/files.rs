@@ -83,6 +83,10 @@ impl Engine for SqliteEngine {
         read.or_else(|failure| if failure == no_index() { Ok(None) } else { Err(failure) })
     }
 
+    async fn delete_live(&self) -> Result<(), Failure> {
+        self.live.write().await.delete()
+    }
+
     async fn begin_next(&self) -> Result<(), Failure> {
         // A damaged index is of no use, and the next one may need its room.
         let mut live = self.live.write().await;
@@ -99,7 +103,11 @@ impl Engine for SqliteEngine {
 
     async fn write(&self, generation: Generation, batch: Batch) -> Result<(), Failure> {
         if let Err(failure) = self.check_room() {
-            self.next.write().await.delete()?;
+            // The disk may have room for one index, though not for two.
+            if generation == Generation::Next {
+                self.next.write().await.delete()?;
+                self.delete_live().await?;
+            }
             return Err(failure);
         }
         let database = if generation == Generation::Live { &self.live } else { &self.next };
