@@ -59,6 +59,8 @@ complete -c vsctl -n "__fish_vsctl_needs_command" -s V -l version -d 'Print vers
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "upload" -d 'Upload videos, with the subtitles and posters beside them'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "ls" -d 'List videos, newest first'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "find" -d 'Find videos by title, description, tags or file name'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "search" -d 'Search titles, chapters and subtitles; the best match is first'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "search-index" -d 'Look at the search index, or build it again'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "mv" -d 'Move videos into a folder'
@@ -77,6 +79,7 @@ complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "top" -d 'Watch nodes, j
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "doctor" -d 'Check cluster, nodes and disks, and say what to do'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "logs" -d 'Show the last log lines of all nodes, or of one'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "events" -d 'Show what has happened in the cluster'
+complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "sink" -d 'Send events to webhooks, RabbitMQ and Kafka'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "backup" -d 'Copy the library into a folder, and get it back'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "login" -d 'Log in to a library, with a token or a password'
 complete -c vsctl -n "__fish_vsctl_needs_command" -f -a "logout" -d 'End the session, and forget the token'
@@ -243,6 +246,145 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l no-input -d 'Never 
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand find" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l filter -d 'List only videos for which all of these hold' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l folder -d 'Only videos in this folder or below it' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l sort -d 'Sort by this key; -KEY for the greatest first' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l limit -d 'List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l page-token -d 'Continue from the previous page\'s `next` token' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l list -d 'continue, next, recent or recorded' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s w -l watch -d 'Follow changes until interrupted'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l posters -d 'Draw the poster of each video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -f -a "status" -d 'Show the index that each node searches'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -f -a "rebuild" -d 'Build a new index, while searches go on with the old one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and not __fish_seen_subcommand_from status rebuild help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from status" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l wait -d 'Wait until all nodes that are up search the new one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from rebuild" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from help" -f -a "status" -d 'Show the index that each node searches'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from help" -f -a "rebuild" -d 'Build a new index, while searches go on with the old one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand search-index; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -l fragments -d 'List the fragments of this track instead' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand show" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -898,7 +1040,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l no-input -d 'Neve
 complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand doctor" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s n -l limit -d 'Begin with so many lines' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s n -l limit -d 'Begin with so many lines [default: 50]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -931,7 +1073,9 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l no-input -d 'Never 
 complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand logs" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s n -l limit -d 'Begin with so many lines' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l since -d 'The events after this one; 0 for all that are kept' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l type -d 'Only these, such as video.ready or node.*' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s n -l limit -d 'Begin with so many lines [default: 50]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -964,6 +1108,311 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l no-input -d 'Neve
 complete -c vsctl -n "__fish_vsctl_using_subcommand events" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand events" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -f -a "add" -d 'Deliver the events from now on to a URL'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -f -a "ls" -d 'List the sinks with their lag and failures'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -f -a "set" -d 'Change a sink, and keep its position'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -f -a "test" -d 'Send one event of the type vstack.sink.test'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -f -a "pause" -d 'Stop delivering; events wait for as long as they are kept'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -f -a "resume" -d 'Go on after a pause, or retry at once'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -f -a "replay" -d 'Deliver events again, or pass over one that the receiver refuses'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -f -a "rm" -d 'Remove a sink; asks first if it is stopped while events wait'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and not __fish_seen_subcommand_from add ls set test pause resume replay rm help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l type -d 'Only these events, such as video.ready or node.*' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l secret-file -d 'Has a webhook\'s secret, or a broker\'s password' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from add" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l url -d 'Where to deliver from now on' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l type -d 'Only these events, such as video.ready or node.*' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l secret-file -d 'Has a webhook\'s secret, or a broker\'s password' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from set" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from test" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from pause" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from resume" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l since -d 'Go on after this event; 0 for all that are kept' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from replay" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from rm" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "add" -d 'Deliver the events from now on to a URL'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the sinks with their lag and failures'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "set" -d 'Change a sink, and keep its position'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "test" -d 'Send one event of the type vstack.sink.test'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "pause" -d 'Stop delivering; events wait for as long as they are kept'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "resume" -d 'Go on after a pause, or retry at once'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "replay" -d 'Deliver events again, or pass over one that the receiver refuses'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Remove a sink; asks first if it is stopped while events wait'
+complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -2148,7 +2597,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_s
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -f -a "ls" -d 'List the tracks of a video'
-complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -f -a "add" -d 'Make renditions, or add subtitles or a poster'
+complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -f -a "add" -d 'Make renditions or a transcript, or add subtitles or a poster'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -f -a "rm" -d 'Remove a track; asks first unless it is a rendition'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and not __fish_seen_subcommand_from ls add rm help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
@@ -2182,7 +2631,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l language -d 'Of subtitles [default: by the file\'s name]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l language -d 'Of subtitles or speech [default: by the file\'s name, or detected]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -2204,7 +2653,7 @@ bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l wait -d 'Wait until the renditions are made'
+complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l wait -d 'Wait until the tracks are made'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l stale -d 'Allow stale reads from the answering node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from add" -l json -d 'Same as -o json'
@@ -2248,7 +2697,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subco
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from rm" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from rm" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the tracks of a video'
-complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from help" -f -a "add" -d 'Make renditions, or add subtitles or a poster'
+complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from help" -f -a "add" -d 'Make renditions or a transcript, or add subtitles or a poster'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Remove a track; asks first unless it is a rendition'
 complete -c vsctl -n "__fish_vsctl_using_subcommand track; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and not __fish_seen_subcommand_from ls resume cancel help" -s C -l context -d 'Use this context of the configuration file' -r
@@ -5806,62 +6255,75 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l no-input -d 'Nev
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand options" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "upload" -d 'Upload videos, with the subtitles and posters beside them'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "ls" -d 'List videos, newest first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "find" -d 'Find videos by title, description, tags or file name'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "mv" -d 'Move videos into a folder'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "folder" -d 'List and rename folders, and choose who sees them'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "series" -d 'List series and their episodes'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rename" -d 'Give a video another title'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "tag" -d 'Tag a video, or list all tags'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "trash" -d 'List the trash, or move videos to it'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "restore" -d 'Take videos out of the trash'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "purge" -d 'Remove videos for good; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "top" -d 'Watch nodes, jobs, videos and events live'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "doctor" -d 'Check cluster, nodes and disks, and say what to do'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logs" -d 'Show the last log lines of all nodes, or of one'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "events" -d 'Show what has happened in the cluster'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "backup" -d 'Copy the library into a folder, and get it back'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "login" -d 'Log in to a library, with a token or a password'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logout" -d 'End the session, and forget the token'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "share" -d 'Print a link that plays a video or a folder'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "user" -d 'Manage accounts and their roles'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "token" -d 'Make and revoke tokens for programs'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "audit" -d 'Show who changed what, and who was refused'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "video" -d 'Edit, restore and purge videos'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "track" -d 'Add and remove renditions, subtitles and posters'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "session" -d 'List, resume and cancel uploads in flight'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "chunk" -d 'List, show and verify the chunks that a node holds'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "node" -d 'List, add, drain and remove nodes'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "layout" -d 'Show and plan how data is placed on nodes'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "cluster" -d 'Show Raft members, transfer leadership, take snapshots'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "redundancy" -d 'Show and set how videos are replicated or erasure-coded'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "scrub" -d 'Verify all chunks on a node\'s disks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "repair" -d 'Repair missing and damaged chunks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rebalance" -d 'Move data to match the current layout, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "settings" -d 'Show and change cluster-wide settings'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "lab" -d 'Inject faults, compare schedulers, watch consensus'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "bench" -d 'Measure the cluster against its targets'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "config" -d 'Show and change vsctl\'s own configuration'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "context" -d 'Name clusters and choose between them'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "completions" -d 'Print a completion script for your shell'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "man" -d 'Write the manual pages into a folder'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "version" -d 'Print the version, with commit and date'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "consistency" -d 'A topic of `vsctl help`'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "options" -d 'A topic of `vsctl help`: the options of all commands'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "upload" -d 'Upload videos, with the subtitles and posters beside them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "ls" -d 'List videos, newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "find" -d 'Find videos by title, description, tags or file name'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "search" -d 'Search titles, chapters and subtitles; the best match is first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "search-index" -d 'Look at the search index, or build it again'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "show" -d 'Show a video: its source, tracks, redundancy'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rm" -d 'Move videos to the trash; `restore` undoes it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "mv" -d 'Move videos into a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "folder" -d 'List and rename folders, and choose who sees them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "series" -d 'List series and their episodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rename" -d 'Give a video another title'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "edit" -d 'Change a video\'s title, description, tags or series'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "tag" -d 'Tag a video, or list all tags'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "trash" -d 'List the trash, or move videos to it'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "restore" -d 'Take videos out of the trash'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "purge" -d 'Remove videos for good; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "download" -d 'Get the files of videos back, verified byte for byte'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "df" -d 'Show disk space: used, free, and what comes back when'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "status" -d 'Show the cluster, its nodes and its library on one screen'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "top" -d 'Watch nodes, jobs, videos and events live'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "doctor" -d 'Check cluster, nodes and disks, and say what to do'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logs" -d 'Show the last log lines of all nodes, or of one'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "events" -d 'Show what has happened in the cluster'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "sink" -d 'Send events to webhooks, RabbitMQ and Kafka'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "backup" -d 'Copy the library into a folder, and get it back'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "login" -d 'Log in to a library, with a token or a password'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "logout" -d 'End the session, and forget the token'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "share" -d 'Print a link that plays a video or a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "user" -d 'Manage accounts and their roles'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "token" -d 'Make and revoke tokens for programs'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "audit" -d 'Show who changed what, and who was refused'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "video" -d 'Edit, restore and purge videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "track" -d 'Add and remove renditions, subtitles and posters'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "session" -d 'List, resume and cancel uploads in flight'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "chunk" -d 'List, show and verify the chunks that a node holds'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "node" -d 'List, add, drain and remove nodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "layout" -d 'Show and plan how data is placed on nodes'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "cluster" -d 'Show Raft members, transfer leadership, take snapshots'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "redundancy" -d 'Show and set how videos are replicated or erasure-coded'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "scrub" -d 'Verify all chunks on a node\'s disks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "repair" -d 'Repair missing and damaged chunks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "rebalance" -d 'Move data to match the current layout, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "compact" -d 'Reclaim disk space of deleted chunks, and show progress'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "job" -d 'Show and control background jobs, such as repairs and moves'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "settings" -d 'Show and change cluster-wide settings'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "lab" -d 'Inject faults, compare schedulers, watch consensus'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "bench" -d 'Measure the cluster against its targets'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "config" -d 'Show and change vsctl\'s own configuration'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "context" -d 'Name clusters and choose between them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "completions" -d 'Print a completion script for your shell'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "man" -d 'Write the manual pages into a folder'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "version" -d 'Print the version, with commit and date'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "consistency" -d 'A topic of `vsctl help`'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "options" -d 'A topic of `vsctl help`: the options of all commands'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and not __fish_seen_subcommand_from upload ls find search search-index show rm mv folder series rename edit tag trash restore purge download df status top doctor logs events sink backup login logout share user token audit video track session chunk node layout cluster redundancy scrub repair rebalance compact job settings lab bench config context completions man version consistency options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from search-index" -f -a "status" -d 'Show the index that each node searches'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from search-index" -f -a "rebuild" -d 'Build a new index, while searches go on with the old one'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from folder" -f -a "ls" -d 'List folders, with the number of their videos'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from folder" -f -a "rename" -d 'Give a folder another name or place'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from folder" -f -a "viewers" -d 'Choose the accounts that see a folder'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from series" -f -a "ls" -d 'List the series, or the episodes of one in order'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from sink" -f -a "add" -d 'Deliver the events from now on to a URL'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from sink" -f -a "ls" -d 'List the sinks with their lag and failures'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from sink" -f -a "set" -d 'Change a sink, and keep its position'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from sink" -f -a "test" -d 'Send one event of the type vstack.sink.test'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from sink" -f -a "pause" -d 'Stop delivering; events wait for as long as they are kept'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from sink" -f -a "resume" -d 'Go on after a pause, or retry at once'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from sink" -f -a "replay" -d 'Deliver events again, or pass over one that the receiver refuses'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from sink" -f -a "rm" -d 'Remove a sink; asks first if it is stopped while events wait'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
@@ -5888,7 +6350,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "owner" -d 'Give a video to another account'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from video" -f -a "watched" -d 'Mark videos as watched by you, or not'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "ls" -d 'List the tracks of a video'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "add" -d 'Make renditions, or add subtitles or a poster'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "add" -d 'Make renditions or a transcript, or add subtitles or a poster'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from track" -f -a "rm" -d 'Remove a track; asks first unless it is a rendition'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from session" -f -a "ls" -d 'List uploads in flight'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from session" -f -a "resume" -d 'Resume an upload, even if another machine started it'

@@ -198,7 +198,7 @@ async function searchWhatIsSaid(page, node) {
   await page.getByRole('searchbox').pressSequentially('puff');
   await page.getByRole('navigation', { name: 'Suggestions' }).getByText('Puffins <img src=x>').waitFor();
   for (const key of ['ArrowDown', 'Enter']) await page.keyboard.press(key);
-  await page.waitForURL(/\/watch\/.*\?t=1$/);
+  await page.waitForURL(/\/watch\/.*\?t=1#/);
 
   await page.getByRole('searchbox').fill('puffins');
   await page.keyboard.press('Enter');

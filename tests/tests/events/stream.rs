@@ -73,7 +73,9 @@ fn the_life_of_a_video_is_in_the_stream_and_can_be_resumed() {
 
     let first = ask("GET", "thumbnail.jpg", b"").body;
     let second = [&first[..], b"other"].concat();
-    for (picture, status) in [(&first[..], 200), (&second, 200), (&second, 200), (b"text", 400)] {
+    for (picture, status) in
+        [(&first[..], 200), (&second, 200), (&second, 200), (b"text", 400), (&first[..60], 400)]
+    {
         assert_eq!(ask("PUT", "poster", picture).status, status);
     }
     assert_eq!(ask("GET", "thumbnail", b"").body, second);

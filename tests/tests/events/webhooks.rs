@@ -129,6 +129,7 @@ fn no_secret_is_in_a_list_a_log_a_snapshot_or_a_backup() {
     assert_eq!(add_webhook(tools, &format!("hook {url} --secret-file secret --type track")), "");
     assert_delivers(tools);
     vsctl(tools, &format!("sink set hook --url http://{}/?...", node.addr())).fails(2, "VS-E0201");
+    tools.vsctl(&["sink", "set", "hook", "--type", ""]).fails(2, "VS-E0201");
     must(tools, "backup create backup");
     must(tools, "cluster snapshot --save snapshot");
     let listed = vsctl(tools, "sink ls -o json").ok().out();

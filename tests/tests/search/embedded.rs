@@ -49,6 +49,13 @@ fn a_missing_or_damaged_index_is_built_again() {
     assert_eq!(found(node.tools(), "weding"), ["Wedding"]);
     await_titles(node.tools(), "cake", &["Wedding"]);
 
+    let cut_off = format!("truncate --size 0 {}*", file.display());
+    let _ = node.tools().shell(&cut_off).ok();
+    must(node.tools(), "video edit Wedding --description Fête");
+    await_titles(node.tools(), "fete", &["Wedding"]);
+    must(node.tools(), "search-index rebuild --wait");
+    let builds_before = builds(&node);
+
     // The checkpoint is in the first half, so only a search meets the damage.
     node.stop(Signal::SIGTERM);
     let mut bytes = fs::read(&file).expect("it is there");
@@ -58,7 +65,7 @@ fn a_missing_or_damaged_index_is_built_again() {
     node.restart();
     assert_eq!(found(node.tools(), "weding"), ["Wedding"]);
     await_titles(node.tools(), "cake", &["Wedding"]);
-    assert_eq!(builds(&node), 3);
+    assert!(builds(&node) > builds_before);
 }
 
 #[test]

@@ -96,7 +96,11 @@ impl Findings {
 
         let has_both_or_none =
             search.user.is_empty() == search.password_file.as_os_str().is_empty();
-        self.require(has_both_or_none, "search.user", "and search.password_file need each other");
+        self.require(
+            has_both_or_none,
+            "search.user",
+            "must be set together with search.password_file",
+        );
 
         self.require(
             (1..=1_024).contains(&search.shards),

@@ -131,6 +131,10 @@ impl Library {
             return Err(Failure::new(ErrorCode::Invalid, "the poster is no JPEG, PNG or WebP")
                 .hint("send the bytes of the picture as the body, not in a form"));
         }
+        if is_cut_off(&picture) {
+            return Err(Failure::new(ErrorCode::Invalid, "the poster is cut off")
+                .hint("send the whole file"));
+        }
 
         match asset.track(POSTER_TRACK) {
             Some(old) if old.sha256 == Hash::of(&picture) => return Ok(()),
@@ -245,4 +249,16 @@ pub(crate) fn not_indexed() -> Failure {
             "videos of earlier releases are indexed in the background, once all nodes are upgraded",
         )
         .hint("see whether they are: `vsctl status`")
+}
+
+/// Whether a picture lacks the end that its format has.
+fn is_cut_off(picture: &[u8]) -> bool {
+    let lacks = |end: &[u8]| picture.windows(end.len()).rev().all(|bytes| bytes != end);
+    match *picture {
+        [b'R', b'I', b'F', b'F', a, b, c, d, ref rest @ ..] => {
+            rest.len() < u32::from_le_bytes([a, b, c, d]) as usize
+        }
+        [0x89, b'P', b'N', b'G', ..] => lacks(b"IEND"),
+        _ => lacks(b"\xff\xd9"),
+    }
 }

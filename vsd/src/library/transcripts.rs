@@ -2,8 +2,8 @@
 
 use vs_core::{
     error::{ErrorCode, Failure},
-    manifest::TrackKind,
-    media::transcript::Transcript,
+    manifest::{Track, TrackKind},
+    media::{details::TrackFlag, transcript::Transcript},
 };
 use vsd_core::meta::table::AssetRecord;
 
@@ -31,7 +31,14 @@ impl Library {
                 .hint("give a code such as `de`, or leave it out to have it detected")
         })?;
         let track = transcript.to_string();
-        if asset.track(&track).is_some() {
+        // One from a backup is named like other subtitles.
+        let language = transcript.language.as_ref().map(|tag| tag.three_letter_code());
+        let is_same = |known: &Track| {
+            known.details.flags.contains(&TrackFlag::Generated)
+                && !Transcript::is_named(&known.name)
+                && (language.is_none() || known.language.as_deref() == language)
+        };
+        if asset.track(&track).is_some() || asset.tracks.iter().any(is_same) {
             return Ok(None);
         }
 

@@ -139,6 +139,7 @@ impl SinkOptions {
 /// Runs a subcommand of `vsctl sink`.
 pub(crate) async fn run(command: SinkCommand, app: &App) -> anyhow::Result<Exit> {
     SINKS.check(&app.style)?;
+    let is_removal = matches!(command, SinkCommand::Rm(_));
     let (sink, plan, done) = match command {
         SinkCommand::Add { name, url, options } => {
             return add(options.read(name, Some(url), app)?, app).await;
@@ -162,8 +163,8 @@ pub(crate) async fn run(command: SinkCommand, app: &App) -> anyhow::Result<Exit>
         }
         SinkCommand::Replay { sink, since } => (
             control(sink, SinkAction::Replay, since, app).await?,
-            "replay events to",
-            "replaying events to",
+            "set the position of",
+            "set the position of",
         ),
         SinkCommand::Rm(sink) => {
             confirm_loss(&sink.name, app).await?;
@@ -172,6 +173,10 @@ pub(crate) async fn run(command: SinkCommand, app: &App) -> anyhow::Result<Exit>
     };
 
     app.print_change(&format!("{plan} sink {}", sink.name), &format!("{done} sink {}", sink.name));
+    if sink.state() == SinkState::Paused && !app.dry_run && app.style.is_for_people() && !is_removal
+    {
+        app.print_message(&format!("  it sends nothing until `vsctl sink resume {}`", sink.name));
+    }
     output::data(&app.style, &SINKS, &SinkRow::new(&sink, None))?;
     Ok(Exit::Ok)
 }

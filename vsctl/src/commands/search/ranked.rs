@@ -98,12 +98,14 @@ async fn fetch(
 
 fn print_advice(found: &v1::BrowseResponse, app: &App) {
     let Some(first) = found.videos().next() else {
-        return app.print_message("no video has all these words");
+        return app.print_message("no video matches; try fewer words, no quotes, or no filter");
     };
+    // The table may have cut the excerpt short.
     if let Some(moment) = &first.best_moment {
         let short_id = first.id.split('-').next().unwrap_or_default();
         app.print_message(&format!(
-            "play the first: vsplay {short_id} --start {}",
+            "“{}”\n  play it: vsplay {short_id} --start {}",
+            sanitize(&moment.excerpt),
             format_length(moment.start_ms / 1_000 * 1_000)
         ));
     }

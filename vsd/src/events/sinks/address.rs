@@ -118,8 +118,9 @@ impl<'a> Pieces<'a> {
         };
 
         if user.contains(':') {
-            return Err(invalid("it has a password, which lists would show")
-                .hint("write USER@HOST, and give the password with `--secret-file FILE`"));
+            return Err(invalid("it has a password, which lists would show").hint(
+                "a broker takes USER@HOST and `--secret-file FILE`; a webhook has no login",
+            ));
         }
         Ok(Self { user: Some(decoded(user)?), hosts, path, query })
     }

@@ -105,13 +105,17 @@ impl Delivery {
 
         let mut sent = 0;
         while sent < batch.messages.len() {
-            let count = link.send(&batch.messages[sent..], self.interval_max()).await?;
+            let rest = &batch.messages[sent..];
+            // An admin needs the id to pass over an event that is always refused.
+            let count = link.send(rest, self.interval_max()).await.map_err(|failure| {
+                Failure::new(failure.code, format!("at event {}", rest[0].id)).because(failure)
+            })?;
             sent += count;
             self.advance(batch.positions[sent - 1], count);
         }
-        if let Some(end) = batch.end {
-            self.advance(end, 0);
-        }
+        // A replay may have passed over the failed event, and left nothing to send.
+        let position = self.progress.borrow().position;
+        self.advance(batch.end.unwrap_or(position), 0);
         Ok(if batch.has_more { Outcome::MoreToSend } else { Outcome::CaughtUp })
     }
 

@@ -160,6 +160,9 @@ impl EventService {
         let address = Address::parse(settings.url.as_ref().unwrap_or(&spec.url))?;
         if !settings.types.is_empty() {
             spec.types = TypeFilter::parse(&settings.types)?;
+            if spec.types.patterns().is_empty() {
+                return Err(invalid("no type of event is named").hint("write `--type '*'` for all"));
+            }
         }
         if let Some(pem) = &settings.authorities_pem {
             check_authorities(pem)?;

@@ -10,7 +10,10 @@ const TYPING_PAUSE_MS = 120;
 /** @param {Element} form */
 export function suggestWhileTyping(form) {
   const box = need('input', HTMLInputElement, form);
-  const list = Object.assign(document.createElement('nav'), { className: 'suggestions', ariaLabel: 'Suggestions' });
+  const list = Object.assign(document.createElement('nav'), {
+    className: 'suggestions',
+    ariaLabel: 'Suggestions',
+  });
   box.autocomplete = 'off';
   form.append(list);
 
@@ -70,10 +73,13 @@ async function findSoon(text, signal) {
 /** @param {Match} match */
 function linkTo(match) {
   const link = document.createElement('a');
-  const start = match.start_ms === undefined ? '' : `?t=${Math.floor(match.start_ms / 1000)}`;
+  const start =
+    match.start_ms === undefined ? '' : `?t=${Math.floor(match.start_ms / 1000)}#autoplay`;
   link.href = `/watch/${match.id}${start}`;
 
-  link.append(Object.assign(document.createElement('span'), { textContent: match.title, dir: 'auto' }));
+  link.append(
+    Object.assign(document.createElement('span'), { textContent: match.title, dir: 'auto' }),
+  );
   if (match.excerpt) {
     const excerpt = { textContent: match.excerpt, dir: 'auto', className: 'muted' };
     link.append(Object.assign(document.createElement('span'), excerpt));

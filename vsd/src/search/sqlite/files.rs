@@ -30,6 +30,8 @@ const FOLDER: &str = "search";
 const FILE: &str = "index.db";
 /// The index shares its disk with the metadata, which must never run out of room for its sake.
 const FREE_BYTES_MIN: u64 = 64 << 20;
+/// The default one maps a file into memory, and damage to that file would kill the daemon.
+const VFS: &str = "unix-excl";
 const CACHED_STATEMENTS: usize = 32;
 
 #[derive(Debug)]
@@ -177,7 +179,7 @@ impl Database {
 
     fn connect(&self) -> rusqlite::Result<Connection> {
         let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-        let connection = Connection::open_with_flags(self.folder.join(FILE), flags)?;
+        let connection = Connection::open_with_flags_and_vfs(self.folder.join(FILE), flags, VFS)?;
         connection.set_prepared_statement_cache_capacity(CACHED_STATEMENTS);
         connection.execute_batch(statements::CONNECTION_SETTINGS)?;
         Ok(connection)

@@ -103,3 +103,8 @@ if (Hls.isSupported()) {
   controller.replaceWith(video, need('#trouble', HTMLElement), upNext);
 }
 show(controller);
+
+// Whoever follows a match of a search has asked to hear it.
+if (location.hash === '#autoplay') {
+  video.addEventListener('loadedmetadata', () => play(video), { once: true });
+}

@@ -22,7 +22,7 @@ pub(crate) fn watch_page(call: &Call, id: &str) -> String {
 
 /// It plays from the whole second before, so that no syllable is cut off.
 pub(crate) fn watch_page_at(call: &Call, id: &str, start_ms: u64) -> String {
-    format!("{}?t={}", watch_page(call, id), start_ms / 1_000)
+    format!("{}?t={}#autoplay", watch_page(call, id), start_ms / 1_000)
 }
 
 /// What the URLs of a video's files begin with.
