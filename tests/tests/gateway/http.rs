@@ -131,6 +131,7 @@ fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
 fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
     let json = match (method, path) {
         (_, "/folders/viewers" | "/uploads/{id}/finish") => return None,
+        (_, "/videos/{id}/poster") => return Some(get(node, "/videos/Film/thumbnail").body),
         (_, "/videos/{id}/tracks") => {
             let poster = get(node, "/videos/Film/thumbnail").body;
             let boundary = FORM.1.rsplit('=').next()?;
@@ -182,6 +183,9 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
             &parsed(&expect(200, &node, &method, &url, headers, &body)),
             path,
         );
+        if path.ends_with("/poster") {
+            let _ = node.tools().vsctl(&["track", "rm", "Film", "poster", "--yes"]).ok();
+        }
         if method == "DELETE" {
             expect(200, &node, "POST", &format!("{video}/restore"), &[], &[]);
         }

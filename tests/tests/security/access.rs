@@ -167,7 +167,7 @@ fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
     };
     let path = path.split('/').map(fill).collect::<Vec<_>>().join("/");
     // the events have no end
-    let method = if path == "/events" { "HEAD" } else { method };
+    let method = if path.starts_with("/events") { "HEAD" } else { method };
 
     let form = if route == "POST /login" {
         format!("name=viewer&password={PASSWORD}")

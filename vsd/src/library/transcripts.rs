@@ -9,8 +9,9 @@ use vsd_core::meta::table::AssetRecord;
 
 use super::service::Library;
 
-pub(crate) const HOW_TO_GET_WHISPER: &str = "install whisper.cpp (github.com/ggml-org/whisper.cpp) on a worker, download a model such as \
-     ggml-base.bin as its README describes, and set speech.model";
+pub(crate) const HOW_TO_GET_WHISPER: &str = "install whisper.cpp (github.com/ggml-org/whisper.cpp) \
+     on a worker, download a model such as ggml-base.bin as its README describes, \
+     and set speech.model";
 
 impl Library {
     /// Whether a node that is up makes transcripts.

@@ -57,6 +57,7 @@ pub(crate) enum SinkCommand {
     /// Change a sink, and keep its position
     #[command(after_help = "Examples:\n  vsctl sink set phone --type '*'\n  vsctl sink set jobs \
                             --secret-file new.password")]
+    #[command(override_usage = "vsctl sink set <OPTIONS> <NAME>")]
     #[command(group(ArgGroup::new("change").required(true).multiple(true)
         .args(["url", "types", "secret_file", "ca_file"])))]
     Set {
