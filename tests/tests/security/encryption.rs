@@ -140,7 +140,8 @@ fn resume(node: &Node, file: &Path, session: &Value) -> Video {
 #[test]
 fn no_plain_byte_reaches_the_disk_during_an_upload_that_is_killed_and_resumed() {
     let (_folder, key, setting) = with_key();
-    let mut node = Node::start(&[&setting]);
+    // The search index is not encrypted. This is what the guide and `doctor` advise for that.
+    let mut node = Node::start(&[&setting, "search.subtitles=false"]);
     let file = numbered(Clip::Heavy, 1, &node.work_dir());
     let bytes = fs::read(&file).expect("the video is readable");
     assert!(bytes[bytes.len() - (64 << 10)..].windows(4).any(|name| name == b"moov"));
