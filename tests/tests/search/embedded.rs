@@ -8,6 +8,7 @@ use vs_tests::{
     claim::free_port,
     line::{must, vsctl},
     screen::Screen,
+    wait::wait_for,
 };
 
 use super::{
@@ -84,6 +85,9 @@ fn with_encryption_doctor_warns_until_subtitles_are_left_out() {
         assert_eq!(vsctl(node.tools(), "doctor -o json").out().contains(advice), is_warned);
     }
 
+    // While the new index is built, nothing is found either, and its files are being moved.
+    let state = || node.tools().items(&["search-index", "status"])[0]["state"].clone();
+    wait_for("the new index", || (state() == "ready").then_some(()));
     await_titles(node.tools(), "cake", &[]);
     let index = node.data_dir().join("search").display().to_string();
     assert_eq!(node.tools().shell(&format!("grep -ri usic {index}")).code, 1);

@@ -74,6 +74,15 @@ impl Samples {
             ""
         );
     }
+
+    /// The same, but for the search index, which has the words of subtitles.
+    #[track_caller]
+    fn assert_hidden_outside_index(&self, node: &Node) {
+        let index = node.data_dir().join("search");
+        let found = self.found_in(&node.data_dir());
+        assert!(found.lines().all(|file| Path::new(file).starts_with(&index)), "{found}");
+        assert_eq!(self.found_in(&node.data_dir().with_file_name("tmp")), "");
+    }
 }
 
 fn fsck(node: &Node, key: Option<&Path>, flags: &[&str]) -> Output {
@@ -136,12 +145,21 @@ fn resume(node: &Node, file: &Path, session: &Value) -> Video {
     video
 }
 
-/// The index of this MP4 is at its end, so ffmpeg has to seek in the encrypted spool.
+/// The search index is not encrypted. The guide and `doctor` advise this setting for that.
 #[test]
 fn no_plain_byte_reaches_the_disk_during_an_upload_that_is_killed_and_resumed() {
-    let (_folder, key, setting) = with_key();
-    // The search index is not encrypted. This is what the guide and `doctor` advise for that.
-    let mut node = Node::start(&[&setting, "search.subtitles=false"]);
+    kill_and_resume_an_upload(&["search.subtitles=false"], Samples::assert_hidden);
+}
+
+#[test]
+fn by_default_no_plain_byte_reaches_the_disk_outside_the_search_index() {
+    kill_and_resume_an_upload(&[], Samples::assert_hidden_outside_index);
+}
+
+/// The index of this MP4 is at its end, so ffmpeg has to seek in the encrypted spool.
+fn kill_and_resume_an_upload(settings: &[&str], assert_hidden: fn(&Samples, &Node)) {
+    let (_folder, key, key_setting) = with_key();
+    let mut node = Node::start(&[&[key_setting.as_str()], settings].concat());
     let file = numbered(Clip::Heavy, 1, &node.work_dir());
     let bytes = fs::read(&file).expect("the video is readable");
     assert!(bytes[bytes.len() - (64 << 10)..].windows(4).any(|name| name == b"moov"));
@@ -151,20 +169,20 @@ fn no_plain_byte_reaches_the_disk_during_an_upload_that_is_killed_and_resumed() 
 
     let session = kill_during_upload(&mut node, &file, 1 << 20);
     assert!(node.spool_bytes() > 1 << 19);
-    samples.assert_hidden(&node);
+    assert_hidden(&samples, &node);
 
     node.restart();
     let video = std::thread::scope(|scope| {
         let upload = scope.spawn(|| resume(&node, &file, &session));
         poll_slowly("the upload", || {
-            samples.assert_hidden(&node);
+            assert_hidden(&samples, &node);
             upload.is_finished().then_some(())
         });
         upload.join().expect("the upload succeeds")
     });
     node.await_clean();
     node.kill();
-    samples.assert_hidden(&node);
+    assert_hidden(&samples, &node);
 
     node.restart();
     video.assert_reads(node.tools());

@@ -40,7 +40,7 @@ impl BasicLogins {
         let name = basic.username();
         let password = basic.password();
         if let Ok(token) = password.parse::<Token>() {
-            return Credential::bearer(&token, meta.inner.peers.me().cluster).map(Some);
+            return Credential::bearer(&token, meta.cluster_id()).map(Some);
         }
 
         // The account may have been given the same password again, which has another hash.

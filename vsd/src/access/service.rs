@@ -69,7 +69,7 @@ impl AccessService {
         let view = state.view();
         let LinkBase { url, caveat } = self.link_base(call);
         let mut identity = v1::Identity {
-            cluster_id: self.meta.inner.peers.me().cluster.to_string(),
+            cluster_id: self.meta.cluster_id().to_string(),
             tls: "off".to_owned(),
             web_url: url,
             web_warning: caveat.map(|caveat| caveat.to_string()).unwrap_or_default(),

@@ -134,7 +134,7 @@ fn is_only_voter(meta: &Meta) -> bool {
 }
 
 async fn first_start(config: &Config, meta: &Meta) -> Result<(), Failure> {
-    let cluster = meta.inner.peers.me().cluster;
+    let cluster = meta.cluster_id();
     let authority = meta.tls().ensure_authority(meta.node())?;
     let token = Token { cluster, authority, secret: Secret(rand::random()) };
 

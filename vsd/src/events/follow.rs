@@ -88,10 +88,6 @@ impl EventService {
 impl Follower {
     /// Reads on in this node's state, without waiting.
     pub(crate) fn next_page(&mut self) -> Result<Page, Failure> {
-        if matches!(self.caller, Caller::Anybody) && !self.meta.tls().is_open() {
-            self.caller = Caller::Nobody;
-        }
-
         let state = self.meta.local();
         let view = state.view();
         let bounds = view.journal_bounds()?;
@@ -101,7 +97,7 @@ impl Follower {
         let mut messages = Vec::new();
         let entries = view.journal(self.after, PAGE_EVENTS)?;
         if let Some(last) = entries.last() {
-            let caller = as_it_is_now(&self.caller, &view)?;
+            let caller = self.caller_now(&view)?;
             let sight = Sight::new(&view, &caller)?;
             for entry in entries.iter().filter(|entry| self.types.includes(entry.report.kind)) {
                 if may_follow(&view, &caller, &sight, &entry.report.about)? {
@@ -112,14 +108,20 @@ impl Follower {
         }
         Ok(Page { messages, gap_until, has_more: self.after < bounds.last.id })
     }
-}
 
-/// A stream may last for months, in which its account can lose its role or its token.
-fn as_it_is_now(caller: &Caller, view: &View<'_>) -> Result<Caller, Failure> {
-    let Some(holder) = caller.holder() else { return Ok(caller.clone()) };
-    let token = view.token(holder.token.hash)?.filter(|token| token.ended_ms(wall_ms()).is_none());
-    Ok(match token.zip(view.account(holder.account.id)?) {
-        Some((token, account)) => Caller::Token(Box::new(TokenHolder { token, account })),
-        None => Caller::Nobody,
-    })
+    /// A stream may last for months. In that time the library can be secured, and an account can lose
+    /// its role or its token.
+    fn caller_now(&self, view: &View<'_>) -> Result<Caller, Failure> {
+        if matches!(self.caller, Caller::Anybody) && !self.meta.tls().is_open() {
+            return Ok(Caller::Nobody);
+        }
+
+        let Some(holder) = self.caller.holder() else { return Ok(self.caller.clone()) };
+        let token =
+            view.token(holder.token.hash)?.filter(|token| token.ended_ms(wall_ms()).is_none());
+        Ok(match token.zip(view.account(holder.account.id)?) {
+            Some((token, account)) => Caller::Token(Box::new(TokenHolder { token, account })),
+            None => Caller::Nobody,
+        })
+    }
 }

@@ -50,7 +50,7 @@ pub(crate) fn router(
         health.set_serving::<ClusterServer<Services>>().await;
     });
 
-    let own_cluster = services.meta.inner.peers.me().cluster.to_string();
+    let own_cluster = services.meta.cluster_id().to_string();
     let meta = MetaServer::new(services.clone())
         .max_encoding_message_size(MESSAGE_BYTES_MAX)
         .max_decoding_message_size(MESSAGE_BYTES_MAX);

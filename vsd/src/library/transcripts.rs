@@ -32,10 +32,11 @@ impl Library {
                 .hint("give a code such as `de`, or leave it out to have it detected")
         })?;
         let track = transcript.to_string();
+
         // One from a backup is named like other subtitles.
         let language = transcript.language.as_ref().map(|tag| tag.three_letter_code());
         let is_same = |known: &Track| {
-            known.details.flags.contains(&TrackFlag::Generated)
+            known.has_flag(TrackFlag::Generated)
                 && !Transcript::is_named(&known.name)
                 && (language.is_none() || known.language.as_deref() == language)
         };

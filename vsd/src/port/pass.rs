@@ -247,9 +247,7 @@ impl Pass {
 
         match link {
             Some(link) => Credential::link(link.secret).map(Some),
-            None => {
-                Credential::in_headers(request.headers(), uses_tls, meta.inner.peers.me().cluster)
-            }
+            None => Credential::in_headers(request.headers(), uses_tls, meta.cluster_id()),
         }
     }
 

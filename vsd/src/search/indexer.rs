@@ -25,7 +25,7 @@ use vs_core::{
 use vsd_core::{
     meta::table::{
         AssetRecord,
-        journal::{About, Changed, Report},
+        journal::{About, Changed, JournalEntry, Report},
     },
     search::{document::Document, query::Field},
 };
@@ -64,6 +64,12 @@ pub(super) struct Indexer {
 struct Retry {
     at: Instant,
     pause: Duration,
+}
+
+impl Retry {
+    fn after(pause: Duration) -> Self {
+        Self { at: Instant::now() + pause, pause }
+    }
 }
 
 impl Indexer {
@@ -108,15 +114,14 @@ impl Indexer {
             }
 
             let ids = self.engine.incomplete(VIDEOS_AT_ONCE).await?;
-            let completed = if ids.is_empty() {
-                0
-            } else {
-                self.index(Generation::Live, ids.clone(), None).await?
-            };
+            if ids.is_empty() {
+                *retry = Retry::after(RETRY_MIN);
+                return Ok(());
+            }
+
+            let completed = self.index(Generation::Live, ids, None).await?;
             if completed == 0 {
-                retry.pause =
-                    if ids.is_empty() { RETRY_MIN } else { (2 * retry.pause).min(RETRY_MAX) };
-                retry.at = Instant::now() + retry.pause;
+                *retry = Retry::after((2 * retry.pause).min(RETRY_MAX));
                 return Ok(());
             }
             sleep(POLL_INTERVAL).await;
@@ -125,20 +130,9 @@ impl Indexer {
 
     /// Takes in one page of events, or builds the index again. Returns whether more may wait.
     async fn take_in_events(&self) -> Result<bool, Failure> {
-        let checkpoint = self.trusted_checkpoint().await?;
-        let events = {
-            let state = self.meta.local();
-            let dropped = state.view().journal_bounds()?.dropped;
-            let position = checkpoint.map(|it| it.position).filter(|position| *position >= dropped);
-            position
-                .map(|position| state.view().journal(position.id, PAGE_ITEMS_MAX))
-                .transpose()?
-        };
-
-        let Some(events) =
-            events.filter(|all| !all.iter().any(|event| needs_rebuild(&event.report)))
-        else {
-            return self.rebuild().await.map(|()| true);
+        let Some(events) = self.next_events().await? else {
+            self.rebuild().await?;
+            return Ok(true);
         };
         let Some(last) = events.last() else { return Ok(false) };
 
@@ -148,6 +142,21 @@ impl Indexer {
         let checkpoint = Checkpoint { origin: self.origin, position: last.position };
         self.index(Generation::Live, ids, Some(checkpoint)).await?;
         Ok(events.len() == PAGE_ITEMS_MAX as usize)
+    }
+
+    /// The events after the checkpoint. `None` if the index has to be built again instead.
+    async fn next_events(&self) -> Result<Option<Vec<JournalEntry>>, Failure> {
+        let Some(checkpoint) = self.trusted_checkpoint().await? else { return Ok(None) };
+        let state = self.meta.local();
+        if checkpoint.position < state.view().journal_bounds()?.dropped {
+            return Ok(None);
+        }
+
+        let events = state.view().journal(checkpoint.position.id, PAGE_ITEMS_MAX)?;
+        if events.iter().any(|event| needs_rebuild(&event.report)) {
+            return Ok(None);
+        }
+        Ok(Some(events))
     }
 
     /// Deletes an index that was made of something else, since it must not be searched any more.

@@ -67,9 +67,10 @@ pub(crate) async fn run(command: IndexCommand, app: &App) -> anyhow::Result<Exit
 
     let indexes = fetch_indexes(app).await?;
     output::list(&app.style, &INDEXES, &Vec::from_iter(indexes.iter().map(IndexRow::new)), None)?;
-    for index in indexes.iter().filter(|index| !index.error.is_empty() && app.style.is_for_people())
-    {
-        app.print_message(&sanitize(&format!("! {}: {}", NodeId(index.node), index.error)));
+    if app.style.is_for_people() {
+        for index in indexes.iter().filter(|index| !index.error.is_empty()) {
+            app.print_message(&sanitize(&format!("! {}: {}", NodeId(index.node), index.error)));
+        }
     }
     Ok(Exit::Ok)
 }

@@ -17,7 +17,10 @@ use crate::{
         posters,
     },
     output,
-    tables::search::{FOUND_VIDEOS, FoundRow},
+    tables::{
+        search::{FOUND_VIDEOS, FoundRow},
+        video::short_id,
+    },
 };
 
 pub(crate) const AFTER_HELP: &str = "\
@@ -102,7 +105,7 @@ fn print_advice(found: &v1::BrowseResponse, app: &App) {
     };
     // The table may have cut the excerpt short.
     if let Some(moment) = &first.best_moment {
-        let short_id = first.id.split('-').next().unwrap_or_default();
+        let short_id = short_id(&first.id);
         app.print_message(&format!(
             "“{}”\n  play it: vsplay {short_id} --start {}",
             sanitize(&moment.excerpt),

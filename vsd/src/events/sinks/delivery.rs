@@ -58,8 +58,8 @@ struct Batch {
     messages: Vec<Message>,
     /// Of each message.
     positions: Vec<StreamPosition>,
-    /// Of the last event that was read, of any type.
-    end: Option<StreamPosition>,
+    /// Of the last event that was read, of any type. Without one, it is the sink's position.
+    end: StreamPosition,
     has_more: bool,
 }
 
@@ -113,9 +113,9 @@ impl Delivery {
             sent += count;
             self.advance(batch.positions[sent - 1], count);
         }
-        // A replay may have passed over the failed event, and left nothing to send.
-        let position = self.progress.borrow().position;
-        self.advance(batch.end.unwrap_or(position), 0);
+
+        // This also ends an outage if a replay has passed over the failed event.
+        self.advance(batch.end, 0);
         Ok(if batch.has_more { Outcome::MoreToSend } else { Outcome::CaughtUp })
     }
 
@@ -132,16 +132,16 @@ impl Delivery {
         let bounds = view.journal_bounds()?;
         self.skip_until(bounds.dropped);
 
-        let mut batch = Batch::default();
         let after = self.progress.borrow().position;
+        let mut batch = Batch { end: after, ..Batch::default() };
         for entry in view.journal(after.id, BATCH_EVENTS_MAX)? {
             if spec.types.includes(entry.report.kind) {
                 batch.messages.push(Message::of(&entry, self.meta.cluster_id()));
                 batch.positions.push(entry.position);
             }
-            batch.end = Some(entry.position);
+            batch.end = entry.position;
+            batch.has_more = entry.position < bounds.last;
         }
-        batch.has_more = batch.end.is_some_and(|end| end < bounds.last);
         Ok(Some(batch))
     }
 

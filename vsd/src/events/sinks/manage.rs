@@ -170,7 +170,6 @@ impl EventService {
         }
 
         // A password is not sent to another server than the one that it was entered for.
-        let is_webhook = |url: &str| matches!(Address::parse(url), Ok(Address::Webhook(_)));
         if settings.url.as_ref().is_some_and(|url| !(is_webhook(url) && is_webhook(&spec.url))) {
             spec.secret = None;
         }
@@ -178,28 +177,38 @@ impl EventService {
         check_secret(&address, settings.secret.as_deref(), has_other_secret)?;
 
         if let Some(url) = &settings.url {
-            let old_url = std::mem::replace(&mut spec.url, url.clone());
-            match url.split_once('?').filter(|_| is_webhook(url)) {
-                None => spec.query = None,
-                Some((_, HIDDEN_QUERY)) if spec.query.is_some() && *url != old_url => {
-                    return Err(invalid("the hidden query is not sent to another address")
-                        .hint("give the whole URL, with its query in place of `...`"));
-                }
-                // The URL is from a list or a backup.
-                Some((_, HIDDEN_QUERY)) => {}
-                Some((shown, query)) => {
-                    spec.url = format!("{shown}?{HIDDEN_QUERY}");
-                    if !settings.dry_run {
-                        spec.query = Some(self.meta.seal(query).await?);
-                    }
-                }
-            }
+            self.set_url(&mut spec, url, settings.dry_run).await?;
         }
         if let Some(secret) = settings.secret.as_ref().filter(|_| !settings.dry_run) {
             spec.secret = Some(self.meta.seal(secret).await?);
         }
         Ok(spec)
     }
+
+    /// The query of a webhook is taken out of the URL, and sealed.
+    async fn set_url(&self, spec: &mut SinkSpec, url: &str, dry_run: bool) -> Result<(), Failure> {
+        let old_url = std::mem::replace(&mut spec.url, url.to_owned());
+        match url.split_once('?').filter(|_| is_webhook(url)) {
+            None => spec.query = None,
+            Some((_, HIDDEN_QUERY)) if spec.query.is_some() && url != old_url => {
+                return Err(invalid("the hidden query is not sent to another address")
+                    .hint("give the whole URL, with its query in place of `...`"));
+            }
+            // The URL is from a list or a backup.
+            Some((_, HIDDEN_QUERY)) => {}
+            Some((shown, query)) => {
+                spec.url = format!("{shown}?{HIDDEN_QUERY}");
+                if !dry_run {
+                    spec.query = Some(self.meta.seal(query).await?);
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn is_webhook(url: &str) -> bool {
+    matches!(Address::parse(url), Ok(Address::Webhook(_)))
 }
 
 fn check_secret(

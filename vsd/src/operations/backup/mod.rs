@@ -193,7 +193,7 @@ impl BackupService {
 
     /// This library has had every account and link that `source` had made until then.
     fn known_until_ms(&self, view: &View<'_>, source: ClusterId) -> Result<u64, Failure> {
-        if source == self.meta.inner.peers.me().cluster {
+        if source == self.meta.cluster_id() {
             return Ok(u64::MAX);
         }
         Ok(view.notes()?.access_restored_ms.get(&source).copied().unwrap_or(0))

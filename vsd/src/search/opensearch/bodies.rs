@@ -75,21 +75,9 @@ fn action(verb: &str, id: &str, version: u64) -> String {
 pub(super) fn search(clause: &Clause, after: Option<Value>) -> Value {
     let field = clause.field.name();
     let query = if clause.must_be_near {
-        let phrase = |term: &Term| json!({ "match": { "query": term.words, "ordered": true, "max_gaps": 0 } });
-        let intervals = Vec::from_iter(clause.terms.iter().map(phrase));
-        json!({ "intervals": { field: { "all_of": { "intervals": intervals, "max_gaps": NEAR_WORDS } } } })
+        all_near(field, &clause.terms)
     } else {
-        let whole = |term: &Term| json!({ "match_phrase": { field: term.words } });
-        let as_typed = |term: &Term| match term.is_prefix {
-            true if term.words.contains(' ') => {
-                json!({ "match_phrase_prefix": { field: term.words } })
-            }
-            true => json!({ "prefix": { field: term.words } }),
-            false => whole(term),
-        };
-        // A prefix has no score, so its whole word gives one.
-        let scoring = Vec::from_iter(clause.terms.iter().filter(|term| term.is_prefix).map(whole));
-        json!({ "bool": { "must": Vec::from_iter(clause.terms.iter().map(as_typed)), "should": scoring } })
+        all_anywhere(field, &clause.terms)
     };
 
     let mut body = ids_of(&query, WINDOW);
@@ -97,6 +85,31 @@ pub(super) fn search(clause: &Clause, after: Option<Value>) -> Value {
         body["search_after"] = after;
     }
     body
+}
+
+fn all_near(field: &str, terms: &[Term]) -> Value {
+    let phrase =
+        |term: &Term| json!({ "match": { "query": term.words, "ordered": true, "max_gaps": 0 } });
+    let intervals = Vec::from_iter(terms.iter().map(phrase));
+    let all_of = json!({ "intervals": intervals, "max_gaps": NEAR_WORDS });
+    json!({ "intervals": { field: { "all_of": all_of } } })
+}
+
+fn all_anywhere(field: &str, terms: &[Term]) -> Value {
+    let mut required = Vec::new();
+    let mut scoring = Vec::new();
+    for Term { words, is_prefix } in terms {
+        let whole = json!({ "match_phrase": { field: words } });
+        if *is_prefix {
+            let kind = if words.contains(' ') { "match_phrase_prefix" } else { "prefix" };
+            required.push(json!({ kind: { field: words } }));
+            // A prefix has no score, so its whole word gives one.
+            scoring.push(whole);
+        } else {
+            required.push(whole);
+        }
+    }
+    json!({ "bool": { "must": required, "should": scoring } })
 }
 
 pub(super) fn incomplete_at_random(count: usize) -> Value {

@@ -56,7 +56,9 @@ pub(super) fn checkpoint(db: &Connection) -> Result<Option<Checkpoint>> {
 pub(super) fn write(db: &Connection, batch: &Batch) -> Result<()> {
     let transaction = db.unchecked_transaction()?;
     for id in &batch.removed {
-        remove(db, *id)?;
+        if let Some(no) = number_of(db, *id)? {
+            remove(db, no)?;
+        }
     }
 
     // FTS5 writes a segment whenever a row number does not rise, so the rows are put in order.
@@ -66,7 +68,9 @@ pub(super) fn write(db: &Connection, batch: &Batch) -> Result<()> {
     }
     numbered.sort_by_key(|(no, _)| no.unwrap_or(i64::MAX));
     for (no, document) in numbered {
-        remove(db, document.id)?;
+        if let Some(no) = no {
+            remove(db, no)?;
+        }
         insert(db, no, document)?;
     }
 
@@ -83,8 +87,7 @@ fn number_of(db: &Connection, id: VideoId) -> Result<Option<i64>> {
         .optional()
 }
 
-fn remove(db: &Connection, id: VideoId) -> Result<()> {
-    let Some(no) = number_of(db, id)? else { return Ok(()) };
+fn remove(db: &Connection, no: i64) -> Result<()> {
     for table in ["videos", "passages"].into_iter().chain(Field::ALL.map(Field::name)) {
         db.prepare_cached(&format!("DELETE FROM {table} WHERE rowid = ?"))?.execute([no])?;
     }
