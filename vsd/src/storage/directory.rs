@@ -596,6 +596,10 @@ impl<D: Disk> Writer<D> {
                 WriterJob::Retire(emptied, answer) => {
                     let call = self.calls.begin();
                     let freed = engine.retire(&emptied);
+
+                    // The space is free only once the file is closed. On a full disk, a compaction
+                    // that went on before that would find no room for the next superblock.
+                    drop(emptied);
                     drop(call);
                     let _ = answer.send(freed);
                 }
