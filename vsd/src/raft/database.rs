@@ -16,6 +16,8 @@ const WRITE_BUFFER_BYTES: usize = 8 << 20;
 /// Blocks that a database keeps. They are not compressed, so the page cache is nearly as good.
 const BLOCK_CACHE_BYTES: usize = 8 << 20;
 const MEMTABLE_BLOOM_RATIO: f64 = 0.02;
+/// A file of the state with about this many tombstones in a row is compacted.
+const TOMBSTONES_MAX: usize = 1_000;
 const BLOOM_BITS_PER_KEY: f64 = 10.0;
 /// Files a database keeps open.
 const OPEN_FILES_MAX: i32 = 256;
@@ -114,7 +116,13 @@ pub(crate) fn state_options() -> Options {
     options.set_block_based_table_factory(&tables);
     options.set_memtable_whole_key_filtering(true);
     options.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM_RATIO);
+
+    // Housekeeping takes entries off the front of queues, and each look at a queue steps over all
+    // their tombstones while commits wait. So a long run of them is flushed, and compacted away.
+    options.add_compact_on_deletion_collector_factory(2 * TOMBSTONES_MAX, TOMBSTONES_MAX, 0.0);
     options
+        .get_options_from_string(format!("memtable_op_scan_flush_trigger={}", 4 * TOMBSTONES_MAX))
+        .expect("the version of RocksDB is fixed, and has this option")
 }
 
 /// Opens a database. Unsynced writes of an earlier process are durable afterwards.
