@@ -77,7 +77,8 @@ fn whisper_hears_what_espeak_says() {
     must(tools, "upload Talk.mp4");
 
     // This build of whisper.cpp has no vector instructions, and may outlast the usual time limit.
-    let made = tools.shell_command("vsctl track add Talk transcript --wait").status();
+    let made =
+        tools.command("vsctl").args(["track", "add", "Talk", "transcript", "--wait"]).status();
     assert!(made.expect("it runs").success());
     let track = track_of(tools, "Talk", "transcript").expect("it is listed");
     assert_eq!(track["language"], "eng");

@@ -1,6 +1,6 @@
 //! `vsctl search-index …`.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use clap::Subcommand;
 use futures::future::join_all;
@@ -19,6 +19,8 @@ use crate::{
     tables::search::{INDEXES, IndexRow},
 };
 
+/// An outside engine refuses requests for a moment while it starts the shards of an index.
+const FAILURE_PATIENCE: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// A node may itself wait for an engine that is away.
 const NODE_TIMEOUT: Duration = Duration::from_secs(8);
@@ -76,6 +78,7 @@ pub(crate) async fn run(command: IndexCommand, app: &App) -> anyhow::Result<Exit
 }
 
 async fn await_position(position: u64, app: &App) -> Result<(), Failure> {
+    let mut was_well_at = Instant::now();
     loop {
         let mut behind = fetch_indexes(app).await?;
         behind.retain(|index| index.state() != IndexState::Off && index.position < position);
@@ -83,7 +86,11 @@ async fn await_position(position: u64, app: &App) -> Result<(), Failure> {
             return Ok(());
         }
 
-        if let Some(index) = behind.iter().find(|index| index.state() == IndexState::Failing) {
+        let failing = behind.iter().find(|index| index.state() == IndexState::Failing);
+        if failing.is_none() {
+            was_well_at = Instant::now();
+        }
+        if let Some(index) = failing.filter(|_| was_well_at.elapsed() > FAILURE_PATIENCE) {
             let what = format!("{} cannot build the search index now", NodeId(index.node));
             return Err(Failure::new(ErrorCode::OtherServer, what)
                 .because(&index.error)
