@@ -150,14 +150,22 @@ impl Search<'_> {
     }
 
     async fn take_steps(&mut self, with_series: bool) -> Result<(), Failure> {
+        let mut has_just_found = false;
         for step in self.query.steps() {
+            let found_before = self.found();
             match step {
                 _ if self.is_full() => break,
                 Step::Names => self.add_named(with_series).await?,
-                Step::Index(clause) => self.add_indexed(&clause).await?,
+                Step::UnfinishedPhrase(_) if has_just_found => {}
+                Step::Index(clause) | Step::UnfinishedPhrase(clause) => {
+                    self.add_indexed(&clause).await?
+                }
                 Step::Substrings => {
+                    let count = self.candidates_needed();
                     let ids = self
-                        .in_catalog(|shelves| shelves.with_substrings(self.text, &self.query))
+                        .in_catalog(|shelves| {
+                            shelves.with_substrings(self.text, &self.query, count)
+                        })
                         .await?;
                     self.add(&ids).await?;
                 }
@@ -168,8 +176,14 @@ impl Search<'_> {
                     self.add(&ids).await?;
                 }
             }
+            has_just_found = self.found() > found_before;
         }
         Ok(())
+    }
+
+    /// So many videos of the catalog fill the page, unless they may fail a filter.
+    fn candidates_needed(&self) -> usize {
+        if self.filter.is_some() { usize::MAX } else { self.count }
     }
 
     async fn add_named(&mut self, with_series: bool) -> Result<(), Failure> {
@@ -179,8 +193,7 @@ impl Search<'_> {
             None => History::new(),
         };
 
-        // Any number of them may fail the filter.
-        let count = if self.filter.is_some() { usize::MAX } else { self.count };
+        let count = self.candidates_needed();
         let rank = |shelves: Shelves<'_>| Ok(shelves.named(&self.query, count, with_series));
         let (_, page) = library.with_shelves(self.caller, &history, rank).await?;
 

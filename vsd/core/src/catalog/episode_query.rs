@@ -54,6 +54,10 @@ impl EpisodeQuery {
     }
 
     pub(super) fn matches(&self, video: &VideoSummary) -> bool {
+        if !video.names.may_have(&self.other_words) {
+            return false;
+        }
+
         let step = video.step();
         (self.episode.is_none() || self.episode == step.episode)
             && (self.season.is_none() || self.season == step.season)

@@ -50,11 +50,18 @@ impl NameRanker {
         }
     }
 
-    fn rank(&self, video: &VideoSummary) -> Option<Rank> {
-        let by_words =
-            video.names.has(&self.prefixes).then(|| self.rank_title(video.title_words()));
-        let is_described = self.episode.as_ref().is_some_and(|episode| episode.matches(video));
-        by_words.into_iter().chain(is_described.then_some(Rank::DescribedEpisode)).min()
+    fn matches(&self, video: &VideoSummary) -> bool {
+        video.names.has(&self.prefixes) || self.describes(video)
+    }
+
+    fn describes(&self, video: &VideoSummary) -> bool {
+        self.episode.as_ref().is_some_and(|episode| episode.matches(video))
+    }
+
+    /// The rank of a video that matches.
+    fn rank(&self, video: &VideoSummary) -> Rank {
+        let by_title = self.rank_title(video.title_words());
+        if self.describes(video) { by_title.min(Rank::DescribedEpisode) } else { by_title }
     }
 
     fn rank_title(&self, title: &str) -> Rank {
@@ -95,6 +102,11 @@ impl<'a> ForgivingTerm<'a> {
         Self { as_typed: Wanted::new(vec![term.needle()]), misspelt }
     }
 
+    fn may_be_in(&self, video: &VideoSummary) -> bool {
+        let mut halves = self.misspelt.iter().flat_map(|(_, halves)| halves);
+        video.names.may_have(&self.as_typed) || halves.any(|half| video.names.may_have(half))
+    }
+
     fn is_in(&self, video: &VideoSummary) -> bool {
         video.names.has(&self.as_typed)
             || self.misspelt.as_ref().is_some_and(|(word, halves)| {
@@ -108,16 +120,19 @@ impl Shelves<'_> {
     #[must_use]
     pub fn named(&self, query: &Query, count: usize, with_series: bool) -> ShelfPage {
         let ranker = NameRanker::new(query);
-        let ranked: Vec<_> =
-            self.videos().filter_map(|video| Some((ranker.rank(video)?, video))).collect();
+        let found: Vec<_> = self.videos_where(|video| ranker.matches(video)).collect();
 
         let mut pager = Pager::new(0..count);
         if with_series {
             let is_wanted = |series: &str| ranker.prefixes.are_all_in(&searchable_words(series));
-            self.add_series(&mut pager, ranked.iter().map(|(_, video)| *video), is_wanted);
+            self.add_series(&mut pager, found.iter().copied(), is_wanted);
         }
+        if pager.is_full() {
+            return ShelfPage { total: pager.page.total + found.len(), ..pager.page };
+        }
+
         pager.add(
-            ranked,
+            found.into_iter().map(|video| (ranker.rank(video), video)).collect(),
             |(a_rank, a), (b_rank, b)| a_rank.cmp(b_rank).then_with(|| a.cmp_by_name(b)),
             |(_, video)| Entry::Video(video.id),
         );
@@ -128,8 +143,10 @@ impl Shelves<'_> {
     #[must_use]
     pub fn misspelt(&self, query: &Query) -> Vec<VideoId> {
         let terms: Vec<_> = query.terms.iter().map(ForgivingTerm::new).collect();
-        let mut found: Vec<_> =
-            self.videos().filter(|video| terms.iter().all(|term| term.is_in(video))).collect();
+        let mut found: Vec<_> = self
+            .videos_where(|video| terms.iter().all(|term| term.may_be_in(video)))
+            .filter(|video| terms.iter().all(|term| term.is_in(video)))
+            .collect();
 
         found.sort_by_cached_key(|video| {
             let name_bytes = video.series().map_or(video.title_words().len(), str::len);
@@ -138,9 +155,10 @@ impl Shelves<'_> {
         found.iter().map(|video| video.id).collect()
     }
 
-    /// All that `vsctl find` lists for this text, and the videos with its words inside their names.
+    /// The newest `count` of the videos that `vsctl find` lists for this text, or that have its words
+    /// inside their names.
     #[must_use]
-    pub fn with_substrings(&self, text: &str, query: &Query) -> Vec<VideoId> {
+    pub fn with_substrings(&self, text: &str, query: &Query, count: usize) -> Vec<VideoId> {
         let as_typed = Wanted::new(text.split_whitespace().map(fold).collect());
         // A word of one or two letters is inside nearly every name.
         let inside =
@@ -148,10 +166,10 @@ impl Shelves<'_> {
         let plain = Wanted::new(query.terms.iter().map(inside).collect());
         let may_be_inside = !query.terms.is_empty() && !query.has_quotes;
 
-        let matches = |video: &&VideoSummary| {
+        let matches = |video: &VideoSummary| {
             video.text.has(&as_typed) || (may_be_inside && video.names.has(&plain))
         };
-        self.videos().filter(matches).map(|video| video.id).collect()
+        self.videos_where(matches).take(count).map(|video| video.id).collect()
     }
 
     pub fn sort_newest_first(&self, ids: &mut [VideoId]) {

@@ -1,5 +1,7 @@
 //! Text that is searched for substrings, without an index.
 
+use memchr::memmem::Finder;
+
 /// A text in the form in which it is compared.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Searchable {
@@ -10,7 +12,7 @@ pub(super) struct Searchable {
 /// Words in the same form, all of which a text has to contain.
 #[derive(Debug)]
 pub(super) struct Wanted {
-    words: Vec<String>,
+    words: Vec<Finder<'static>>,
     trigrams: Trigrams,
 }
 
@@ -25,13 +27,21 @@ impl Searchable {
     }
 
     pub(super) fn has(&self, wanted: &Wanted) -> bool {
-        self.trigrams.may_contain(&wanted.trigrams) && wanted.are_all_in(&self.text)
+        self.may_have(wanted) && wanted.are_all_in(&self.text)
+    }
+
+    /// Rules most texts out without reading them.
+    pub(super) fn may_have(&self, wanted: &Wanted) -> bool {
+        self.trigrams.may_contain(&wanted.trigrams)
     }
 }
 
 impl Wanted {
     pub(super) fn new(words: Vec<String>) -> Self {
-        Self { trigrams: Trigrams::of(&words), words }
+        Self {
+            trigrams: Trigrams::of(&words),
+            words: words.into_iter().map(|word| Finder::new(&word).into_owned()).collect(),
+        }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -39,7 +49,7 @@ impl Wanted {
     }
 
     pub(super) fn are_all_in(&self, text: &str) -> bool {
-        self.words.iter().all(|word| text.contains(word))
+        self.words.iter().all(|word| word.find(text.as_bytes()).is_some())
     }
 }
 

@@ -96,6 +96,11 @@ impl Pager {
         Self { wanted, page: ShelfPage::default() }
     }
 
+    /// Whether further sections only add to the total.
+    pub(super) fn is_full(&self) -> bool {
+        self.page.total >= self.wanted.end
+    }
+
     /// Appends a section to the list. No two of its items may be equal in `order`, or pages could
     /// overlap.
     pub(super) fn add<T>(
@@ -231,6 +236,14 @@ impl<'a> Shelves<'a> {
     /// Newest first.
     pub(super) fn videos(self) -> impl DoubleEndedIterator<Item = &'a VideoSummary> {
         self.catalog.videos().filter(move |video| self.shows(video))
+    }
+
+    /// The same for a condition that few videos meet, so that little of each is read.
+    pub(super) fn videos_where(
+        self,
+        matches: impl Fn(&VideoSummary) -> bool,
+    ) -> impl Iterator<Item = &'a VideoSummary> {
+        self.catalog.videos().filter(move |video| matches(video) && self.shows(video))
     }
 
     pub(super) fn video(&self, id: VideoId) -> Option<&'a VideoSummary> {

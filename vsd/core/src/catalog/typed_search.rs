@@ -20,8 +20,7 @@ impl Shelves<'_> {
         let query = EpisodeQuery::parse(&words);
         let wanted = Wanted::new(words);
 
-        let mut with_words: Vec<_> =
-            self.videos().filter(|video| video.names.has(&wanted)).collect();
+        let mut with_words: Vec<_> = self.videos_where(|video| video.names.has(&wanted)).collect();
         let is_wanted = |series: &str| wanted.are_all_in(&searchable_words(series));
         // Without words it lists every video, as the page of a shared folder does.
         if !typed.is_empty() {
@@ -29,7 +28,7 @@ impl Shelves<'_> {
         }
 
         if let Some(query) = query {
-            let described: Vec<_> = self.videos().filter(|video| query.matches(video)).collect();
+            let described: Vec<_> = self.videos_where(|video| query.matches(video)).collect();
             // `coast 1` means episode 1, although every `S01` has that digit.
             if !described.is_empty() {
                 with_words.retain(|video| video.series().is_none());

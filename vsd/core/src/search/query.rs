@@ -84,6 +84,9 @@ pub enum Step {
     /// The catalog has the words in its title, series or folder.
     Names,
     Index(Clause),
+    /// The words are a phrase whose last word is half typed. This is left out if the step before
+    /// has found the phrase as it is.
+    UnfinishedPhrase(Clause),
     /// The words are inside other words, which is how `vsctl find` matches.
     Substrings,
     /// Its names have the words, but for typos.
@@ -143,19 +146,23 @@ impl Query {
 
         if let [_, .., last] = &self.terms[..] {
             if last.with_prefix_from(PREFIX_CHARS_MIN).is_prefix {
-                steps.push(all_in(
-                    Field::Everything,
-                    vec![Term { is_prefix: true, ..self.phrase() }],
-                ));
+                steps.push(Step::UnfinishedPhrase(Clause {
+                    field: Field::Everything,
+                    terms: vec![Term { is_prefix: true, ..self.phrase() }],
+                    must_be_near: false,
+                }));
             }
-            let terms = self.terms.iter().map(|term| Term::whole(term.words.clone())).collect();
+            let terms = self.whole_terms();
             steps.push(Step::Index(Clause { field: Field::Everything, terms, must_be_near: true }));
         }
         steps.extend([Step::Substrings, Step::Typos]);
 
-        let anywhere = all_in(Field::Everything, self.terms_in_subtitles());
-        if !steps.contains(&anywhere) {
-            steps.push(anywhere);
+        // Whole words fit better, and common ones fill the page without the cost of their prefixes.
+        for terms in [self.whole_terms(), self.terms_in_subtitles()] {
+            let anywhere = all_in(Field::Everything, terms);
+            if !steps.contains(&anywhere) {
+                steps.push(anywhere);
+            }
         }
         steps
     }
@@ -171,6 +178,10 @@ impl Query {
 
     pub(crate) fn needles_in_moments(&self) -> Vec<String> {
         self.terms.iter().map(|term| term.with_prefix_from(PREFIX_CHARS_MIN).needle()).collect()
+    }
+
+    fn whole_terms(&self) -> Vec<Term> {
+        self.words().into_iter().map(Term::whole).collect()
     }
 
     fn terms_in_subtitles(&self) -> Vec<Term> {

@@ -16,6 +16,8 @@ use crate::search::engine::{Batch, Candidates, Checkpoint, IndexSize, pack, unpa
 /// Fewer matches than this are ordered by BM25. More are listed newest first, so many at a time:
 /// scoring them all would take long, and would tell little of so common a word.
 const WINDOW: usize = 500;
+/// Several words are not scored, and each match is costly to find, so a first page looks for few.
+const FIRST_WINDOW_OF_WORDS: usize = 48;
 
 const SCHEMA: &str = "
     PRAGMA page_size = 8192;
@@ -110,22 +112,24 @@ fn insert(db: &Connection, no: Option<i64>, document: &Document) -> Result<()> {
 
 /// `before` is the number of the last video of the previous window.
 pub(super) fn find(db: &Connection, clause: &Clause, before: Option<i64>) -> Result<Candidates> {
+    // Of several words, the steps of the query have already told what fits best.
+    let is_one_word = matches!(&clause.terms[..], [only] if !only.words.contains(' '));
+    let window = if is_one_word || before.is_some() { WINDOW } else { FIRST_WINDOW_OF_WORDS };
+
     let table = clause.field.name();
     let expression = expression_of(clause);
     let select = |order: &str| -> Result<Vec<(VideoId, i64)>> {
         let mut statement = db.prepare_cached(&format!(
             "SELECT id, no FROM {table} CROSS JOIN videos ON no = {table}.rowid
-             WHERE {table} MATCH ? AND {table}.rowid < ? ORDER BY {order} LIMIT {WINDOW}"
+             WHERE {table} MATCH ? AND {table}.rowid < ? ORDER BY {order} LIMIT {window}"
         ))?;
         let arguments = params![expression, before.unwrap_or(i64::MAX)];
         statement.query_map(arguments, |row| Ok((video_id(row)?, row.get(1)?)))?.collect()
     };
 
     let mut found = select(&format!("{table}.rowid DESC"))?;
-    let next_cursor = found.get(WINDOW - 1).map(|(_, no)| no.to_string());
+    let next_cursor = found.get(window - 1).map(|(_, no)| no.to_string());
     let is_all = before.is_none() && next_cursor.is_none();
-    // Of several words, the steps of the query have already told what fits best.
-    let is_one_word = matches!(&clause.terms[..], [only] if !only.words.contains(' '));
     if is_all && is_one_word && found.len() > 1 {
         found = select(&format!("bm25({table}), no DESC"))?;
     }
