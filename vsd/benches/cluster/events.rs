@@ -159,8 +159,8 @@ impl Cluster {
         lab.table.row(&Row {
             what,
             unit: "ms",
-            ours: &with,
-            peer: Some(("no sinks", &without)),
+            ours: &Samples::from_iter(with),
+            peer: Some(("no sinks", &Samples::from_iter(without))),
             target,
         });
         Ok(())
@@ -172,29 +172,37 @@ impl Cluster {
         sinks: &[Sink],
         clients: usize,
     ) -> BenchResult<()> {
-        let (with, without) =
-            self.with_and_without(lab, sinks, || Ok(self.load(lab, clients)?.per_s))?;
+        let (with, without) = self.with_and_without(lab, sinks, || self.load(lab, clients))?;
+        let figures =
+            |loads: &[Load], of: fn(&Load) -> f64| loads.iter().map(of).collect::<Samples>();
 
         let what = &format!("commits with three sinks, {clients} at a time");
         let target = Some(Target::AtLeast(1.0 - SLOWDOWN_MAX));
         lab.table.row(&Row {
             what,
             unit: "/s",
-            ours: &with,
-            peer: Some(("no sinks", &without)),
+            ours: &figures(&with, |load| load.per_s),
+            peer: Some(("no sinks", &figures(&without, |load| load.per_s))),
             target,
+        });
+        lab.table.row(&Row {
+            what: "  … processor time of the nodes alone",
+            unit: "µs",
+            ours: &figures(&with, |load| load.core_us),
+            peer: Some(("no sinks", &figures(&without, |load| load.core_us))),
+            target: None,
         });
         Ok(())
     }
 
-    fn with_and_without(
+    fn with_and_without<T>(
         &self,
         lab: &BenchContext<'_>,
         sinks: &[Sink],
-        mut round: impl FnMut() -> BenchResult<f64>,
-    ) -> BenchResult<(Samples, Samples)> {
-        let mut with = Samples::default();
-        let mut without = Samples::default();
+        mut round: impl FnMut() -> BenchResult<T>,
+    ) -> BenchResult<(Vec<T>, Vec<T>)> {
+        let mut with = Vec::new();
+        let mut without = Vec::new();
         for _ in 0..lab.effort.rounds {
             without.push(round()?);
             with.push(self.with_sinks(sinks, &mut round)?);
