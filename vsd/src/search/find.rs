@@ -150,15 +150,17 @@ impl Search<'_> {
     }
 
     async fn take_steps(&mut self, with_series: bool) -> Result<(), Failure> {
-        let mut has_just_found = false;
         for step in self.query.steps() {
-            let found_before = self.found();
             match step {
                 _ if self.is_full() => break,
                 Step::Names => self.add_named(with_series).await?,
-                Step::UnfinishedPhrase(_) if has_just_found => {}
-                Step::Index(clause) | Step::UnfinishedPhrase(clause) => {
-                    self.add_indexed(&clause).await?
+                Step::Index(clause) => self.add_indexed(&clause).await?,
+                Step::Phrase { whole, unfinished } => {
+                    let found_before = self.found();
+                    self.add_indexed(&whole).await?;
+                    if self.found() == found_before {
+                        self.add_indexed(&unfinished).await?;
+                    }
                 }
                 Step::Substrings => {
                     let count = self.candidates_needed();
@@ -176,7 +178,6 @@ impl Search<'_> {
                     self.add(&ids).await?;
                 }
             }
-            has_just_found = self.found() > found_before;
         }
         Ok(())
     }

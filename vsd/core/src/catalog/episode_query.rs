@@ -6,6 +6,8 @@ use super::{searchable::Wanted, video::VideoSummary};
 #[derive(Debug)]
 pub(super) struct EpisodeQuery {
     other_words: Wanted,
+    /// The end of `s1e10`, which the names of each episode have.
+    label_end: Wanted,
     season: Option<u32>,
     episode: Option<u32>,
 }
@@ -45,7 +47,13 @@ impl EpisodeQuery {
             others.pop_if(|_| episode.is_some());
         }
         let is_about_episodes = others.len() < words.len();
-        is_about_episodes.then(|| Self { other_words: Wanted::new(others), season, episode })
+        let label_end = Wanted::new(Vec::from_iter(episode.map(|number| format!("e{number} "))));
+        is_about_episodes.then(|| Self {
+            other_words: Wanted::new(others),
+            label_end,
+            season,
+            episode,
+        })
     }
 
     /// The word `episode` alone would describe every episode of every series.
@@ -54,7 +62,7 @@ impl EpisodeQuery {
     }
 
     pub(super) fn matches(&self, video: &VideoSummary) -> bool {
-        if !video.names.may_have(&self.other_words) {
+        if !video.names.may_have(&self.other_words) || !video.names.may_have(&self.label_end) {
             return false;
         }
 

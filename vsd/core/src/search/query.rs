@@ -84,9 +84,11 @@ pub enum Step {
     /// The catalog has the words in its title, series or folder.
     Names,
     Index(Clause),
-    /// The words are a phrase whose last word is half typed. This is left out if the step before
-    /// has found the phrase as it is.
-    UnfinishedPhrase(Clause),
+    /// The words follow one another. Only if that finds nothing may the last be half typed.
+    Phrase {
+        whole: Clause,
+        unfinished: Clause,
+    },
     /// The words are inside other words, which is how `vsctl find` matches.
     Substrings,
     /// Its names have the words, but for typos.
@@ -135,36 +137,42 @@ impl Query {
         }
 
         let all_in = |field, terms| Step::Index(Clause { field, terms, must_be_near: false });
-        let in_short_texts: Vec<_> =
-            self.terms.iter().map(|term| term.with_prefix_from(PREFIX_CHARS_MIN)).collect();
         let mut steps = vec![
             Step::Names,
-            all_in(Field::Details, in_short_texts.clone()),
-            all_in(Field::Chapters, in_short_texts),
-            all_in(Field::Everything, vec![self.phrase()]),
+            // The step of substrings finds the prefixes of the earlier words there.
+            all_in(Field::Details, self.terms_with_prefixes(usize::MAX)),
+            all_in(Field::Chapters, self.terms_with_prefixes(PREFIX_CHARS_MIN)),
+            self.phrase_step(),
         ];
 
-        if let [_, .., last] = &self.terms[..] {
-            if last.with_prefix_from(PREFIX_CHARS_MIN).is_prefix {
-                steps.push(Step::UnfinishedPhrase(Clause {
-                    field: Field::Everything,
-                    terms: vec![Term { is_prefix: true, ..self.phrase() }],
-                    must_be_near: false,
-                }));
-            }
+        if self.terms.len() > 1 {
             let terms = self.whole_terms();
             steps.push(Step::Index(Clause { field: Field::Everything, terms, must_be_near: true }));
         }
         steps.extend([Step::Substrings, Step::Typos]);
 
         // Whole words fit better, and common ones fill the page without the cost of their prefixes.
-        for terms in [self.whole_terms(), self.terms_in_subtitles()] {
+        for terms in [self.whole_terms(), self.terms_with_prefixes(EARLIER_PREFIX_CHARS_MIN)] {
             let anywhere = all_in(Field::Everything, terms);
             if !steps.contains(&anywhere) {
                 steps.push(anywhere);
             }
         }
         steps
+    }
+
+    fn phrase_step(&self) -> Step {
+        let clause = |is_prefix| Clause {
+            field: Field::Everything,
+            terms: vec![Term { is_prefix, ..self.phrase() }],
+            must_be_near: false,
+        };
+        match &self.terms[..] {
+            [_, .., last] if last.with_prefix_from(PREFIX_CHARS_MIN).is_prefix => {
+                Step::Phrase { whole: clause(false), unfinished: clause(true) }
+            }
+            _ => Step::Index(clause(false)),
+        }
     }
 
     /// All its words, whole and in their order.
@@ -184,9 +192,10 @@ impl Query {
         self.words().into_iter().map(Term::whole).collect()
     }
 
-    fn terms_in_subtitles(&self) -> Vec<Term> {
+    /// The words before the last are prefixes only if they have so many characters.
+    fn terms_with_prefixes(&self, chars_min: usize) -> Vec<Term> {
         let Some((last, earlier)) = self.terms.split_last() else { return Vec::new() };
-        let earlier = earlier.iter().map(|term| term.with_prefix_from(EARLIER_PREFIX_CHARS_MIN));
+        let earlier = earlier.iter().map(|term| term.with_prefix_from(chars_min));
         earlier.chain([last.with_prefix_from(PREFIX_CHARS_MIN)]).collect()
     }
 }
