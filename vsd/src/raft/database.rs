@@ -16,8 +16,11 @@ const WRITE_BUFFER_BYTES: usize = 8 << 20;
 /// Blocks that a database keeps. They are not compressed, so the page cache is nearly as good.
 const BLOCK_CACHE_BYTES: usize = 8 << 20;
 const MEMTABLE_BLOOM_RATIO: f64 = 0.02;
-/// A file of the state with about this many tombstones in a row is compacted.
+/// A file of the state is compacted if it has so many tombstones within so many entries.
 const TOMBSTONES_MAX: usize = 1_000;
+const TOMBSTONE_WINDOW: usize = 2_000;
+/// A memtable is flushed when one step of an iterator has skipped so many of its entries.
+const SKIPPED_MAX: usize = 4_000;
 const BLOOM_BITS_PER_KEY: f64 = 10.0;
 /// Files a database keeps open.
 const OPEN_FILES_MAX: i32 = 256;
@@ -119,9 +122,9 @@ pub(crate) fn state_options() -> Options {
 
     // Housekeeping takes entries off the front of queues, and each look at a queue steps over all
     // their tombstones while commits wait. So a long run of them is flushed, and compacted away.
-    options.add_compact_on_deletion_collector_factory(2 * TOMBSTONES_MAX, TOMBSTONES_MAX, 0.0);
+    options.add_compact_on_deletion_collector_factory(TOMBSTONE_WINDOW, TOMBSTONES_MAX, 0.0);
     options
-        .get_options_from_string(format!("memtable_op_scan_flush_trigger={}", 4 * TOMBSTONES_MAX))
+        .get_options_from_string(format!("memtable_op_scan_flush_trigger={SKIPPED_MAX}"))
         .expect("the version of RocksDB is fixed, and has this option")
 }
 

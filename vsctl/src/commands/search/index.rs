@@ -86,15 +86,15 @@ async fn await_position(position: u64, app: &App) -> Result<(), Failure> {
             return Ok(());
         }
 
-        let failing = behind.iter().find(|index| index.state() == IndexState::Failing);
-        if failing.is_none() {
-            was_well_at = Instant::now();
-        }
-        if let Some(index) = failing.filter(|_| was_well_at.elapsed() > FAILURE_PATIENCE) {
-            let what = format!("{} cannot build the search index now", NodeId(index.node));
-            return Err(Failure::new(ErrorCode::OtherServer, what)
-                .because(&index.error)
-                .hint("it goes on trying: `vsctl search-index status`"));
+        match behind.iter().find(|index| index.state() == IndexState::Failing) {
+            None => was_well_at = Instant::now(),
+            Some(_) if was_well_at.elapsed() <= FAILURE_PATIENCE => {}
+            Some(index) => {
+                let what = format!("{} cannot build the search index now", NodeId(index.node));
+                return Err(Failure::new(ErrorCode::OtherServer, what)
+                    .because(&index.error)
+                    .hint("it goes on trying: `vsctl search-index status`"));
+            }
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
