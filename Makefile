@@ -11,6 +11,7 @@
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
 #   make opensearch             search against OpenSearch, which it installs
+#   make s3                     tiers and backups against MinIO, SeaweedFS and Garage, which it installs
 #   make speech                 a transcript by whisper.cpp, which it installs with a model; needs espeak-ng
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
@@ -26,7 +27,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed brokers opensearch speech test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb packages check-config release help demo install mixed brokers opensearch s3 speech test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -112,7 +113,7 @@ fix: need-lint
 
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
-	  --skip events::brokers:: --skip search::
+	  --skip events::brokers:: --skip search:: --skip s3::
 
 mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
@@ -125,6 +126,12 @@ brokers: test-build
 opensearch: test-build
 	@.dev/servers.sh install opensearch
 	@$(CARGO) $(BLACK_BOX) --ignored --test-threads 1 search::opensearch::
+
+s3: need-tests test-build
+	@for package in minio-server seaweedfs garage; do .dev/servers.sh install $$package || exit 1; done
+	@for server in minio seaweedfs garage; do \
+	  echo "against $$server" && export VS_S3_SERVER=$$server && $(CARGO) $(BLACK_BOX) --include-ignored s3:: || exit 1; \
+	done
 
 speech: test-build
 	@command -v espeak-ng > /dev/null || { echo "espeak-ng is missing: apt-get install espeak-ng"; exit 1; }

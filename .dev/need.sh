@@ -56,6 +56,10 @@ if [ ${#optional[@]} -gt 0 ] && ! install "${optional[@]}"; then
   echo "some tests will be skipped. To run them: sudo apt-get update && sudo apt-get install ${optional[*]}" >&2
 fi
 
+if [ "${1:-}" = tests ] && ! "$(dirname "$0")/servers.sh" install garage >/dev/null; then
+  echo "the tests of S3 will be skipped, since Garage cannot be installed" >&2
+fi
+
 if ! command -v cargo >/dev/null; then
   echo "missing: Rust. Install it from https://rustup.rs, then open a new shell:" >&2
   echo "  curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh" >&2

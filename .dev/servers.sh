@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# Installs and runs the outside programs that `make brokers`, `make opensearch`, `make speech` and benchmarks need.
+# Installs and runs the outside programs that tests and benchmarks need.
 # They come from conda-forge, PyPI and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
 #
-#   servers.sh install rabbitmq-server|opensearch|whisper.cpp|whisper-model|python     prints the folder
+#   servers.sh install PACKAGE         one of conda-forge, or whisper-model or python; prints the folder
 #   servers.sh rabbitmq DATA PORT      takes PORT to PORT+3; TLS is on PORT+3 if DATA has server.pem and server.key
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
+#   servers.sh garage|minio|seaweedfs DATA PORT      S3 on PORT, with its keys in DATA/credentials; takes PORT to PORT+7
+#   servers.sh rclone PORT ARGUMENTS   with that server as the remote `s3:`
 #   servers.sh python ARGUMENTS        with the clients of RabbitMQ, Kafka and Standard Webhooks
 set -euo pipefail
 cache="${XDG_CACHE_HOME:-$HOME/.cache}/v-stack/servers"
@@ -69,11 +71,75 @@ run_opensearch() {
     -Ecluster.routing.allocation.disk.threshold_enabled=false
 }
 
+# These have the form that Garage demands.
+s3_key_id=GK0123456789abcdef01234567
+s3_secret=5ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e70000
+
+run_s3() {
+  printf '[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n' $s3_key_id $s3_secret > "$2/credentials"
+  mkdir -p "$2/store"
+  "run_$1" "$2/store" "$3"
+}
+
+run_garage() {
+  local garage data=$1 port=$2 node
+  garage=("$(install_once garage)/bin/garage" --config "$data/garage.toml")
+  cat > "$data/garage.toml" << END
+metadata_dir = "$data/meta"
+data_dir = "$data/blocks"
+replication_factor = 1
+compression_level = "none"
+rpc_bind_addr = "127.0.0.1:$((port + 1))"
+rpc_public_addr = "127.0.0.1:$((port + 1))"
+rpc_secret = "$s3_secret"
+[s3_api]
+api_bind_addr = "127.0.0.1:$port"
+s3_region = "us-east-1"
+END
+
+  "${garage[@]}" server &
+  until "${garage[@]}" status; do
+    kill -0 $!
+    sleep 0.1
+  done
+  if ! "${garage[@]}" key info tests; then
+    node=$("${garage[@]}" node id --quiet)
+    "${garage[@]}" layout assign --zone a --capacity 1T "${node%@*}"
+    "${garage[@]}" layout apply --version 1
+    "${garage[@]}" key import --yes -n tests $s3_key_id $s3_secret
+    "${garage[@]}" key allow --create-bucket tests
+  fi
+  wait
+}
+
+run_minio() {
+  export MINIO_ROOT_USER=$s3_key_id MINIO_ROOT_PASSWORD=$s3_secret MINIO_UPDATE=off MINIO_BROWSER=off
+  export MINIO_CALLHOME_ENABLE=off MINIO_KMS_SECRET_KEY="tests:${s3_secret:0:43}="
+  exec "$(install_once minio-server)/bin/minio" server --certs-dir "$1/../certs" --address "127.0.0.1:$2" "$1"
+}
+
+run_seaweedfs() {
+  local data=$1 port=$2
+  export AWS_ACCESS_KEY_ID=$s3_key_id AWS_SECRET_ACCESS_KEY=$s3_secret
+  exec "$(install_once seaweedfs)/bin/weed" -logtostderr server -dir="$data" -ip=127.0.0.1 -master.telemetry=false -master.peers=none \
+    -s3 -s3.port="$port" -s3.port.grpc=$((port + 1)) -s3.port.iceberg=0 -master.port=$((port + 2)) \
+    -master.port.grpc=$((port + 3)) -volume.port=$((port + 4)) -volume.port.grpc=$((port + 5)) -filer.port=$((port + 6)) \
+    -filer.port.grpc=$((port + 7)) -master.volumeSizeLimitMB=1024 -volume.max=100 -volume.preStopSeconds=0
+}
+
+run_rclone() {
+  exec env -i PATH="$PATH" RCLONE_CONFIG=/dev/null RCLONE_CONFIG_S3_TYPE=s3 RCLONE_CONFIG_S3_PROVIDER=Other \
+    RCLONE_CONFIG_S3_ENDPOINT="http://127.0.0.1:$1" RCLONE_CONFIG_S3_ACCESS_KEY_ID=$s3_key_id \
+    RCLONE_CONFIG_S3_SECRET_ACCESS_KEY=$s3_secret AWS_EC2_METADATA_DISABLED=true HOME="$HOME" rclone "${@:2}"
+}
+
 case "${1:-}" in
   install) install_once "$2" ;;
   rabbitmq) run_rabbitmq "$2" "$3" ;;
   kafka) exec "$(install_once python)/bin/python" "$(dirname "$0")/../tests/outside/brokers.py" run-kafka "$2" ;;
   opensearch) run_opensearch "$2" "$3" ;;
+  garage | minio | seaweedfs) run_s3 "$@" ;;
+  rclone) run_rclone "${@:2}" ;;
   python) exec "$(install_once python)/bin/python" "${@:2}" ;;
   *) sed -n 's/^#   //p' "$0" >&2 && exit 2 ;;
 esac

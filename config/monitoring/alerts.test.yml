@@ -221,3 +221,27 @@ tests:
             exp_annotations:
               summary: "Events were deleted before a sink had delivered them."
               runbook: "Have its consumer read the library again, and raise events.keep or events.max."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_tier_up{job="vsd", instance="a", tier="cold"}', values: '1x9 0x60'}
+    alert_rule_test:
+      - {alertname: VsdTierDown, eval_time: 9m}
+      - alertname: VsdTierDown
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, tier: cold, severity: ticket}
+            exp_annotations:
+              summary: "A tier cannot be used."
+              runbook: "`vsctl status` says why."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_cluster_nightly_backup_late{job="vsd", instance="a"}', values: '0x9 1x60'}
+    alert_rule_test:
+      - {alertname: VsdNightlyBackupLate, eval_time: 9m}
+      - alertname: VsdNightlyBackupLate
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: ticket}
+            exp_annotations:
+              summary: "The nightly backup has failed, or none has ended for two days."
+              runbook: "`vsctl backup schedule` shows its last error."

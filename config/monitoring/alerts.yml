@@ -128,3 +128,17 @@ groups:
         annotations:
           summary: "Events were deleted before a sink had delivered them."
           runbook: "Have its consumer read the library again, and raise events.keep or events.max."
+      - alert: VsdTierDown
+        expr: max by (job, tier) (vsd_tier_up) == 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A tier cannot be used."
+          runbook: "`vsctl status` says why."
+      - alert: VsdNightlyBackupLate
+        expr: max by (job) (vsd_cluster_nightly_backup_late) == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The nightly backup has failed, or none has ended for two days."
+          runbook: "`vsctl backup schedule` shows its last error."

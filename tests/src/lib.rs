@@ -33,6 +33,7 @@ mod proxy;
 pub mod raft_trace;
 pub mod random;
 pub mod repo;
+pub mod s3;
 pub mod screen;
 pub mod secured;
 pub mod servers;

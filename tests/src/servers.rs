@@ -1,4 +1,4 @@
-//! Outside servers and their clients, which `.dev/servers.sh` installs. Only ignored tests use them.
+//! Outside servers and their clients, which `.dev/servers.sh` installs.
 
 use std::{
     fs::{self, File},
@@ -28,18 +28,18 @@ pub fn script(args: &[&str]) -> Command {
 #[derive(Debug)]
 pub struct OutsideServer {
     name: &'static str,
-    /// The first of its four ports.
+    /// The first of its eight ports.
     pub port: u16,
     data: TempDir,
     child: Option<Child>,
 }
 
 impl OutsideServer {
-    /// One that is not started yet: `rabbitmq`, `kafka` or `opensearch`.
+    /// One that is not started yet, by its name in the script.
     #[must_use]
     pub fn new(name: &'static str) -> Self {
         let data = TempDir::with_prefix("vs-server-").expect("a folder is made");
-        Self { name, port: free_ports(4), data, child: None }
+        Self { name, port: free_ports(8), data, child: None }
     }
 
     #[must_use]

@@ -16,6 +16,7 @@ mod operations;
 mod playback;
 mod redundancy;
 mod repository;
+mod s3;
 mod search;
 mod security;
 mod space;

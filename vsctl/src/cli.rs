@@ -12,8 +12,9 @@ use crate::{
         access::{audit, login, share, token, user},
         backup, chunk, cluster, config, context, doctor, download,
         events::{sink, stream},
-        folder, job, layout, logs, ls, maintenance, node, rebalance, redundancy, repair, search,
-        series, settings, shortcuts, show, space, status, top, track,
+        folder, job, layout, logs, ls, maintenance, node, rebalance, redundancy, repair,
+        s3::tier,
+        search, series, settings, shortcuts, show, space, status, top, track,
         upload::{self, session},
         video,
     },
@@ -87,6 +88,8 @@ pub(crate) enum Commands {
     Events(stream::EventsArgs),
     #[command(subcommand)]
     Sink(sink::SinkCommand),
+    #[command(subcommand)]
+    Tier(tier::TierCommand),
     #[command(subcommand)]
     Backup(backup::BackupCommand),
     Login(login::LoginArgs),
@@ -168,6 +171,7 @@ impl Commands {
             Self::Logs(logs::LogsArgs { tail, .. })
             | Self::Events(stream::EventsArgs { tail, .. }) => tail.follow,
             Self::Scrub(command) => command.waits(),
+            Self::Tier(command) => !matches!(command, tier::TierCommand::Ls),
             Self::Node(command) => command.waits(),
             Self::Track(command) => command.waits(),
             Self::Cluster(cluster::ClusterCommand::Watch(_))
@@ -218,6 +222,7 @@ impl Commands {
             Self::Logs(args) => logs::logs(args, app).await,
             Self::Events(args) => stream::run(args, app).await,
             Self::Sink(command) => sink::run(command, app).await,
+            Self::Tier(command) => Box::pin(tier::run(command, app)).await,
             Self::Backup(command) => Box::pin(backup::run(command, app)).await,
             Self::Login(args) => login::login(args, app).await,
             Self::Logout(login::LogoutArgs {}) => login::logout(app).await,

@@ -22,7 +22,18 @@ const MORE: &[&[&str]] = &[
         "edit", "video", "series", "track", "session", "logout", "token", "audit", "logs",
         "events", "settings",
     ],
-    &["repair", "redundancy", "scrub", "rebalance", "compact", "chunk", "layout", "bench", "lab"],
+    &[
+        "repair",
+        "redundancy",
+        "scrub",
+        "rebalance",
+        "compact",
+        "chunk",
+        "layout",
+        "tier",
+        "bench",
+        "lab",
+    ],
     &["find", "search-index", "sink", "context", "config", "completions", "man", "version", "help"],
 ];
 /// Words of other tools, and what does the same here.

@@ -29,7 +29,6 @@ mod maintenance;
 mod meta;
 mod metrics;
 mod operations;
-mod outbound;
 mod port;
 mod raft;
 mod repair;
@@ -41,6 +40,7 @@ mod storage;
 mod system;
 mod testing;
 mod thumbnails;
+mod tier;
 mod tls;
 mod upload;
 

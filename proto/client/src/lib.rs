@@ -9,6 +9,7 @@
 pub mod cli;
 pub mod connect;
 pub mod faulty_link;
-
+pub mod outbound;
 pub mod read;
+pub mod s3;
 pub mod sidecar;

@@ -75,6 +75,10 @@ event_types! {
     AccountChanged = "account.changed", "its role, password or quota has changed";
     AccountRemoved = "account.removed", "it was removed";
 
+    TierDown = "tier.down", "the store of a tier cannot be used";
+    TierUp = "tier.up", "it works again";
+    BackupFailed = "backup.failed", "the nightly backup has failed";
+
     ClusterRecovered = "cluster.recovered",
         "the metadata was recovered, and the changes of the last events before this may be undone";
     SearchRebuilding = "search.rebuilding", "an operator has asked for a new search index";

@@ -5,7 +5,8 @@
 //! Invariants:
 //! - Location `i` of a group is the `i`-th node of its key's slot. It holds member
 //!   [`member_at`](ChunkGroup::member_at)`(i)`.
-//! - A derived chunk is in no group, so repair, moves and garbage collection never see it.
+//! - A chunk that is derived or in a tier is in no group, so repair, moves and garbage collection
+//!   never see it.
 //! - Stripe `k` of a manifest part has the data chunks `3k..3k+3` in play order (the last stripe
 //!   may have fewer) and the parity `part.parity[k]`. No stripe crosses a part.
 
@@ -95,7 +96,7 @@ impl Part {
     /// The groups of this part in play order. A stripe without parity is left out; such a part is
     /// never committed.
     pub fn groups(&self, asset: AssetId, scheme: Scheme) -> impl Iterator<Item = ChunkGroup> + '_ {
-        let stored = if self.is_derived() { &[][..] } else { &self.segments };
+        let stored = if self.is_on_nodes() { &self.segments } else { &[][..] };
         let chunks = move || stored.iter().flat_map(|segment| &segment.chunks).copied();
 
         // The two schemes give iterators of different types. Exactly one of the pair is present.
@@ -194,6 +195,7 @@ mod tests {
             parity: parity.collect(),
             misplaced: vec![],
             recipes: None,
+            tiered: None,
         }
     }
 

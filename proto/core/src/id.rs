@@ -147,6 +147,11 @@ number_id!(
     DirId,
     "d"
 );
+/// A tier. People know it by its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct TierId(pub u32);
+
 number_id!(
     /// A long-running job. It survives a change of the leader.
     JobId,

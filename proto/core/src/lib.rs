@@ -6,6 +6,8 @@
 //! - Every later release reads what is encoded here. New fields have a default, and no field
 //!   changes its meaning.
 
+pub mod bucket;
+pub mod cipher;
 pub mod codec;
 pub mod derived;
 pub mod error;
@@ -29,6 +31,7 @@ pub mod stripe;
 pub mod subtitles;
 pub mod sync;
 pub mod text;
+pub mod tier;
 pub mod token;
 pub mod unit;
 pub mod words;

@@ -59,6 +59,8 @@ pub const FIRST_HELD_VERSION: u32 = 8;
 pub const LIBRARY_VERSION: u32 = 10;
 /// The command version that has the event stream, sinks and transcripts.
 pub const EVENTS_VERSION: u32 = 11;
+/// The command version that has tiers and nightly backups.
+pub const TIERS_VERSION: u32 = 12;
 
 /// Most chapters of a video. Further ones are left out.
 pub const CHAPTERS_MAX: usize = 500;

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     codec::{self, DecodeError},
     hash::{ChunkHash, Hash},
-    id::{AssetId, Ballot, Epoch, NodeId, Version},
+    id::{AssetId, Ballot, Epoch, NodeId, TierId, Version},
     layout::Scheme,
     limit::{CHUNK_BYTES_MAX, PART_BYTES_MAX, RECIPE_BYTES_MAX},
     media::{
@@ -142,6 +142,34 @@ impl PartRecipes {
     }
 }
 
+/// One [object](crate::tier) of an asset.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct ObjectId {
+    /// The random number under which its writer owned the prefix.
+    pub claim: u64,
+    /// The pending version that it was written for.
+    pub version: Version,
+    /// Counted over all tracks of that version.
+    pub no: u32,
+}
+
+/// Where the chunks of a part are in a tier.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TieredPart {
+    pub tier: TierId,
+    /// The other objects have the numbers that follow.
+    pub first: ObjectId,
+    /// How many chunks each object has.
+    pub chunk_counts: Vec<usize>,
+}
+
+/// The sum of the [`TieredPart`]s of a track.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TieredTrack {
+    pub tier: TierId,
+    pub objects: u32,
+}
+
 /// A run of segments of one track.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Part {
@@ -159,6 +187,9 @@ pub struct Part {
     /// Present if its chunks are derived instead of stored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recipes: Option<PartRecipes>,
+    /// Present if its chunks are in a tier instead of on nodes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tiered: Option<TieredPart>,
 }
 
 impl Part {
@@ -171,6 +202,12 @@ impl Part {
     #[must_use]
     pub fn is_derived(&self) -> bool {
         self.recipes.is_some()
+    }
+
+    /// Whether nodes store its chunks.
+    #[must_use]
+    pub fn is_on_nodes(&self) -> bool {
+        !self.is_derived() && self.tiered.is_none()
     }
 
     /// The encoded part and its hash.
@@ -216,7 +253,20 @@ impl Part {
         if !part.has_valid_recipes() {
             return Err(DecodeError::Damaged("its recipes do not fit its chunks".to_owned()));
         }
+        if !part.has_valid_objects() {
+            return Err(DecodeError::Damaged("its objects do not fit its chunks".to_owned()));
+        }
         Ok(part)
+    }
+
+    /// In a tier, each chunk is in one object, and nothing describes chunks on nodes.
+    fn has_valid_objects(&self) -> bool {
+        let Some(TieredPart { chunk_counts, .. }) = &self.tiered else { return true };
+        chunk_counts.iter().copied().fold(0, usize::saturating_add) == self.chunks().count()
+            && !chunk_counts.contains(&0)
+            && !self.is_derived()
+            && self.parity.is_empty()
+            && self.misplaced.is_empty()
     }
 
     /// A derived part has a recipe for each chunk, and nothing that describes stored chunks.
@@ -297,6 +347,9 @@ pub struct Track {
     pub sources: Vec<SourceRef>,
     #[serde(default, skip_serializing_if = "TrackDetails::is_empty")]
     pub details: TrackDetails,
+    /// Present if it is in a tier. Clients are not told, since any node answers for its chunks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tiered: Option<TieredTrack>,
 }
 
 impl Track {
@@ -325,6 +378,7 @@ impl Track {
             parts: Vec::new(),
             sources: Vec::new(),
             details: TrackDetails::default(),
+            tiered: None,
         }
     }
 
@@ -351,6 +405,11 @@ impl Track {
     #[must_use]
     pub fn is_derived(&self) -> bool {
         !self.sources.is_empty()
+    }
+
+    #[must_use]
+    pub fn tier(&self) -> Option<TierId> {
+        self.tiered.map(|tiered| tiered.tier)
     }
 
     /// The picture as it is displayed. The fields `width` and `height` are what the probe of the
@@ -410,6 +469,7 @@ mod tests {
             parity: vec![],
             misplaced: vec![],
             recipes: None,
+            tiered: None,
         }
     }
 

@@ -89,6 +89,10 @@ mutants! {
         SourceRemoved,
         /// A job changes its state without an event.
         EventLeftOut,
+        /// An object is not read back from its tier.
+        ObjectNotReadBack,
+        /// The objects of a pending version count as garbage.
+        PendingObjectDeleted,
     }
 
     in_engine {

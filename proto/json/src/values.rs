@@ -19,8 +19,15 @@ pub fn node_name(id: u64) -> String {
 }
 
 /// Such as `replicate(3)`. None if the message has no valid scheme.
-pub fn scheme_name(scheme: Option<v1::Scheme>) -> Option<String> {
-    vs_wire::scheme_from_wire(scheme).ok().map(|scheme| scheme.to_string())
+pub fn scheme_name(scheme: Option<&v1::Scheme>) -> Option<String> {
+    let on_nodes =
+        || vs_wire::scheme_from_wire(scheme.cloned()).ok().map(|scheme| scheme.to_string());
+    tier_label(&scheme?.tier).or_else(on_nodes)
+}
+
+/// `tier:cold`, unless the name is empty.
+pub(crate) fn tier_label(name: &str) -> Option<String> {
+    (!name.is_empty()).then(|| format!("tier:{name}"))
 }
 
 /// Weight of a node, 1 for an ordinary one. None when the layout does not have the node.

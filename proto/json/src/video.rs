@@ -11,6 +11,7 @@ use super::{
     cell::keyed_row,
     values::{Timestamp, node_name, non_empty, row, scheme_name, timestamp},
 };
+use crate::values::tier_label;
 
 /// Every status that a video is shown with.
 pub fn status_names() -> impl Iterator<Item = &'static str> {
@@ -35,7 +36,7 @@ keyed_row! {
         status: &'static str = video.status_name(),
         duration_ms: u64 = video.duration_ms,
         views: u64 = video.views,
-        scheme: Option<String> = scheme_name(video.scheme),
+        scheme: Option<String> = scheme_name(video.scheme.as_ref()),
         logical_bytes: u64 = video.logical_bytes,
         physical_bytes: u64 = video.physical_bytes,
         created_at: Option<Timestamp> = timestamp(video.created_at_ms),
@@ -306,10 +307,10 @@ row! {
     pub struct RedundancyRow(info: &v1::RedundancyInfo) {
         id: String = info.video.clone(),
         title: String = info.title.clone(),
-        pub scheme: Option<String> = scheme_name(info.scheme),
-        pub wanted: Option<String> = scheme_name(info.wanted),
-        pending: Option<String> = scheme_name(info.pending),
-        chosen: String = info.chosen.clone(),
+        pub scheme: Option<String> = scheme_name(info.scheme.as_ref()),
+        pub wanted: Option<String> = scheme_name(info.wanted.as_ref()),
+        pending: Option<String> = scheme_name(info.pending.as_ref()),
+        pub chosen: String = tier_label(&info.chosen_tier).unwrap_or_else(|| info.chosen.clone()),
         why: Option<String> = non_empty(&info.why),
         note: Option<String> = non_empty(&info.note),
         views: u64 = info.views,
@@ -320,5 +321,7 @@ row! {
         stand_ins: u64 = info.stand_ins,
         owed: u64 = info.owed,
         asset: u64 = info.asset,
+        put_requests: u64 = info.put_requests,
+        get_requests: u64 = info.get_requests,
     }
 }

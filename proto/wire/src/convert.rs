@@ -68,7 +68,7 @@ pub fn scheme_to_wire(scheme: Scheme) -> v1::Scheme {
             v1::scheme::Kind::Erasure(v1::Erasure { data: data.into(), parity: parity.into() })
         }
     };
-    v1::Scheme { kind: Some(kind) }
+    v1::Scheme { kind: Some(kind), tier: String::new() }
 }
 
 /// Reads a redundancy scheme.
@@ -270,6 +270,7 @@ impl TryFrom<v1::ManifestTrack> for Track {
             sha256: hash_from_wire(&info.sha256)?,
             ballot: Ballot(track.ballot),
             parts: track.parts.into_iter().map(part).collect::<Result<_, InvalidMessage>>()?,
+            tiered: None,
             sources: info.sources.into_iter().map(source).collect::<Result<_, InvalidMessage>>()?,
             details: info.details.unwrap_or_default().into(),
         })
@@ -340,8 +341,11 @@ mod tests {
     fn hostile_messages_are_refused() {
         assert!(hash_from_wire(&[0; 31]).is_err());
         assert!(
-            scheme_from_wire(Some(v1::Scheme { kind: Some(v1::scheme::Kind::Replicate(0)) }))
-                .is_err()
+            scheme_from_wire(Some(v1::Scheme {
+                kind: Some(v1::scheme::Kind::Replicate(0)),
+                ..Default::default()
+            }))
+            .is_err()
         );
         let mut bad = v1::Layout::from(&layout());
         bad.slots[0] = 70_000;

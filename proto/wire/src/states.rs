@@ -167,6 +167,11 @@ impl v1::NodeInfo {
         self.status() == NodeState::Out
     }
 
+    #[must_use]
+    pub fn encrypts_at_rest(&self) -> bool {
+        self.report.as_ref().is_some_and(|report| report.encrypts)
+    }
+
     /// Whether `node.roles` has the role of this name.
     #[must_use]
     pub fn has_role(&self, role: impl ToString) -> bool {

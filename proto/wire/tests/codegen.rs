@@ -12,6 +12,7 @@ fn generated_code_is_current() {
         "backup",
         "common",
         "events",
+        "tiers",
         "fault",
         "library",
         "meta",

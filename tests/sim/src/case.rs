@@ -208,6 +208,8 @@ pub enum Act {
     Compact { node: u64 },
     SetDeriving { is_on: bool },
     RemoveAudio { video: u64 },
+    MoveToTier { video: u64 },
+    ScrubTier,
 }
 
 #[derive(Clone, Debug)]

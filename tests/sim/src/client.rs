@@ -11,7 +11,7 @@ use vs_core::{
 use vsd_core::{
     cluster::MetaState,
     meta::{
-        Command, UploadBegin,
+        Command, TierCommand, UploadBegin,
         table::{
             OnDuplicate, Redundancy, Response, SettingName, TrackOptions, UploadEnd, UploadPhase,
         },
@@ -19,6 +19,7 @@ use vsd_core::{
 };
 
 use crate::{
+    bucket::TIER,
     case::Act,
     draw::MACHINES_MAX,
     invariant::con3,
@@ -119,6 +120,13 @@ impl Client {
                 let redundancy = redundancy_of(redundancy);
                 self.order(Command::RedundancySet { video, redundancy }).await;
             }
+            Act::MoveToTier { video } => {
+                let Some(video) = self.some_video(video) else { return };
+                self.add_tier().await;
+                self.order(Command::RedundancySet { video, redundancy: Redundancy::Tier(TIER) })
+                    .await;
+            }
+            Act::ScrubTier => drop(self.order(TierCommand::ScrubBegin { tier: TIER }.into()).await),
             Act::Views { video, count } => {
                 if let Some(video) = self.some_video(video) {
                     self.views(video, count).await;

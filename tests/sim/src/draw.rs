@@ -86,6 +86,7 @@ impl Case {
 
         if kind == CaseKind::Usual {
             add_deriving(&mut Stream::of(seed, "deriving"), &mut shape, &mut acts);
+            add_tier(&mut Stream::of(seed, "tier"), &shape, &mut acts);
         }
         Self { seed, shape, faults, acts, mutant: None }
     }
@@ -159,6 +160,7 @@ const MANY_EVENTS: u64 = 40;
 /// How often a library begins with stored originals, and how often a track is removed.
 const SHRINKS_PERMILLE: u64 = 400;
 const REMOVAL_PERMILLE: u64 = 500;
+const TIER_PERMILLE: u64 = 200;
 
 /// Generates an event of one kind.
 type Draw<T> = fn(&mut Stream) -> T;
@@ -332,6 +334,24 @@ fn add_deriving(rng: &mut Stream, shape: &mut Shape, acts: &mut Vec<(Duration, A
     }
     if rng.permille(REMOVAL_PERMILLE) {
         acts.push((some_time(rng), Act::RemoveAudio { video: rng.roll() }));
+    }
+    acts.sort_by_key(|(at, _)| *at);
+}
+
+/// Videos go to a tier, and some come back.
+fn add_tier(rng: &mut Stream, shape: &Shape, acts: &mut Vec<(Duration, Act)>) {
+    const ACTS: &[Draw<Act>] = &[
+        |d| Act::MoveToTier { video: d.roll() },
+        |d| Act::MoveToTier { video: d.roll() },
+        |d| Act::SetRedundancy { video: d.roll(), redundancy: d.roll() },
+        |_| Act::ScrubTier,
+    ];
+    if !rng.permille(TIER_PERMILLE) {
+        return;
+    }
+
+    for draw in ACTS.iter().cycle().take(4 + rng.below(16)) {
+        acts.push((rng.duration(Duration::from_secs(3), shape.length), draw(rng)));
     }
     acts.sort_by_key(|(at, _)| *at);
 }

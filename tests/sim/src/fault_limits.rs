@@ -82,6 +82,7 @@ impl ReplicaLoss<'_> {
             return self.view.asset_id_state(id) == Ok(AssetIdState::Dead);
         };
         let written = PendingVersion {
+            tier: None,
             lease: None,
             version: asset.version,
             scheme: asset.scheme,

@@ -11,6 +11,7 @@
 //! and `fault_limits` (faults), `run` (one case), `shrink` (smaller cases).
 
 pub mod args;
+mod bucket;
 pub mod case;
 pub mod client;
 mod draw;

@@ -17,7 +17,7 @@ use vs_core::{id::NodeId, sync::lock};
 use vsd_core::{
     cluster::MetaState as _,
     meta::{
-        Command, CommandEntry,
+        Command, CommandEntry, TierCommand,
         table::{LeaderTerm, Response},
     },
 };
@@ -393,6 +393,9 @@ fn moment(command: &Command) -> Option<Moment> {
         Command::PartPut { .. } => Some(Moment::PartPut),
         Command::Commit { .. } => Some(Moment::Committed),
         Command::VersionBegin { .. } => Some(Moment::VersionBegun),
+        Command::Tier(command) if matches!(**command, TierCommand::VersionBegin { .. }) => {
+            Some(Moment::VersionBegun)
+        }
         Command::AssetPlaced { .. } => Some(Moment::Placed),
         Command::LayoutSet { .. } => Some(Moment::LayoutSet),
         _ => None,

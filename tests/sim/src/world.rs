@@ -19,6 +19,7 @@ use vs_core::{
 use vsd_core::meta::{Command, CommandEntry, MemKvStore, Txn, apply::apply};
 
 use crate::{
+    bucket::Bucket,
     case::{Case, Fault, Moment, Shape},
     invariant::Violation,
     kernel::Kernel,
@@ -48,6 +49,7 @@ pub struct World {
     pub net: Net,
     pub log: Log,
     pub oracle: Oracle,
+    pub(crate) bucket: Mutex<Bucket>,
     case: Case,
     machines: Mutex<Vec<Arc<Machine>>>,
     hardware: Mutex<Hardware>,
@@ -126,6 +128,7 @@ impl World {
             net: Net::new(case.shape.net_conditions, Stream::of(seed, "net")),
             log,
             oracle,
+            bucket: Mutex::new(Bucket::new(seed)),
             machines: Mutex::new(machines),
             hardware: Mutex::new(hardware),
             violations: Mutex::default(),

@@ -13,8 +13,10 @@ use vs_tests::{
     Cluster, Node, Output, Tools,
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
-    program, sha256,
-    storage::{Video, await_healthy, flip_bit, generate, is_derived, jobs},
+    program,
+    s3::{S3, move_to},
+    sha256,
+    storage::{Video, await_chunk_count, await_healthy, flip_bit, generate, is_derived, jobs},
     wait::poll_slowly,
 };
 
@@ -147,6 +149,32 @@ fn the_previous_vsctl_verifies_a_derived_original_against_the_disk() {
     old_vsctl("chunk verify", "").fails(8, "VS-E0801").says(&["1 missing"]);
 }
 
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn the_previous_clients_play_and_download_a_video_in_a_tier() {
+    let Some(s3) = S3::start() else { return };
+    let old = programs_named_by("VS_PREVIOUS_PROGRAMS");
+    let cluster = Cluster::start(3, &[]);
+    let tools = cluster.tools(0);
+    let video = generate(&cluster, tools, 1, 20 << 20, &[]);
+    let run_old = |program: &str, args: &str| {
+        tools.shell(&format!("{} -e {} {args}", old.join(program).display(), tools.endpoint())).ok()
+    };
+    let play = || run_old("vsplay", "@last --headless --no-clock --report -").json();
+    let from_disks = play();
+
+    s3.add_tier(tools);
+    move_to(tools, &video, "cold");
+    await_chunk_count(&cluster, &cluster.all(), 0);
+
+    assert_eq!(play()["tracks"], from_disks["tracks"]);
+    let _ = run_old("vsctl", "download @last copy");
+    assert_eq!(sha256(&tools.home().join("copy")), sha256(&video.path));
+    for command in ["ls", "show @last", "status", "df", "redundancy show", "job ls --all"] {
+        let _ = run_old("vsctl", command);
+    }
+}
+
 /// The `vsd` of the release before this one.
 fn previous_vsd() -> PathBuf {
     programs_named_by("VS_PREVIOUS_PROGRAMS").join("vsd")
@@ -184,7 +212,7 @@ fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
 #[track_caller]
 fn try_to_go_back(cluster: &mut Cluster, at: usize, old: &Path) -> Output {
     poll_slowly("the node to know the version", || {
-        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&11.0)).then_some(())
+        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&12.0)).then_some(())
     });
     cluster.terminate(at);
     cluster.node_mut(at).set_program(old.to_owned());
@@ -218,7 +246,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         }))];
         switch(&mut cluster, 0, &new);
         let upgraded = cluster.tools(0).clone();
-        assert_eq!(await_versions(&upgraded, 8, &[11, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[12, 8, 8])["raised_at"], Value::Null);
         upgraded
             .vsctl(&["cluster", "upgrade", "status"])
             .ok()
@@ -231,7 +259,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         videos.push(store(1));
 
         [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        let status = await_versions(&upgraded, 8, &[11, 11, 11]);
+        let status = await_versions(&upgraded, 8, &[12, 12, 12]);
         assert!(status["can_go_back"] == true && status["raised_at"].is_string(), "{status}");
         videos.push(store(2));
         // all that the new release writes, the old one must read
@@ -242,16 +270,16 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         await_progress(&[&reads], &reader);
 
         [2, 1].into_iter().for_each(|at| switch(&mut cluster, at, &old));
-        assert_eq!(await_versions(&upgraded, 8, &[11, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[12, 8, 8])["raised_at"], Value::Null);
         switch(&mut cluster, 0, &old);
         videos.push(store(3));
         assert_eq!(tools.show(&videos[2].id)["title"], "Renamed");
         cluster.assert_replicas_agree();
 
         [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        await_versions(&upgraded, 8, &[11, 11, 11]);
+        await_versions(&upgraded, 8, &[12, 12, 12]);
         let _ = tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
-        assert_eq!(await_versions(&upgraded, 11, &[11, 11, 11])["can_go_back"], false);
+        assert_eq!(await_versions(&upgraded, 12, &[12, 12, 12])["can_go_back"], false);
 
         // Once the log has a new command, the release before takes that for damage.
         poll_slowly("a probe", || jobs(cluster.tools(1), "probe")?.pop());
@@ -287,7 +315,7 @@ fn the_way_back_ends_after_the_delay() {
     .ok();
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
-    assert_eq!(await_versions(cluster.tools(0), 11, &[11])["can_go_back"], false);
-    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 11"]);
+    assert_eq!(await_versions(cluster.tools(0), 12, &[12])["can_go_back"], false);
+    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 12"]);
     video.assert_reads(cluster.tools(0));
 }

@@ -16,18 +16,20 @@ use std::{
     time::{Duration, Instant},
 };
 
+use vs_client::s3::credentials::Credentials;
 use vs_core::{
     codec,
     derived::recipe::{self, CopiedRange},
     hash::Hash,
-    id::{AssetId, Ballot, Epoch, NodeId, Version},
+    id::{AssetId, Ballot, Epoch, NodeId, TierId, Version},
     layout::Scheme,
     manifest::{
-        ChunkRef, ManifestHead, MisplacedReplica, Part, PartRecipes, PartRef, Segment,
-        StripeParity, Track, TrackKind,
+        ChunkRef, ManifestHead, MisplacedReplica, ObjectId, Part, PartRecipes, PartRef, Segment,
+        StripeParity, TieredPart, Track, TrackKind,
     },
     media::details::TrackDetails,
     subtitles,
+    tier::ObjectKey,
 };
 use vs_tests::{mutate::mutate, random::Rng, repo};
 use vsd_core::testing::fuzz::Decoder;
@@ -82,7 +84,7 @@ fn superblocks() {
 
 #[test]
 fn manifest_parts() {
-    let parts = [part(1, 1), part(7, 3), part(40, 12), derived_part()];
+    let parts = [part(1, 1), part(7, 3), part(40, 12), derived_part(), tiered_part()];
     let samples = parts.map(|part| part.encode().0).into();
     manifest("manifest-part", samples, |name| name.contains("/golden/part-"), accepts_part).run();
 }
@@ -109,6 +111,28 @@ fn subtitle_files() {
          Dialogue: 0:00:01.00,0:00:02.00,A,{\\pos(1,2)\\b1}é\\N{\\rA\\p1}m 0 0{\\p0}ü, {x}\n",
     ];
     manifest("subtitles", samples.map(Vec::from).into(), |_| false, accepts_subtitles).run();
+}
+
+/// Only a key that we would write may be taken for one of ours, since such objects are deleted.
+#[test]
+fn object_keys() {
+    let accepts = |bytes: &[u8]| {
+        let key = ObjectKey::parse(&String::from_utf8_lossy(bytes));
+        key.inspect(|key| assert_eq!(key.to_string().as_bytes(), bytes)).is_some()
+    };
+    let sample = b"objects/1234567/0123456789abcdef-23456-789012";
+    manifest("object-key", vec![sample.into()], |_| false, accepts).run();
+}
+
+#[test]
+fn credentials() {
+    let accepts = |bytes: &[u8]| {
+        let parsed = Credentials::parse(&String::from_utf8_lossy(bytes), None);
+        assert!(!format!("{parsed:?}").contains("hush"), "the secret is quoted");
+        parsed.is_ok()
+    };
+    let sample = "; é\r\n[profile a]\r\naws_access_key_id=A\naws_secret_access_key = 'hush' # b\n";
+    manifest("credentials", vec![sample.into()], |_| false, accepts).run();
 }
 
 /// No text of a cue may end the cue, begin another, or be a tag that we did not write.
@@ -335,12 +359,19 @@ fn part(segments: u32, chunks: u32) -> Part {
             .collect(),
         misplaced: (1..chunks).map(misplaced).collect(),
         recipes: None,
+        tiered: None,
     }
 }
 
 fn derived_part() -> Part {
     let recipes = PartRecipes { offset: 1 << 33, lengths: vec![5, 3_000, 70_000] };
     Part { track: "original".to_owned(), recipes: Some(recipes), ..part(3, 1) }
+}
+
+fn tiered_part() -> Part {
+    let first = ObjectId { claim: u64::MAX, version: Version(2), no: 7 };
+    let tiered = TieredPart { tier: TierId(1), first, chunk_counts: vec![2, 1] };
+    Part { tiered: Some(tiered), ..part(3, 1) }
 }
 
 fn recipe_with_copies(copies: usize) -> Vec<u8> {
@@ -356,6 +387,7 @@ fn recipe_with_copies(copies: usize) -> Vec<u8> {
 
 fn head(tracks: u32) -> ManifestHead {
     let track = |no: u32| Track {
+        tiered: None,
         details: TrackDetails::default(),
         name: format!("a{no}-eng"),
         kind: [TrackKind::Original, TrackKind::Video, TrackKind::Audio, TrackKind::Subtitle]

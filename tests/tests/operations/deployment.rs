@@ -9,6 +9,7 @@ use vs_tests::{
     media::Clip,
     program::{self, Running},
     repo,
+    s3::S3,
     wait::poll_slowly,
 };
 
@@ -55,8 +56,15 @@ fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
         files.filter_map(|name| repo::text(&name)).map(|text| text.replace("\\\"", "\"")).collect();
     let expressions =
         texts.iter().flat_map(|text| text.lines()).filter(|line| line.contains("expr"));
-    let asked: BTreeSet<_> = expressions.flat_map(series).collect();
-    assert!(texts.len() == 7 && asked.len() > 40, "{asked:?}");
+    let mut asked: BTreeSet<_> = expressions.flat_map(series).collect();
+    assert!(texts.len() == 8 && asked.len() > 40, "{asked:?}");
+
+    // Without a store the test counts as skipped, but still checks the other metrics.
+    let s3 = S3::start();
+    match &s3 {
+        Some(s3) => s3.add_tier(node.tools()),
+        None => asked.retain(|parts| !parts[0].starts_with("vsd_tier_")),
+    }
     vs_tests::wait::poll_none_slowly(|| {
         let served: Vec<_> = node.metrics().into_keys().flat_map(|line| series(&line)).collect();
         asked

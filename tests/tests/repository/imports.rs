@@ -20,6 +20,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "access",
             "recorded",
             "repair",
+            "tier",
             "encode",
             "stream",
             "upload",
@@ -51,6 +52,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "thumbnails",
             "encode",
             "library",
+            "tier",
             "join",
             "repair",
             "upload",
@@ -65,7 +67,6 @@ const LAYERS: &[(&str, &[&str])] = &[
             "meta",
             "call",
             "raft",
-            "outbound",
             "sealing",
             "tls",
             "maintenance",
@@ -111,7 +112,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "options",
         ],
     ),
-    ("proto/client/src", &["cli", "read", "sidecar", "faulty_link", "connect"]),
+    ("proto/client/src", &["s3", "outbound", "cli", "read", "sidecar", "faulty_link", "connect"]),
 ];
 /// Crates without folders of their own: only circles are looked for.
 const FLAT: &[&str] = &["vsplay/core/src", "proto/core/src", "proto/json/src"];

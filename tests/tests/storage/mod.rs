@@ -2,6 +2,7 @@
 
 mod crash;
 mod disks;
+mod fast_and_slow;
 mod fsck;
 mod gc;
 mod local_storage;

@@ -491,6 +491,7 @@ impl VerifyResult {
         if self.bad.len() > NAMED_MAX {
             failure.why.push(format!("and {} more", self.bad.len() - NAMED_MAX));
         }
+        failure.why.extend(self.bad.iter().find_map(|row| row.why.clone()));
         Err(failure.hint(if self.damaged > 0 {
             format!("repair replaces them; list them: `vsctl chunk ls --damaged --node {node}`")
         } else {

@@ -15,7 +15,10 @@ use vs_core::{
 };
 use vs_wire::v1::{self, CareAction, CareJob, CareState};
 
-use super::node::find::{NodeArgs, NodeConnection};
+use super::{
+    node::find::{NodeArgs, NodeConnection},
+    s3,
+};
 use crate::{
     app::App,
     output::{self, human, progress::ProgressTask, schema::Schema},
@@ -35,7 +38,8 @@ Examples:
   vsctl scrub start --wait
   vsctl scrub start --node n2 --dry-run
 
-A paused scrub goes on. With --wait it exits 8 when a chunk is damaged.";
+A paused scrub goes on. With --wait it exits 8 when a chunk is damaged.
+Without --node it also reads all tiers, which their stores may charge for.";
 const COMPACT_AFTER_HELP: &str = "\
 Examples:
   vsctl compact status
@@ -147,15 +151,42 @@ pub(crate) struct CompactStartArgs {
 pub(crate) async fn scrub(command: ScrubCommand, app: &App) -> anyhow::Result<Exit> {
     const JOB: MaintenanceJob = MaintenanceJob::Scrub;
     match command {
-        ScrubCommand::Status(node) => status(JOB, &node, app).await,
-        ScrubCommand::Start(args) if args.wait && !app.dry_run => {
-            scrub_and_wait(&args.node, app).await
+        ScrubCommand::Status(node) => {
+            let exit = status(JOB, &node, app).await?;
+            if app.style.is_for_people() {
+                s3::scrub::print_status(&tiers_meant(&node, app).await?, app);
+            }
+            Ok(exit)
         }
-        ScrubCommand::Start(args) => control(JOB, CareAction::Start, None, &args.node, app).await,
-        ScrubCommand::Pause(node) => control(JOB, CareAction::Pause, None, &node, app).await,
-        ScrubCommand::Resume(node) => control(JOB, CareAction::Resume, None, &node, app).await,
-        ScrubCommand::Stop(node) => control(JOB, CareAction::Stop, None, &node, app).await,
+        ScrubCommand::Start(args) => {
+            let tiers = tiers_meant(&args.node, app).await?;
+            s3::scrub::start(&tiers, app).await?;
+            if !args.wait || app.dry_run {
+                return control(JOB, CareAction::Start, None, &args.node, app).await;
+            }
+
+            let exit = scrub_and_wait(&args.node, app).await?;
+            s3::scrub::check_undamaged(&s3::scrub::await_end(&tiers, app).await?)?;
+            Ok(exit)
+        }
+        ScrubCommand::Pause(node) => {
+            s3::scrub::pause(&tiers_meant(&node, app).await?, app).await?;
+            control(JOB, CareAction::Pause, None, &node, app).await
+        }
+        ScrubCommand::Resume(node) => {
+            s3::scrub::resume(&tiers_meant(&node, app).await?, app).await?;
+            control(JOB, CareAction::Resume, None, &node, app).await
+        }
+        ScrubCommand::Stop(node) => {
+            s3::scrub::stop(&tiers_meant(&node, app).await?, app).await?;
+            control(JOB, CareAction::Stop, None, &node, app).await
+        }
     }
+}
+
+/// All tiers, unless a node is named.
+async fn tiers_meant(args: &NodeArgs, app: &App) -> Result<Vec<v1::Tier>, Failure> {
+    if args.node.is_some() { Ok(Vec::new()) } else { s3::scrub::fetch_tiers(app).await }
 }
 
 /// Runs a subcommand of `vsctl compact`.

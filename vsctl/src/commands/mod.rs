@@ -26,6 +26,7 @@ pub(crate) mod rebalance;
 pub(crate) mod redundancy;
 pub(crate) mod repair;
 mod reprocess;
+pub(crate) mod s3;
 pub(crate) mod search;
 pub(crate) mod series;
 pub(crate) mod settings;

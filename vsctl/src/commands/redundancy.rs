@@ -10,6 +10,7 @@ use vs_core::{
     layout::Scheme,
     limit::{PAGE_ITEMS_MAX, STRIPE_DATA, STRIPE_PARITY},
     text::sanitize,
+    unit::human_bytes,
 };
 use vs_json::video::RedundancyRow;
 use vs_wire::v1;
@@ -21,6 +22,7 @@ use crate::{
     output::{self, human},
     tables::{
         redundancy::{EFFICIENCIES, EfficiencyRow, REDUNDANCIES},
+        tier::requests,
         video::short_id,
     },
 };
@@ -92,7 +94,7 @@ pub(crate) struct SetArgs {
     /// Ids, unique prefixes, exact titles or @last
     #[arg(value_name = "VIDEO", required = true, add = ArgValueCompleter::new(completion::videos))]
     videos: Vec<String>,
-    /// auto, replicate:N or erasure
+    /// auto, replicate:N, erasure or tier:NAME
     #[arg(value_name = "SCHEME", required = true)]
     scheme: Redundancy,
 }
@@ -220,7 +222,7 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
 
 /// `Big Buck Bunny (8f3c2a1e): erasure, replicate(3) becomes erasure(3+2)`.
 fn change_message(info: &v1::RedundancyInfo, becomes: &str) -> String {
-    let RedundancyRow { scheme, wanted, .. } = RedundancyRow::new(info);
+    let RedundancyRow { scheme, wanted, chosen, .. } = RedundancyRow::new(info);
     let now = scheme.unwrap_or_default();
     let target = wanted.unwrap_or_default();
     let step = if now == target {
@@ -228,13 +230,21 @@ fn change_message(info: &v1::RedundancyInfo, becomes: &str) -> String {
     } else {
         format!("{now} {becomes} {target}")
     };
+    let cost = match info.get_requests {
+        0 => String::new(),
+        gets => format!(
+            "; {} by {}",
+            human_bytes(info.logical_bytes),
+            requests(info.put_requests, gets)
+        ),
+    };
     let note =
         if info.note.is_empty() { String::new() } else { format!("; {}", sanitize(&info.note)) };
     format!(
-        "{} ({}): {}, {step}{note}",
+        "{} ({}): {}, {step}{cost}{note}",
         sanitize(&info.title),
         short_id(&info.video),
-        sanitize(&info.chosen)
+        sanitize(&chosen)
     )
 }
 
@@ -327,7 +337,8 @@ fn usage_by_scheme(items: &[v1::RedundancyInfo]) -> Vec<(Scheme, SchemeUsage)> {
 
     let mut assets = HashSet::new();
     for info in items {
-        let Ok(scheme) = vs_wire::scheme_from_wire(info.scheme) else { continue };
+        let on_nodes = info.scheme.clone().filter(|scheme| scheme.tier.is_empty());
+        let Ok(scheme) = vs_wire::scheme_from_wire(on_nodes) else { continue };
         let (_, usage) =
             by_scheme.entry(sort_key(scheme)).or_insert((scheme, SchemeUsage::default()));
         usage.videos += 1;

@@ -8,6 +8,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
+use super::s3::policy;
 use crate::{
     app::{App, millis},
     output,
@@ -90,7 +91,12 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
         SettingsCommand::Get(GetArgs { name }) => find(&name, app).await?,
         SettingsCommand::Set(SetArgs { name, value }) => {
             let number = parse_value(&value, &find(&name, app).await?)?;
-            set(name, Some(number), app).await?
+            let effect = policy::effect_of(&name, number, app).await?;
+            let setting = set(name, Some(number), app).await?;
+            if let Some(effect) = effect {
+                app.print_message(&effect);
+            }
+            setting
         }
         SettingsCommand::Reset(args) => set(args.name, None, app).await?,
     };

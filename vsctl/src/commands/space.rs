@@ -5,7 +5,12 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::Value;
-use vs_core::{error::Exit, state::NodeState, text::copies_on_nodes, unit::human_duration};
+use vs_core::{
+    error::Exit,
+    state::NodeState,
+    text::{copies_on_nodes, counted, sanitize},
+    unit::human_duration,
+};
 use vs_json::values::Timestamp;
 use vs_wire::v1::{self, ShrinkState};
 
@@ -17,6 +22,7 @@ use crate::{
         schema::{Schema, keys, row},
         style::Style,
     },
+    tables::tier::{TierSpaceRow, requests},
 };
 
 /// With fewer nodes than this, each has a copy of everything.
@@ -32,6 +38,10 @@ fn sum(status: &v1::StatusResponse, figure: fn(&v1::NodeInfo) -> u64) -> u64 {
     status.nodes.iter().filter(|node| !node.is_removed()).map(figure).sum()
 }
 
+fn tier_bytes(status: &v1::StatusResponse) -> u64 {
+    status.tiers.iter().flat_map(|tier| tier.stored).map(|stored| stored.bytes).sum()
+}
+
 row! {
     /// The disk space of the library and its nodes.
     pub(super) struct SpaceRow(status: &v1::StatusResponse, space: v1::LibrarySpace) {
@@ -39,7 +49,8 @@ row! {
         stored_bytes: u64 = status.physical_bytes,
         original_bytes: u64 = space.original_bytes,
         track_bytes: u64 = status.logical_bytes.saturating_sub(space.original_bytes),
-        redundancy_bytes: u64 = status.physical_bytes.saturating_sub(status.logical_bytes),
+        redundancy_bytes: u64 =
+            (status.physical_bytes + tier_bytes(status)).saturating_sub(status.logical_bytes),
         nodes: u64 = sum(status, |_| 1),
         chunk_bytes: u64 = sum(status, |node| node.chunk_bytes),
         metadata_bytes: u64 = sum(status, |node| node.metadata_bytes),
@@ -58,6 +69,8 @@ row! {
         /// About how much comes back when the originals that are still stored are derived.
         shrinkable_bytes: u64 = space.shrinkable_bytes,
         shrink_state: Option<&'static str> = shrink_state_name(space.shrink_state()),
+        tier_bytes: u64 = tier_bytes(status),
+        tiers: Vec<TierSpaceRow> = status.tiers.iter().map(TierSpaceRow::of).collect(),
     }
 }
 
@@ -91,6 +104,24 @@ pub(super) fn reclaim_time(delay_ms: u64) -> String {
     format!("in about {} to {} (drop.delay)", human_duration(delay), human_duration(delay * 2))
 }
 
+fn tier_line(tier: &Value, style: &Style) -> String {
+    let size = |key| human::bytes(style, number(tier, key));
+    let objects = number(tier, "objects");
+    let name = sanitize(tier["name"].as_str().unwrap_or_default());
+    let stored =
+        format!("tier      {} in {name}, as {}", size("bytes"), counted(objects, "object"));
+
+    match number(tier, "get_requests") {
+        0 => format!("{stored}; reading all takes {}", counted(objects, "request")),
+        gets => format!(
+            "{stored}; {} arrive and {} leave by {}",
+            size("arriving_bytes"),
+            size("leaving_bytes"),
+            requests(number(tier, "put_requests"), gets)
+        ),
+    }
+}
+
 /// The text of a [`SpaceRow`] for people.
 pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
     let size = |key| human::bytes(style, number(row, key));
@@ -102,6 +133,9 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
     );
     if number(row, "redundancy_bytes") > 0 {
         stored += &format!(" + {} copies and parity", size("redundancy_bytes"));
+    }
+    if number(row, "tier_bytes") > 0 {
+        stored += &format!(" - {} in tiers", size("tier_bytes"));
     }
     // In a small cluster, say so if each node holds a copy of everything.
     if let Ok(nodes @ 1..REPLICAS) = usize::try_from(number(row, "nodes"))
@@ -125,6 +159,7 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
         ),
     ];
 
+    lines.extend(row["tiers"].as_array().into_iter().flatten().map(|tier| tier_line(tier, style)));
     if number(row, "trash_bytes") > 0 {
         let until = human::when_of(row, "trash_until", style);
         lines

@@ -299,8 +299,12 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
 /// A further line on the space that purging a video frees. `word` makes the text from the size and
 /// from how long after the purge the space is free.
 fn reclaim_line(video: &v1::Video, app: &App, word: impl Fn(String, String) -> String) -> String {
+    let tier = video.scheme.as_ref().map_or("", |scheme| &scheme.tier);
     match video.reclaim {
         None => String::new(),
+        Some(v1::Reclaim { bytes: 0, .. }) if !tier.is_empty() => {
+            format!("\n  it takes no disk space, since it is in tier {}", sanitize(tier))
+        }
         Some(v1::Reclaim { bytes: 0, .. }) => {
             "\n  no disk space comes back: another video has the same bytes".to_owned()
         }

@@ -24,7 +24,7 @@ row! {
         superblock: Option<u32> = is_there(chunk).then_some(chunk.superblock),
         offset: Option<u64> = is_there(chunk).then_some(chunk.offset),
         sequence: Option<u64> = is_there(chunk).then_some(chunk.sequence),
-        why: Option<String> = non_empty(&chunk.why),
+        pub(crate) why: Option<String> = non_empty(&chunk.why),
     }
 }
 
@@ -71,8 +71,16 @@ row! {
         track: String = at.track.clone(),
         segment: Option<u32> = at.segment,
         #[serde(flatten)]
-        chunk: ChunkRow = ChunkRow { bytes: Some(at.chunk.bytes), ..ChunkRow::new(info, node) },
+        chunk: ChunkRow = chunk_of_video(at, info, node),
     }
+}
+
+fn chunk_of_video(at: &TrackChunk, info: &v1::ChunkInfo, node: NodeId) -> ChunkRow {
+    let mut row = ChunkRow { bytes: Some(at.chunk.bytes), ..ChunkRow::new(info, node) };
+    if at.is_in_tier && info.state() == ChunkState::Missing {
+        row.state = "in_tier";
+    }
+    row
 }
 
 pub(crate) static VIDEO_CHUNKS: Schema = Schema {
@@ -129,6 +137,7 @@ mod tests {
         };
         info.set_state(ChunkState::Stored);
         let at = TrackChunk {
+            is_in_tier: false,
             track: "v0".to_owned(),
             segment: Some(3),
             chunk: ChunkRef { hash, bytes: 1 << 20 },

@@ -15,4 +15,5 @@ pub(crate) mod redundancy;
 pub(crate) mod search;
 pub(crate) mod setting;
 
+pub(crate) mod tier;
 pub(crate) mod video;

@@ -143,7 +143,7 @@ mod tests {
         let pending = v1::RedundancyInfo { pending: Some(scheme_to_wire(ERASURE)), ..kept.clone() };
         let rows = [kept, deferred, pending].map(|info| RedundancyRow::new(&info));
         let keys = "id title scheme wanted pending chosen why note views age_ms logical_bytes \
-                    physical_bytes wanted_bytes stand_ins owed asset";
+                    physical_bytes wanted_bytes stand_ins owed asset put_requests get_requests";
         assert_keys(&REDUNDANCIES, &rows[0], keys);
         let expected = "\
 ID        TITLE           SCHEME        TARGET                        SIZE   STORED  WHY

@@ -107,7 +107,8 @@ mod tests {
     use crate::output::{style::test_style, tests::rendered};
 
     fn videos() -> Vec<VideoRow> {
-        let scheme = Some(v1::Scheme { kind: Some(v1::scheme::Kind::Replicate(3)) });
+        let scheme =
+            Some(v1::Scheme { kind: Some(v1::scheme::Kind::Replicate(3)), ..Default::default() });
         let plain = v1::Video {
             id: "8f3c2a1e-5b7d-4c9a-9e21-0d4f6b8a7c35".to_owned(),
             title: "Big Buck Bunny".to_owned(),

@@ -142,7 +142,10 @@ impl FakeDaemon {
             id: id.to_owned(),
             title: title.to_owned(),
             status: VideoStatus::Ready.into(),
-            scheme: Some(v1::Scheme { kind: Some(v1::scheme::Kind::Replicate(1)) }),
+            scheme: Some(v1::Scheme {
+                kind: Some(v1::scheme::Kind::Replicate(1)),
+                ..Default::default()
+            }),
             views,
             created_at_ms,
             ..v1::Video::default()

@@ -21,5 +21,6 @@ pub mod search;
 pub mod storage;
 pub mod stream;
 pub mod testing;
+pub mod tier;
 pub mod timing;
 pub mod upload;

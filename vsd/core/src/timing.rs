@@ -43,6 +43,12 @@ pub struct Timing {
     pub probe_retry: Duration,
     /// The shortest pause between two searches for videos without a thumbnail.
     pub thumbnail_scan: Duration,
+    /// For how long a move repeats a request to a tier, before it gives way to other work.
+    pub tier_patience: Duration,
+    /// How often the leader looks whether a tier that works still does.
+    pub tier_watch: Duration,
+    /// How often chunks move between the fast and the slow disks of a node.
+    pub disk_sorting: Duration,
 }
 
 impl Timing {
@@ -60,6 +66,9 @@ impl Timing {
         encode_retry: Duration::from_secs(5),
         probe_retry: Duration::from_secs(3_600),
         thumbnail_scan: Duration::from_secs(3),
+        tier_patience: Duration::from_secs(300),
+        tier_watch: Duration::from_secs(30),
+        disk_sorting: Duration::from_secs(10),
     };
 
     /// `down_after` stays well above the time after which a node is suspect: a busy machine must
@@ -79,5 +88,8 @@ impl Timing {
         probe_retry: Duration::from_secs(3),
         // Tests upload thousands of videos that nobody looks at. They get thumbnails on demand.
         thumbnail_scan: Duration::from_secs(3_600),
+        tier_patience: Duration::from_secs(4),
+        tier_watch: Duration::from_secs(1),
+        disk_sorting: Duration::from_millis(500),
     };
 }

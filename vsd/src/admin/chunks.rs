@@ -168,7 +168,7 @@ impl Services {
                 let (state, why) = match checked {
                     Ok(_) => (ChunkState::Intact, String::new()),
                     Err(ChunkReadError::NotFound) => {
-                        return services.verify_derived(key, info).await;
+                        return services.verify_unstored(key, info).await;
                     }
                     Err(error @ ChunkReadError::Corrupt { .. }) => {
                         (ChunkState::Damaged, error.to_string())
@@ -190,15 +190,21 @@ impl Services {
 
     /// Checks a chunk that this node does not store by rebuilding it, if it is derived. Clients of
     /// earlier releases name such chunks when they verify a video.
-    async fn verify_derived(&self, key: ChunkKey, mut info: v1::ChunkInfo) -> v1::ChunkInfo {
+    async fn verify_unstored(&self, key: ChunkKey, mut info: v1::ChunkInfo) -> v1::ChunkInfo {
         info.set_state(ChunkState::Missing);
-        match self.derived_chunks.verify(key.asset, key.hash).await {
+        match self.unstored_chunks.verify(key.asset, key.hash).await {
             Ok(None) => {}
             Ok(Some(bytes)) => {
                 info.set_state(ChunkState::Intact);
                 info.bytes = u32::try_from(bytes.len()).unwrap_or(u32::MAX);
             }
-            Err(failure) => info.why = failure.to_string(),
+            Err(failure) => {
+                // A store that does not answer may well have it.
+                if failure.code == ErrorCode::OtherServer {
+                    info.set_state(ChunkState::Unreadable);
+                }
+                info.why = failure.to_string();
+            }
         }
         info
     }

@@ -36,6 +36,7 @@ pub(crate) enum Subject {
     Redundancy,
     Videos,
     Uploads,
+    Tiers,
     Repair,
     Rebalance,
     Versions,
@@ -54,6 +55,7 @@ impl Subject {
             Self::Redundancy => "redundancy",
             Self::Videos => "videos",
             Self::Uploads => "uploads",
+            Self::Tiers => "tiers",
             Self::Repair => "repair",
             Self::Rebalance => "rebalance",
             Self::Versions => "versions",
@@ -277,6 +279,45 @@ pub(super) fn of_upload(
         }
         _ => None,
     })
+}
+
+/// A tier that cannot be used, and the videos that wait for it.
+pub(super) fn of_tier(tier: &v1::Tier) -> Vec<Problem> {
+    let name = &tier.name;
+    let videos = |amount: Option<v1::TierAmount>| amount.unwrap_or_default().videos;
+    let waiting = match videos(tier.arriving) + videos(tier.leaving) {
+        0 => String::new(),
+        count => format!(", with {} waiting to move", counted(count, "video")),
+    };
+
+    let mut problems = Vec::new();
+    if !tier.error.is_empty() {
+        problems.push(Problem {
+            subject: Subject::Tiers,
+            severity: if videos(tier.stored) > 0 { Severity::Failure } else { Severity::Warning },
+            what: format!("waiting for tier {name} ({}){waiting}", tier.error),
+            remedy: format!("see `vsctl tier check {name}`"),
+        });
+    }
+    if !tier.is_claimed {
+        let what = format!("tier {name} is only read since the metadata was recovered{waiting}");
+        problems.push(Problem::warning(Subject::Tiers, what, format!("`vsctl tier claim {name}`")));
+    }
+    if tier.damaged_videos > 0 {
+        let what = format!(
+            "objects of {} are missing from tier {name}, or changed",
+            counted(tier.damaged_videos, "video")
+        );
+        let remedy = format!("if you can put them back, run `vsctl tier check {name}` afterwards");
+        problems.push(Problem::failure(Subject::Tiers, what, remedy));
+    }
+    problems
+}
+
+pub(super) fn of_policy_without_tier() -> Problem {
+    let what = "tier.auto is on, but there is no tier";
+    let remedy = "`vsctl tier add`, or `vsctl settings reset tier.auto`";
+    Problem::warning(Subject::Tiers, what.to_owned(), remedy.to_owned())
 }
 
 /// Paused work and chunks with missing replicas, which only the leader knows of.

@@ -7,13 +7,14 @@ use vs_core::id::NodeId;
 
 use crate::{
     events::service::EventService,
-    library::{derived_chunks::DerivedChunks, reader::NodeReader, service::Library},
+    library::{reader::NodeReader, service::Library, unstored_chunks::UnstoredChunks},
     maintenance::service::MaintenanceService,
     meta::handle::Meta,
     repair::service::RepairService,
     search::service::SearchService,
     storage::store::ChunkStore,
     thumbnails::service::Thumbnails,
+    tier::service::TierService,
     upload::sessions::Uploader,
 };
 
@@ -22,9 +23,10 @@ use crate::{
 pub(crate) struct Services {
     pub(crate) library: Library,
     pub(crate) events: EventService,
+    pub(crate) tiers: TierService,
     pub(crate) search: Arc<SearchService>,
     pub(crate) reader: Arc<NodeReader>,
-    pub(crate) derived_chunks: DerivedChunks,
+    pub(crate) unstored_chunks: UnstoredChunks,
     pub(crate) thumbnails: Arc<Thumbnails>,
     pub(crate) uploader: Uploader,
     pub(crate) repair: RepairService,

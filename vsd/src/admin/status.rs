@@ -23,7 +23,7 @@ use super::{
     redundancy_issues::{DAMAGED_TITLES_MAX, RedundancyIssues},
     services::Services,
 };
-use crate::{library::describe::video_status, rpc::to_wall_ms};
+use crate::{library::describe::video_status, rpc::to_wall_ms, tier};
 
 /// How long the leader may take to report missing replicas.
 const REPAIR_TIMEOUT: Duration = Duration::from_secs(1);
@@ -68,6 +68,13 @@ impl Services {
 
         let mut problems = self.problems_of_nodes(&view, &cluster, &status.nodes)?;
         problems.extend(self.count_videos(&view, caller, &catalog, &mut status)?);
+        status.tiers = tier::status::describe_all(&view, &catalog, caller)?;
+        status.tiers.iter_mut().for_each(|tier| tier.bucket = None);
+        problems.extend(status.tiers.iter().flat_map(problems::of_tier));
+        if status.tiers.is_empty() && view.setting(SettingName::TierAuto)? > 0 {
+            problems.push(problems::of_policy_without_tier());
+        }
+
         let sight = Sight::new(&view, caller)?;
         for upload in catalog.open_upload_records(&view)? {
             problems.extend(problems::of_upload(&view, &upload, &status.nodes)?);

@@ -22,16 +22,20 @@ use vs_core::{
 use vsd_core::{
     cluster::{
         ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, PutTerms,
-        RepairEvent, Unavailable,
+        RepairEvent, Unavailable, io::OpenTier,
     },
     meta::{
         Command, LayoutCache, TableError, View,
-        table::{LeaderTerm, Response},
+        table::{LeaderTerm, Response, tiers::TierRecord},
     },
+    repair::scheme_policy::scheme_label,
     timing::Timing,
 };
 
-use super::chunks::{ChunkQueryClient, ChunkSender};
+use super::{
+    buckets::Buckets,
+    chunks::{ChunkQueryClient, ChunkSender},
+};
 use crate::{
     meta::{MetaError, StateRead, handle::Meta},
     storage::store::ChunkStore,
@@ -46,6 +50,7 @@ const WARNING_INTERVAL: Duration = Duration::from_secs(600);
 pub(crate) struct DaemonHost {
     meta: Meta,
     store: Arc<ChunkStore>,
+    pub(crate) buckets: Arc<Buckets>,
     chunks: ChunkClient,
     sender: ChunkSender,
     chunk_queries: ChunkQueryClient,
@@ -58,12 +63,14 @@ impl DaemonHost {
     pub(crate) fn new(
         meta: Meta,
         store: Arc<ChunkStore>,
+        buckets: Arc<Buckets>,
         chunks: ChunkClient,
         sender: ChunkSender,
     ) -> Self {
         Self {
             meta,
             store,
+            buckets,
             chunks,
             sender,
             chunk_queries: ChunkQueryClient::default(),
@@ -216,6 +223,10 @@ impl NodeHost for DaemonHost {
         self.store.read_own_copy(asset, chunk).await
     }
 
+    async fn open_tier(&self, tier: &TierRecord) -> Result<OpenTier, Failure> {
+        Box::pin(self.buckets.open_tier(tier)).await
+    }
+
     fn report_full_nodes(&self, found: FullNodeReport) {
         self.meta.report_full_nodes(found);
     }
@@ -258,7 +269,12 @@ impl NodeHost for DaemonHost {
                 tracing::debug!(%asset, %refused, "damage not recorded");
             }
             RepairEvent::JobRefused(refused) => tracing::debug!(%refused, "job not recorded"),
-            RepairEvent::Migrated { asset, scheme } => {
+            RepairEvent::ObjectLost(key) => {
+                tracing::error!(asset = %key.asset, %key, "video damaged: an object in its tier is missing or changed")
+            }
+            RepairEvent::Migrated { asset, scheme, tier } => {
+                let scheme = scheme_label(&self.meta.local().view(), scheme, tier)
+                    .unwrap_or_else(|error| error.to_string());
                 tracing::info!(%asset, %scheme, "redundancy scheme changed")
             }
             RepairEvent::MigrationFailed(failure) => {

@@ -67,7 +67,7 @@ pub(super) fn routers(
 
     let scrape =
         Scrape { counters, services: services.clone(), passwords, gateway: gateway.clone() };
-    let rebuilder = Arc::new(services.derived_chunks.clone());
+    let rebuilder = Arc::new(services.unstored_chunks.clone());
     let mut http =
         node_router(services.store.clone(), services.node, rebuilder, probes_of(services, scrape));
     if let Some(gateway) = &gateway {

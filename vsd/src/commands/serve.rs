@@ -46,7 +46,7 @@ use crate::{
         request::{Seeds, join_cluster, rejoin_cluster, source_ip},
     },
     library::{
-        derived_chunks::DerivedChunks, positions::Positions, reader::NodeReader, service::Library,
+        positions::Positions, reader::NodeReader, service::Library, unstored_chunks::UnstoredChunks,
     },
     logging::init_logging,
     maintenance::{
@@ -70,6 +70,7 @@ use crate::{
         disk::RealDisk,
         key_file::{key_file, load_keys},
         reserve::MetaReserve,
+        sorting,
         store::ChunkStore,
     },
     system::{
@@ -77,6 +78,7 @@ use crate::{
     },
     testing::timing::timing_from_environment,
     thumbnails::{files::ThumbnailFiles, pictures::Pictures, service::Thumbnails},
+    tier::{reader::TierReader, service::TierService},
     tls::node::NodeTls,
     upload::sessions::{Uploader, UploaderOptions},
 };
@@ -273,7 +275,8 @@ impl RunningNode {
         let store = Arc::new(store);
         meta.set_node_info_source(local_node_info(&store, reserve, config));
 
-        let files = ThumbnailFiles::open(&config.node.data_dir, keys.current().cloned());
+        let key = keys.current().cloned();
+        let files = ThumbnailFiles::open(&config.node.data_dir, key.clone());
         let uploader =
             Uploader::start(uploader_options(config, data, &store, keys), meta.clone()).await?;
         let maintenance = MaintenanceService::start(
@@ -285,12 +288,16 @@ impl RunningNode {
         let chunks = ChunkClient::with_local_address(source_ip(config));
         let sender = ChunkSender::new(chunks.clone(), meta.clone());
         let repairer_stop = CancellationToken::new();
-        let host = DaemonHost::new(meta.clone(), store.clone(), chunks.clone(), sender.clone());
+        let buckets = uploader.shared_host().buckets.clone();
+        let host =
+            DaemonHost::new(meta.clone(), store.clone(), buckets, chunks.clone(), sender.clone());
         let (repairer, repairer_task) = spawn_repairer(host, repairer_stop.clone());
         let gc = Arc::new(GarbageCollector::start(meta.clone(), store.clone(), node));
 
         let library = Library::start(meta.clone(), uploader.shared_host());
-        let reader = Arc::new(NodeReader::new(store.clone(), chunks, chunk_cache_bytes(config)));
+        let tiers = TierReader::new(config, uploader.shared_host(), key);
+        let reader =
+            Arc::new(NodeReader::new(store.clone(), tiers, chunks, chunk_cache_bytes(config)));
         let worker_tools = WorkerTools {
             host: uploader.shared_host(),
             ffmpeg: Arc::new(FfmpegRunner::new(config.media.clone())),
@@ -307,10 +314,11 @@ impl RunningNode {
             store: store.clone(),
             maintenance: maintenance.clone(),
             repair: RepairService { meta: meta.clone(), node, repairer },
-            derived_chunks: DerivedChunks::new(library.clone(), reader.clone()),
+            unstored_chunks: UnstoredChunks::new(library.clone(), reader.clone()),
             thumbnails: Arc::new(thumbnails),
             search: Arc::new(SearchService::new(config, meta, &library, &reader)?),
             events: EventService { meta: meta.clone() },
+            tiers: TierService { meta: meta.clone(), host: uploader.shared_host() },
             library,
             reader,
             uploader: uploader.clone(),
@@ -417,6 +425,14 @@ fn spawn_background(
         tokio::spawn(alarms::keep_watching(meta.clone(), services.repair.repairer.clone())),
         tokio::spawn(supervisor::keep_delivering(meta.clone())),
         tokio::spawn(supervisor::keep_sealing_keys(meta.clone())),
+        tokio::spawn(services.tiers.clone().keep_applying_policy()),
+        tokio::spawn(services.tiers.clone().keep_backing_up(config.clone())),
+        tokio::spawn(services.reader.tiers.clone().keep_cache_current()),
+        tokio::spawn(sorting::keep_sorting(
+            services.store.clone(),
+            config.clone(),
+            meta.timing().disk_sorting,
+        )),
         // This builds the catalog before somebody waits for it.
         tokio::spawn(async move { drop(meta.catalog().await) }),
         tokio::spawn(services.library.positions.clone().run()),

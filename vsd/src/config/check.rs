@@ -227,11 +227,25 @@ impl Findings {
             );
         }
 
-        for dir in &storage.plain_dirs {
+        let marked = [
+            ("storage.plain_dirs", &storage.plain_dirs),
+            ("storage.ssd_dirs", &storage.ssd_dirs),
+            ("storage.hdd_dirs", &storage.hdd_dirs),
+        ];
+        for (key, dirs) in marked {
+            for dir in dirs {
+                self.require(
+                    chunk_dirs.contains(dir),
+                    key,
+                    format!("{} is not in storage.dirs", dir.display()),
+                );
+            }
+        }
+        for dir in &storage.hdd_dirs {
             self.require(
-                chunk_dirs.contains(dir),
-                "storage.plain_dirs",
-                format!("{} is not in storage.dirs", dir.display()),
+                !storage.ssd_dirs.contains(dir),
+                "storage.hdd_dirs",
+                format!("{} is in storage.ssd_dirs too", dir.display()),
             );
         }
 

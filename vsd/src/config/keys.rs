@@ -88,6 +88,9 @@ pub struct StorageConfig {
     /// Empty means the systemd credential `storage-key`, or else no encryption at rest.
     pub key_file: PathBuf,
     pub plain_dirs: Vec<PathBuf>,
+    pub ssd_dirs: Vec<PathBuf>,
+    pub hdd_dirs: Vec<PathBuf>,
+    pub tier_cache: ByteSize,
 }
 
 /// The section `[upload]`.
@@ -300,6 +303,9 @@ impl Default for StorageConfig {
             compact_garbage_percent: 25,
             key_file: PathBuf::new(),
             plain_dirs: Vec::new(),
+            ssd_dirs: Vec::new(),
+            hdd_dirs: Vec::new(),
+            tier_cache: ByteSize(2 << 30),
         }
     }
 }

@@ -8,7 +8,10 @@ use std::{
 use toml::{Table, Value};
 use vs_core::error::{ErrorCode, Failure};
 
-use super::{check::wrong_values, keys::Config};
+use super::{
+    check::wrong_values,
+    keys::{Config, StorageConfig},
+};
 
 /// Where values come from, lowest precedence first.
 #[derive(Clone, Debug, Default)]
@@ -67,7 +70,8 @@ impl Config {
             &mut self.media.ffmpeg,
             &mut self.media.ffprobe,
         ];
-        let chunk_dirs = self.storage.dirs.iter_mut().chain(&mut self.storage.plain_dirs);
+        let StorageConfig { dirs, plain_dirs, ssd_dirs, hdd_dirs, .. } = &mut self.storage;
+        let chunk_dirs = [dirs, plain_dirs, ssd_dirs, hdd_dirs].into_iter().flatten();
         for path in paths.into_iter().chain(chunk_dirs) {
             // earlier builds made a folder named `~`, and a library in it stays in use
             if let Ok(below) = path.strip_prefix("~")

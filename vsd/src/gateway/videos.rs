@@ -17,7 +17,7 @@ use vs_core::{
 use vs_json::{
     filter::{Filter, Sort, parse_time_ms},
     query::{PageToken, Query},
-    values::timestamp,
+    values::{scheme_name, timestamp},
     video::TrackRow,
 };
 use vs_wire::{track_info, v1::Consistency};
@@ -216,7 +216,8 @@ pub(super) async fn manifest(State(gateway): Shared, call: Call, InPath(name): I
         id: manifest.id.to_string(),
         asset: manifest.asset.0,
         version: manifest.version.0,
-        scheme: manifest.scheme.to_string(),
+        scheme: scheme_name(manifest.video.scheme.as_ref())
+            .unwrap_or_else(|| manifest.scheme.to_string()),
         plays_in_browsers: presentation.plays_in_browsers(),
         storyboard_url: presentation.picture().map(|stream| url(&stream.track, "storyboard.vtt")),
         tracks: media.tracks.iter().map(describe).collect(),

@@ -12,4 +12,5 @@ mod meta;
 mod operations;
 pub(crate) mod router;
 mod search;
+mod tiers;
 mod upload;

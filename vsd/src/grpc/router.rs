@@ -12,7 +12,7 @@ use vs_wire::{
         cluster_server::ClusterServer, events_server::EventsServer, fault_server::FaultServer,
         library_server::LibraryServer, meta_server::MetaServer,
         operations_server::OperationsServer, search_server::SearchServer,
-        upload_server::UploadServer,
+        tiers_server::TiersServer, upload_server::UploadServer,
     },
 };
 
@@ -62,6 +62,7 @@ pub(crate) fn router(
         .add_service(upload)
         .add_service(LibraryServer::new(services.clone()))
         .add_service(EventsServer::new(services.events.clone()))
+        .add_service(TiersServer::new(services.tiers.clone()))
         .add_service(SearchServer::new(services.clone()))
         .add_service(access)
         .add_service(BackupServer::new(BackupService { meta: services.meta.clone() }))

@@ -7,9 +7,10 @@ use vs_core::{
     id::AccountId,
     library::naming::Naming,
     manifest::{Track, TrackKind},
+    tier::ObjectKey,
 };
 use vs_wire::{
-    scheme_to_wire, track_info,
+    track_info,
     v1::{self, Consistency, VideoStatus},
 };
 use vsd_core::{
@@ -27,7 +28,7 @@ use vsd_core::{
 
 use super::{
     find::{asset_of, find_video},
-    redundancy::{DAMAGE_ADVICE, PolicyContext},
+    redundancy::{DAMAGE_ADVICE, PolicyContext, describe_scheme},
     service::Library,
 };
 use crate::{meta::StateRead, rpc::to_wall_ms};
@@ -116,7 +117,7 @@ impl Library {
         let asset = asset_of(view, record)?;
         let note = match &asset.status {
             IngestStatus::Uploading | IngestStatus::Processing => String::new(),
-            IngestStatus::Ready if asset.damaged => format!("chunks are missing: {DAMAGE_ADVICE}"),
+            IngestStatus::Ready if asset.damaged => damage_note(&asset),
             IngestStatus::Ready => Self::deferral_reason(view, &asset, &context.policy)?,
             IngestStatus::Failed { reason } => reason.clone(),
         };
@@ -160,7 +161,7 @@ impl Library {
             status: status.into(),
             duration_ms: asset.duration_ms(),
             views: record.views,
-            scheme: Some(scheme_to_wire(asset.scheme)),
+            scheme: Some(describe_scheme(view, asset.scheme, asset.tier())?),
             logical_bytes: asset.track_bytes(),
             physical_bytes: asset.physical_bytes(layout_width),
             created_at_ms: record.created_ms,
@@ -252,5 +253,16 @@ fn source_to_wire(source: &SourceInfo, bytes: u64) -> v1::Source {
         duration_ms: source.duration_us / 1000,
         bytes,
         streams: source.streams.iter().map(stream).collect(),
+    }
+}
+
+fn damage_note(asset: &AssetRecord) -> String {
+    match asset.lost_object {
+        Some(id) => format!(
+            "{} is missing from its tier, or changed: put it back, restore a backup, or upload the \
+             same file again",
+            ObjectKey { asset: asset.id, id }
+        ),
+        None => format!("chunks are missing: {DAMAGE_ADVICE}"),
     }
 }

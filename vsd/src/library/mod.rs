@@ -10,7 +10,6 @@
 
 pub(crate) mod browse;
 pub(crate) mod change;
-pub(crate) mod derived_chunks;
 pub(crate) mod describe;
 pub(crate) mod files;
 pub(crate) mod find;
@@ -26,5 +25,6 @@ pub(crate) mod replicas;
 pub(crate) mod service;
 pub(crate) mod tracks;
 pub(crate) mod transcripts;
+pub(crate) mod unstored_chunks;
 mod views;
 mod watching;

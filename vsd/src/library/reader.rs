@@ -1,5 +1,5 @@
-//! The one reader of a node: its cache, then its own disks, then other nodes. The gateway reads
-//! through it, and so do the answers to clients that ask for a derived chunk.
+//! The one reader of a node: its cache, its own disks, a tier, and then other nodes. The gateway
+//! reads through it, and so do the answers to clients that ask for a chunk that no node stores.
 //!
 //! Invariant (INT-1): every chunk is checked before it is cached or returned. One from this node's
 //! disks is checked by its CRC-32C, and one that was fetched or rebuilt by its SHA-256.
@@ -40,7 +40,7 @@ use vsd_core::{
 };
 
 use super::service::Library;
-use crate::{metrics::Metrics, storage::store::ChunkStore};
+use crate::{metrics::Metrics, storage::store::ChunkStore, tier::reader::TierReader};
 
 /// How long a reader waits for a part of a manifest.
 const MANIFEST_TIMEOUT: Duration = Duration::from_secs(10);
@@ -59,6 +59,7 @@ const SOURCE_STALL_TIMEOUT: Duration = Duration::from_secs(2);
 #[derive(Debug)]
 pub(crate) struct NodeReader {
     store: Arc<ChunkStore>,
+    pub(crate) tiers: Arc<TierReader>,
     client: ChunkClient,
     source_client: ChunkClient,
     cache: ChunkCache<CacheKey>,
@@ -131,9 +132,15 @@ impl Library {
 }
 
 impl NodeReader {
-    pub(crate) fn new(store: Arc<ChunkStore>, client: ChunkClient, cache_bytes: u64) -> Self {
+    pub(crate) fn new(
+        store: Arc<ChunkStore>,
+        tiers: TierReader,
+        client: ChunkClient,
+        cache_bytes: u64,
+    ) -> Self {
         Self {
             store,
+            tiers: Arc::new(tiers),
             source_client: client.clone().with_stall_timeout(SOURCE_STALL_TIMEOUT),
             client,
             cache: ChunkCache::new(cache_bytes),
@@ -217,6 +224,7 @@ impl NodeReader {
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {
+        self.tiers.metrics(to);
         to.total(
             "rebuilt_bytes_total",
             "Bytes of derived originals that this node has rebuilt for clients.",
@@ -234,13 +242,23 @@ struct Stored<'a> {
 }
 
 impl StoredChunks for Stored<'_> {
-    async fn read(&self, ListedChunk { chunk, part, .. }: &ListedChunk) -> Result<Bytes, Failure> {
+    async fn read(&self, listed: &ListedChunk) -> Result<Bytes, Failure> {
+        let ListedChunk { chunk, part, .. } = listed;
         let Self { of, reader, client, cache } = self;
         let load = async {
             reader.fetched_bytes.fetch_add(chunk.bytes.into(), Relaxed);
-            match reader.store.read_own_copy(of.asset, chunk.hash).await {
-                Some(bytes) => Ok(bytes),
-                None => of.reader.chunk(client, part, chunk).boxed().await,
+            if let Some(bytes) = reader.store.read_own_copy(of.asset, chunk.hash).await {
+                return Ok(bytes);
+            }
+
+            let from_nodes = of.reader.chunk(client, part, chunk).boxed();
+            let Some(list) = of.lists.get(&part.track).filter(|_| part.tiered.is_some()) else {
+                return from_nodes.await;
+            };
+            match reader.tiers.read(of.asset, list, listed).await {
+                Ok(bytes) => Ok(bytes),
+                // The video may have left its tier, or another node may reach the store.
+                Err(failure) => from_nodes.await.map_err(|_| failure),
             }
         };
         cache.get_or_load(CacheKey::Stored(chunk.hash), chunk.bytes, load).await

@@ -2,17 +2,18 @@
 
 use vs_core::{
     error::Failure,
-    id::VideoId,
+    id::{TierId, VideoId},
     layout::Scheme,
     limit::{PAGE_ITEMS_MAX, STRIPE_DATA, STRIPE_PARITY},
     state::NodeState,
+    tier::estimated_objects,
 };
 use vs_wire::{scheme_to_wire, v1};
 use vsd_core::{
     access::{caller::Caller, sight::Sight},
     meta::{
         Command, View,
-        table::{AssetRecord, ClusterTime, JobKind, Redundancy, VideoRecord},
+        table::{AssetRecord, ClusterTime, JobKind, Redundancy, SettingName, VideoRecord},
     },
     repair::scheme_policy::{self, DesiredScheme, RedundancyPolicy, SchemeFacts, SchemeReason},
 };
@@ -24,7 +25,7 @@ use super::{
 use crate::{
     call::Call,
     rpc::{check_limit, page_start, previous_response},
-    upload::begin::parse_redundancy,
+    upload::begin::find_redundancy,
 };
 
 /// What to do about a damaged video, in the order of what costs least.
@@ -47,9 +48,29 @@ fn estimated_bytes(asset: &AssetRecord, scheme: Scheme, room: usize) -> u64 {
     asset.track_bytes() + asset.stored_tracks().map(parity_of).sum::<u64>()
 }
 
+pub(super) fn describe_scheme(
+    view: &View<'_>,
+    scheme: Scheme,
+    tier: Option<TierId>,
+) -> Result<v1::Scheme, Failure> {
+    Ok(v1::Scheme { tier: view.tier_name(tier)?.unwrap_or_default(), ..scheme_to_wire(scheme) })
+}
+
+/// About how many objects a move writes, and how many it reads. Each new one is read back.
+fn requests_for_move(asset: &AssetRecord, to: Option<TierId>) -> (u64, u64) {
+    if asset.tier() == to {
+        return (0, 0);
+    }
+    let written = to.map_or(0, |_| {
+        estimated_objects(asset.track_bytes(), asset.stored_tracks().count() as u64)
+    });
+    (written, written + asset.object_count())
+}
+
 fn format_redundancy(redundancy: Redundancy) -> String {
     match redundancy {
-        Redundancy::Auto => "auto".to_owned(),
+        // Earlier clients copy this text into backups, so a tier has a field of its own.
+        Redundancy::Auto | Redundancy::Tier(_) => "auto".to_owned(),
         Redundancy::Replicate(copies) => format!("replicate:{copies}"),
         Redundancy::Erasure => "erasure".to_owned(),
     }
@@ -137,10 +158,11 @@ impl Library {
         asset: &AssetRecord,
         context: &PolicyContext,
     ) -> Result<String, Failure> {
-        let desired = context.desired_in(view, asset)?.scheme;
-        if desired == asset.scheme {
+        let desired = context.desired_in(view, asset)?;
+        if desired.is_met_by(asset) {
             return Ok(String::new());
         }
+        let desired = scheme_policy::scheme_label(view, desired.scheme, desired.tier)?;
 
         let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
         let migration = jobs.iter().find(|job| {
@@ -168,9 +190,13 @@ impl Library {
         let desired = context.desired(asset.into(), views);
         let room = self.meta.layouts().width(view, asset.placement_epoch)?;
         let physical = asset.physical_bytes(room);
-        let is_as_desired = desired.scheme == asset.scheme;
-        let wanted_bytes = if is_as_desired {
+        let (put_requests, get_requests) = requests_for_move(asset, desired.tier);
+        let chosen_tier =
+            if let Redundancy::Tier(tier) = asset.redundancy { Some(tier) } else { None };
+        let wanted_bytes = if desired.is_met_by(asset) {
             physical
+        } else if desired.tier.is_some() {
+            0
         } else {
             estimated_bytes(asset, desired.scheme, context.room)
         };
@@ -178,8 +204,8 @@ impl Library {
         Ok(v1::RedundancyInfo {
             video: video.id.to_string(),
             title: video.naming().title,
-            scheme: Some(scheme_to_wire(asset.scheme)),
-            wanted: Some(scheme_to_wire(desired.scheme)),
+            scheme: Some(describe_scheme(view, asset.scheme, asset.tier())?),
+            wanted: Some(describe_scheme(view, desired.scheme, desired.tier)?),
             chosen: format_redundancy(asset.redundancy),
             why: desired.reason.to_string(),
             note: deferral_text(&desired, asset, context),
@@ -193,9 +219,13 @@ impl Library {
             pending: asset
                 .pending
                 .filter(|pending| pending.lease.is_none())
-                .map(|pending| scheme_to_wire(pending.scheme)),
+                .map(|pending| describe_scheme(view, pending.scheme, pending.tier))
+                .transpose()?,
             asset: asset.id.0,
             shared_with: Vec::new(),
+            chosen_tier: view.tier_name(chosen_tier)?.unwrap_or_default(),
+            put_requests,
+            get_requests,
         })
     }
 
@@ -244,8 +274,8 @@ impl Library {
         call: &Call,
         request: v1::SetRedundancyRequest,
     ) -> Result<v1::RedundancyInfo, Failure> {
-        let redundancy = parse_redundancy(&request.redundancy)?;
         let state = self.meta.read().await?;
+        let redundancy = find_redundancy(&state.view(), &request.redundancy)?;
         let before = previous_response(&state.view(), call)?;
         let video = find_own_content(&state.view(), &call.caller, &request.video)?;
         let sharing = state.view().videos_of(video.asset, PAGE_ITEMS_MAX)?;
@@ -262,7 +292,8 @@ impl Library {
                 self.meta.dry_run(set).await?.into_result()?;
                 let view = state.view();
                 let context = self.policy_context(&view)?;
-                let asset = AssetRecord { redundancy, ..asset_of(&view, &video)? };
+                let is_policy_on = view.setting(SettingName::TierAuto)? > 0;
+                let asset = asset_of(&view, &video)?.with_redundancy(redundancy, is_policy_on);
                 return Ok(v1::RedundancyInfo {
                     shared_with,
                     ..self.redundancy_of(&view, &video, &asset, &context)?

@@ -98,7 +98,17 @@ impl Library {
         // A small cluster with a copy on every node cannot do better, so it is not degraded.
         let is_on_all_nodes = !asset.scheme.is_erasure_coded()
             && infos.iter().filter(|info| !info.is_removed()).count() <= room;
+
+        // A tier is not asked. Its scrub stops at the first lost object, which is at least one chunk.
+        let is_in_tier = asset.tier().is_some();
+        let lost = u64::from(asset.lost_object.is_some());
         let mut answer = v1::Redundancy {
+            healthy: asset
+                .tiered_tracks()
+                .map(|track| track.chunks)
+                .sum::<u64>()
+                .saturating_sub(lost),
+            missing: lost,
             stand_ins: asset.handoffs,
             owed: unwritten,
             ..v1::Redundancy::default()
@@ -172,7 +182,11 @@ impl Library {
                 GroupHealth::Missing => answer.missing += data,
             }
         }
-        answer.note = note(room, width, is_on_all_nodes, unwritten, &report.unresponsive_nodes());
+        answer.note = if is_in_tier {
+            "in a tier, as far as its last check has found".to_owned()
+        } else {
+            note(room, width, is_on_all_nodes, unwritten, &report.unresponsive_nodes())
+        };
         Ok(ReplicaCount { redundancy: answer, undecided_nodes })
     }
 }

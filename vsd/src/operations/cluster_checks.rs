@@ -86,7 +86,31 @@ pub(super) async fn run(
         .chain(resumable)
         .chain(production(health))
         .chain([snapshot(health), sink_check::run(&health.sinks, wall_ms())])
+        .chain(tiers(health))
+        .chain(nightly_backup(health))
         .collect()
+}
+
+fn tiers(health: &Health) -> Option<Check> {
+    let count = health.status.tiers.len();
+    (count > 0)
+        .then(|| health.check(Subject::Tiers, format!("{} can be used", counted(count, "tier"))))
+}
+
+/// A backup that somebody has made by hand does not hide that this one fails.
+fn nightly_backup(health: &Health) -> Option<Check> {
+    let v1::BackupSchedule { bucket, last_run_ms, error, .. } = &health.nightly_backup;
+    let place = &bucket.as_ref()?.place;
+    let ago = human_ago(Duration::from_millis(wall_ms().saturating_sub(*last_run_ms)));
+    let detail = match (last_run_ms, error.as_str()) {
+        (0, _) => format!("the first to {place} has not ended yet"),
+        (_, "") => format!("the last to {place} was completed {ago}"),
+        _ => format!("the last to {place} has failed {ago}: {error}"),
+    };
+    Some(
+        Check::new("nightly-backup", detail)
+            .warn_if(!error.is_empty() || health.is_nightly_backup_old(), "vsctl backup schedule"),
+    )
 }
 
 /// Whether the cluster has a leader, and whether its members keep up.
@@ -163,8 +187,8 @@ fn snapshot(health: &Health) -> Check {
         health.shrunk_ms.map_or("no original has shrunk since the last one".to_owned(), |at_ms| {
             let ago = human_ago(Duration::from_millis(wall_ms().saturating_sub(at_ms)));
             format!(
-                "an original has shrunk or tracks were replaced {ago}, and earlier snapshots name \
-                 chunks that are gone"
+                "an original has shrunk, tracks were replaced or a video has changed its tier \
+                 {ago}, and earlier snapshots name chunks that are gone"
             )
         });
     Check::new("snapshot", detail)

@@ -19,8 +19,11 @@ use crate::{
     },
     events::sinks,
     metrics::{Metrics, Value},
+    system::wall_ms,
+    tier,
 };
 
+const NIGHTLY_BACKUP_AGE_MAX: Duration = Duration::from_secs(2 * 86_400);
 /// Uploads of this time tell how fast the disks fill.
 const GROWTH_WINDOW: Duration = Duration::from_secs(30 * 86_400);
 /// A younger library counts its own age, but no less than this: its first import is not a daily
@@ -44,6 +47,7 @@ pub(crate) struct Health {
     /// The newest ones.
     pub(super) jobs: Vec<JobRecord>,
     pub(super) sinks: Vec<v1::Sink>,
+    pub(super) nightly_backup: v1::BackupSchedule,
     events: u64,
 }
 
@@ -86,6 +90,7 @@ impl Health {
             version: view.upgrade()?.version,
             jobs: view.jobs(None, PAGE_ITEMS_MAX)?,
             sinks: sinks::status::describe_all(&view)?,
+            nightly_backup: tier::nightly::describe(&view)?,
             events: view.journal_bounds()?.last.number,
             status,
             cluster,
@@ -99,12 +104,18 @@ impl Health {
         Check::of(subject, &self.problems, detail)
     }
 
+    pub(super) fn is_nightly_backup_old(&self) -> bool {
+        let v1::BackupSchedule { bucket, last_run_ms, set_ms, .. } = &self.nightly_backup;
+        let age = Duration::from_millis(wall_ms().saturating_sub(*last_run_ms.max(set_ms)));
+        bucket.is_some() && age > NIGHTLY_BACKUP_AGE_MAX
+    }
+
     /// The members that are in this state.
     pub(super) fn nodes(&self, state: NodeState) -> impl Iterator<Item = &v1::NodeInfo> {
         self.status.nodes.iter().filter(move |node| node.status() == state)
     }
 
-    /// Adds the metrics whose names begin with `cluster_` or `sink_`.
+    /// Adds the metrics whose names begin with `cluster_`, and those of sinks and tiers.
     pub(crate) fn metrics(&self, to: &mut Metrics) {
         let states = [
             ("up", NodeState::Up),
@@ -166,6 +177,13 @@ impl Health {
 
         to.total("cluster_events_total", "Events of the stream.", self.events);
         sinks::status::metrics(&self.sinks, to);
+        tier::status::metrics(&self.status.tiers, to);
+        let nightly = &self.nightly_backup;
+        to.total(
+            "cluster_nightly_backup_late",
+            "1 if the nightly backup has failed, or none has ended for two days.",
+            (!nightly.error.is_empty() || self.is_nightly_backup_old()).into(),
+        );
 
         if let Some((repair, rebalance)) = &self.moves {
             let chunks = [

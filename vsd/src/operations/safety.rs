@@ -14,6 +14,8 @@ use crate::{access::web_address::is_loopback, http::request::name_of};
 pub(crate) struct Safety {
     copies: Copies,
     backup: Option<Backup>,
+    /// Videos whose only copy is in a tier.
+    tiered: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +55,14 @@ impl Safety {
             age: Duration::from_millis(now_ms.saturating_sub(at_ms)),
             newer_videos: catalog.added_after(listed_ms.unwrap_or(at_ms)),
         });
-        Self { copies: copies_of(health, catalog), backup }
+        let tiered = health
+            .status
+            .tiers
+            .iter()
+            .flat_map(|tier| tier.stored)
+            .map(|stored| stored.videos)
+            .sum();
+        Self { copies: copies_of(health, catalog), backup, tiered }
     }
 
     /// Whether no video would be lost with any one machine. A backup does not count, since it may
@@ -152,6 +161,13 @@ impl fmt::Display for Safety {
             }
         }?;
 
+        if self.tiered > 0 {
+            write!(
+                to,
+                " ({} in a bucket, which must not be lost either)",
+                counted(self.tiered, "video")
+            )?;
+        }
         let Some(backup) = &self.backup else { return write!(to, ", and there is no backup.") };
         write!(to, ". The last backup was made {}", human_ago(backup.age))?;
         match backup.newer_videos {

@@ -16,8 +16,8 @@
 //! | 503 | no more writes here; too many requests | the disk failed to read; too many requests |
 //! | 507 | the disk is full | |
 //!
-//! A GET may ask for one range of bytes (RFC 9110 §14). It also answers for a chunk of a derived
-//! original, with 503 if that cannot be rebuilt now. A HEAD says only what is stored.
+//! A GET may ask for one range of bytes (RFC 9110 §14). It also answers for a chunk that is derived or
+//! in a tier, with 503 if that cannot be had now. A HEAD says only what is stored.
 
 use std::{fmt::Debug, ops::Range, sync::Arc, time::Duration};
 
@@ -63,10 +63,10 @@ const BODY_DEADLINE: Duration = Duration::from_secs(60);
 /// A chunk never changes, so caches may keep it for ever: in HTTP that is a year.
 pub(crate) const CACHE_FOR_EVER: &str = "public, max-age=31536000, immutable";
 
-/// Makes the chunks that are not stored because they are derived. That needs the metadata, which
+/// Supplies the chunks that are derived or in a tier. That needs the metadata, which
 /// this folder knows nothing of.
 pub(crate) trait ChunkRebuilder: Debug + Send + Sync {
-    /// The verified bytes of a derived chunk; `None` if the asset has no such chunk.
+    /// The verified bytes of such a chunk; `None` if the asset has no such chunk.
     fn rebuild(
         &self,
         asset: AssetId,
@@ -228,7 +228,7 @@ async fn read_stored(
     reading.read().await.map(|bytes| Some((bytes, share))).or_else(unreadable)
 }
 
-/// A derived chunk with its share of memory.
+/// A chunk that is derived or in a tier, with its share of memory.
 async fn rebuild(
     api: &Api,
     asset: AssetId,
@@ -236,7 +236,7 @@ async fn rebuild(
 ) -> Result<(Bytes, OwnedSemaphorePermit), HttpError> {
     // Clients take 500 for a damaged copy on this node, which has none.
     let rebuilt = api.rebuilder.rebuild(asset, hash).await.map_err(|failure| {
-        tracing::debug!(%asset, %hash, %failure, "cannot rebuild a derived chunk");
+        tracing::debug!(%asset, %hash, %failure, "cannot supply a chunk that no node stores");
         HttpError::new(StatusCode::SERVICE_UNAVAILABLE, failure.to_string())
     })?;
     let bytes = rebuilt.ok_or_else(not_found)?;

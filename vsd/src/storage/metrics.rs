@@ -79,6 +79,11 @@ const DIR_COUNTERS: &[DirCounter] = &[
 impl<D: Disk + 'static> ChunkStore<D> {
     /// Adds the metrics of the node's chunk directories to `to`.
     pub(crate) fn metrics(&self, to: &mut Metrics) {
+        to.total(
+            "sorted_chunks_total",
+            "Chunks moved between fast and slow disks.",
+            self.sorted_chunks.load(Relaxed),
+        );
         let stats = self.stats();
 
         for metric in METRICS {

@@ -20,6 +20,7 @@ pub(crate) mod key_file;
 pub(crate) mod metrics;
 pub(crate) mod queue;
 pub(crate) mod reserve;
+pub(crate) mod sorting;
 pub(crate) mod store;
 #[cfg(test)]
 mod tests;

@@ -14,7 +14,7 @@ use std::{
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::{
-        Arc, Mutex,
+        Arc, Mutex, OnceLock,
         atomic::{AtomicU64, Ordering::Relaxed},
         mpsc::{self, RecvTimeoutError},
     },
@@ -34,6 +34,7 @@ use vs_core::{
 use vsd_core::storage::{
     ChunkKey, ChunkReadError, Disk, Put, ReadOnlyReason, Stats, WriteError, WriteOp, WriteOutcome,
     directories::{DirCandidate, WritePreference, rank_dirs, replica_state},
+    heat::Heat,
 };
 
 use super::{
@@ -66,6 +67,12 @@ pub(crate) struct ChunkStore<D: Disk = RealDisk> {
     gc_fence: Arc<SharedGcFence>,
     checks: Semaphore,
     pub(crate) gets_absent: AtomicU64,
+    /// Set if the node has fast and slow disks.
+    pub(super) heat: OnceLock<Mutex<Heat>>,
+    pub(super) sorted_chunks: AtomicU64,
+    /// Held by garbage collection, and while a copy is deleted because another directory has one.
+    /// Together they could delete both copies of a chunk that is needed again.
+    pub(super) deleting: tokio::sync::RwLock<()>,
     /// Each ends when its sender is dropped.
     monitors: Mutex<Vec<(mpsc::Sender<()>, JoinHandle<()>)>>,
 }
@@ -113,6 +120,9 @@ impl<D: Disk + 'static> ChunkStore<D> {
             gc_fence: Arc::default(),
             checks: Semaphore::new(CHECKS_MAX),
             gets_absent: AtomicU64::new(0),
+            heat: OnceLock::new(),
+            sorted_chunks: AtomicU64::new(0),
+            deleting: tokio::sync::RwLock::default(),
             monitors: Mutex::new(monitors),
         })
     }
@@ -205,6 +215,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     /// Deletes chunks that are not needed by the state at `decided_at`, unless a newer index of
     /// their asset was recorded. Durable when this returns. Failures are counted.
     pub(crate) async fn delete_unneeded(&self, keys: &[ChunkKey], decided_at: u64) -> GcStats {
+        let _deleting = self.deleting.read().await;
         let copies =
             keys.iter().flat_map(|key| self.dirs_with(key).into_iter().map(move |dir| (dir, *key)));
         let answers = join_all(copies.map(|(dir, key)| async move {
@@ -258,6 +269,9 @@ impl<D: Disk + 'static> ChunkStore<D> {
             let Some(bytes) = dir.reader().chunk_bytes(&key) else { continue };
             found = true;
             if let Ok(Some(slot)) = timeout(READ_WAIT, dir.acquire_read()).await {
+                if let Some(heat) = self.heat.get() {
+                    lock(heat).record_read(key);
+                }
                 return Ok(PendingRead { key, bytes, dir, slot, others: holders.collect() });
             }
         }

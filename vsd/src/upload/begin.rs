@@ -22,7 +22,7 @@ use vsd_core::{
 };
 
 use super::sessions::Uploader;
-use crate::{meta::cluster_view::disk_usage, rpc::find_account};
+use crate::{cluster::buckets::find_tier, meta::cluster_view::disk_usage, rpc::find_account};
 
 /// Longest file name that is kept, in characters.
 const FILE_NAME_CHARS_MAX: usize = 255;
@@ -98,7 +98,7 @@ pub(super) fn amendment_of(
             .iter()
             .map(Rendition::to_string)
             .collect(),
-        redundancy: parse_redundancy(&request.redundancy)?,
+        redundancy: find_redundancy(view, &request.redundancy)?,
         is_private: request.private,
     })
 }
@@ -220,7 +220,14 @@ pub(super) fn upload_id(text: &str) -> Result<UploadId, Failure> {
 }
 
 /// The redundancy of a video as people write it.
-pub(crate) fn parse_redundancy(text: &str) -> Result<Redundancy, Failure> {
+pub(crate) fn find_redundancy(view: &View<'_>, text: &str) -> Result<Redundancy, Failure> {
+    match text.strip_prefix("tier:") {
+        Some(name) => Ok(Redundancy::Tier(find_tier(view, name)?.id)),
+        None => parse_redundancy(text),
+    }
+}
+
+fn parse_redundancy(text: &str) -> Result<Redundancy, Failure> {
     let (kind, numbers) = text.split_once(':').unwrap_or((text, ""));
     match (kind, numbers) {
         ("" | "auto", "") => Ok(Redundancy::Auto),
@@ -231,7 +238,7 @@ pub(crate) fn parse_redundancy(text: &str) -> Result<Redundancy, Failure> {
             .map_err(|_| invalid(format!("`{n}` is not a number of replicas"))),
         ("erasure", "" | "3+2") => Ok(Redundancy::Erasure),
         _ => Err(Failure::new(ErrorCode::Invalid, format!("unknown redundancy `{text}`"))
-            .hint("auto, replicate:N or erasure:3+2")),
+            .hint("auto, replicate:N, erasure:3+2 or tier:NAME")),
     }
 }
 

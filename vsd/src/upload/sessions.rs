@@ -33,7 +33,7 @@ use vsd_core::{
 
 use super::spool::{Spool, SpoolFile};
 use crate::{
-    cluster::{chunks::ChunkSender, io::DaemonHost},
+    cluster::{buckets::Buckets, chunks::ChunkSender, io::DaemonHost},
     config::MediaConfig,
     ffmpeg::runner::FfmpegRunner,
     meta::handle::Meta,
@@ -151,6 +151,7 @@ impl Uploader {
             host: Arc::new(DaemonHost::new(
                 meta.clone(),
                 options.store.clone(),
+                Arc::new(Buckets::new(meta.clone())),
                 chunks,
                 sender.clone(),
             )),

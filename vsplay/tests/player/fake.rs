@@ -284,6 +284,7 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
             parity,
             misplaced: vec![],
             recipes: None,
+            tiered: None,
         });
     }
 
@@ -315,6 +316,7 @@ fn build_track(source: &TrackData, scheme: Scheme, chunks: &mut HashMap<String, 
         fps_milli: 25_000,
         sample_rate: 0,
         channels: 0,
+        tiered: None,
         duration_us: start_us,
         bytes: u64::try_from(source.bytes().len()).expect("small"),
         segments: u32::try_from(source.segments.len()).expect("small"),

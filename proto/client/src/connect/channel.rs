@@ -22,7 +22,8 @@ use vs_wire::{
         cluster_client::ClusterClient, events_client::EventsClient, fault_client::FaultClient,
         library_client::LibraryClient, meta_client::MetaClient,
         operations_client::OperationsClient, search_client::SearchClient,
-        supervisor_client::SupervisorClient, upload_client::UploadClient,
+        supervisor_client::SupervisorClient, tiers_client::TiersClient,
+        upload_client::UploadClient,
     },
 };
 
@@ -213,6 +214,11 @@ impl Client {
     pub fn events(&self) -> EventsClient<SessionChannel> {
         EventsClient::with_interceptor(self.channel.clone(), self.call_id)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
+    }
+
+    #[must_use]
+    pub fn tiers(&self) -> TiersClient<SessionChannel> {
+        TiersClient::with_interceptor(self.channel.clone(), self.call_id)
     }
 
     #[must_use]

@@ -17,6 +17,7 @@ use vs_core::{
     hash::{ChunkHash, Hash},
     id::{AssetId, NodeId},
     limit::CHUNK_BYTES_MAX,
+    text::sanitize,
 };
 
 use super::{
@@ -29,6 +30,9 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a whole chunk may take, however steadily it trickles in. Four of [`CHUNK_BYTES_MAX`] at
 /// a time take 67 s over a link of 1 Mbit/s.
 const BODY_TIMEOUT: Duration = Duration::from_secs(90);
+/// The reason for a refusal comes with its status, and must not hold up a player.
+const REASON_TIMEOUT: Duration = Duration::from_millis(100);
+const REASON_CHARS_MAX: usize = 200;
 /// How long a node may keep a reader waiting before another one is asked.
 const STALL_TIMEOUT: Duration = Duration::from_secs(5);
 /// Idle connections kept for each node.
@@ -153,7 +157,7 @@ impl ChunkClient {
             StatusCode::INTERNAL_SERVER_ERROR => {
                 return Err(ChunkError::Corrupt { addr: addr.to_owned(), hash });
             }
-            status => return Err(unavailable(addr, format!("answered {status}"))),
+            _ => return Err(unavailable(addr, refusal_in(response).await)),
         }
 
         let first_byte = started.elapsed();
@@ -327,6 +331,15 @@ fn no_body() -> Body {
 
 fn chunk_path(asset: AssetId, hash: ChunkHash) -> String {
     format!("/chunk/{}/{hash}", asset.0)
+}
+
+/// The status, with the reason if the node has given one, such as a tier that is away.
+async fn refusal_in(response: Response<Incoming>) -> String {
+    let answered = format!("answered {}", response.status());
+    let body = read_body(response.into_body(), REASON_TIMEOUT, REASON_TIMEOUT, |_| {}).await;
+    let text = String::from_utf8_lossy(body.as_deref().unwrap_or_default());
+    let reason: String = text.trim().chars().take(REASON_CHARS_MAX).collect();
+    if reason.is_empty() { answered } else { format!("{answered}: {}", sanitize(&reason)) }
 }
 
 fn unavailable(addr: &str, why: impl Into<String>) -> ChunkError {

@@ -116,6 +116,7 @@ pub struct TrackChunk {
     /// Number within the track; none for parity.
     pub segment: Option<u32>,
     pub chunk: ChunkRef,
+    pub is_in_tier: bool,
 }
 
 impl VideoManifest {
@@ -278,6 +279,7 @@ impl VideoManifest {
                             track: track.name.clone(),
                             segment: Some(number),
                             chunk: *chunk,
+                            is_in_tier: part.tiered.is_some(),
                         });
                     }
                 }
@@ -286,6 +288,7 @@ impl VideoManifest {
                         track: track.name.clone(),
                         segment: None,
                         chunk: *chunk,
+                        is_in_tier: false,
                     });
                 }
             }

@@ -100,6 +100,7 @@ fn part(no: u32) -> Part {
         parity: vec![],
         misplaced: vec![],
         recipes: None,
+        tiered: None,
     }
 }
 

@@ -51,6 +51,11 @@ impl<K: Copy + Ord> ChunkCache<K> {
         lock(&self.contents).bytes
     }
 
+    /// Whether it holds this chunk or is loading it.
+    pub fn contains(&self, key: &K) -> bool {
+        lock(&self.contents).entries.contains_key(key)
+    }
+
     /// The chunk of this key and length. `load` runs only if the cache does not have it.
     ///
     /// # Errors

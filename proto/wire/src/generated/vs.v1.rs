@@ -1494,8 +1494,11 @@ pub struct Failure {
     pub request_id: ::prost::alloc::string::String,
 }
 /// The redundancy scheme of an asset.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Scheme {
+    /// The name of the tier that has the chunks. Any node answers for them, so readers go by `kind`.
+    #[prost(string, tag = "3")]
+    pub tier: ::prost::alloc::string::String,
     #[prost(oneof = "scheme::Kind", tags = "1, 2")]
     pub kind: ::core::option::Option<scheme::Kind>,
 }
@@ -2667,6 +2670,14 @@ pub struct RedundancyInfo {
     /// Only in answers to changes: titles of the other videos that share the asset.
     #[prost(string, repeated, tag = "17")]
     pub shared_with: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The name of a tier that was chosen. `chosen` is `auto` then, which earlier clients can restore.
+    #[prost(string, tag = "18")]
+    pub chosen_tier: ::prost::alloc::string::String,
+    /// About how many requests to tiers the change to the target scheme takes.
+    #[prost(uint64, tag = "19")]
+    pub put_requests: u64,
+    #[prost(uint64, tag = "20")]
+    pub get_requests: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct OpenClientRequest {
@@ -4729,6 +4740,1191 @@ pub mod meta_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BucketSettings {
+    /// `s3://BUCKET/PREFIX`. That of a tier never changes.
+    #[prost(string, tag = "1")]
+    pub place: ::prost::alloc::string::String,
+    /// Empty for AWS.
+    #[prost(string, optional, tag = "2")]
+    pub url: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "3")]
+    pub region: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "4")]
+    pub authorities_pem: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(bool, optional, tag = "5")]
+    pub asks_server_to_encrypt: ::core::option::Option<bool>,
+    /// Without them, each node uses its own `AWS_*` variables.
+    #[prost(message, optional, tag = "6")]
+    pub credentials: ::core::option::Option<BucketCredentials>,
+    /// 32 bytes that the nodes encrypt with, or none. The caller has to keep a copy.
+    #[prost(bytes = "vec", tag = "7")]
+    pub key: ::prost::alloc::vec::Vec<u8>,
+    /// Without a key, this has to be set if nodes encrypt at rest.
+    #[prost(bool, tag = "8")]
+    pub may_be_plain: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BucketCredentials {
+    #[prost(string, tag = "1")]
+    pub key_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub secret: ::prost::alloc::string::String,
+    #[prost(string, optional, tag = "3")]
+    pub token: ::core::option::Option<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BucketInfo {
+    #[prost(string, tag = "1")]
+    pub place: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub url: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub region: ::prost::alloc::string::String,
+    /// Empty unless the nodes encrypt.
+    #[prost(string, tag = "4")]
+    pub key_id: ::prost::alloc::string::String,
+    #[prost(bool, tag = "5")]
+    pub asks_server_to_encrypt: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListTiersRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TierList {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Tier>,
+}
+/// Videos that share their bytes count once.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TierAmount {
+    #[prost(uint64, tag = "1")]
+    pub videos: u64,
+    #[prost(uint64, tag = "2")]
+    pub bytes: u64,
+    #[prost(uint64, tag = "3")]
+    pub objects: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Tier {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Absent in a status, which every account may read.
+    #[prost(message, optional, tag = "2")]
+    pub bucket: ::core::option::Option<BucketInfo>,
+    #[prost(bool, tag = "3")]
+    pub is_default: bool,
+    #[prost(bool, tag = "4")]
+    pub is_claimed: bool,
+    /// Empty while the leader can use it.
+    #[prost(string, tag = "5")]
+    pub error: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "6")]
+    pub stored: ::core::option::Option<TierAmount>,
+    /// Its objects are an estimate.
+    #[prost(message, optional, tag = "7")]
+    pub arriving: ::core::option::Option<TierAmount>,
+    #[prost(message, optional, tag = "8")]
+    pub leaving: ::core::option::Option<TierAmount>,
+    #[prost(uint64, tag = "9")]
+    pub damaged_videos: u64,
+    #[prost(bool, tag = "10")]
+    pub is_scrubbing: bool,
+    /// 0 if no pass has ended.
+    #[prost(uint64, tag = "11")]
+    pub scrubbed_at_ms: u64,
+    /// Objects that no video has. Only in answers to calls that list the bucket.
+    #[prost(message, optional, tag = "12")]
+    pub unneeded: ::core::option::Option<TierAmount>,
+    #[prost(bool, tag = "13")]
+    pub is_scrub_paused: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TierSettings {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub bucket: ::core::option::Option<BucketSettings>,
+    #[prost(bool, tag = "3")]
+    pub becomes_default: bool,
+    /// Only for AddTier: takes the prefix over from another library.
+    #[prost(bool, tag = "4")]
+    pub claims: bool,
+    #[prost(bool, tag = "5")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TierRequest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScrubTierRequest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(enumeration = "scrub_tier_request::Action", tag = "2")]
+    pub action: i32,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+/// Nested message and enum types in `ScrubTierRequest`.
+pub mod scrub_tier_request {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Action {
+        Start = 0,
+        Stop = 1,
+        Pause = 2,
+        Resume = 3,
+    }
+    impl Action {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Start => "ACTION_START",
+                Self::Stop => "ACTION_STOP",
+                Self::Pause => "ACTION_PAUSE",
+                Self::Resume => "ACTION_RESUME",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "ACTION_START" => Some(Self::Start),
+                "ACTION_STOP" => Some(Self::Stop),
+                "ACTION_PAUSE" => Some(Self::Pause),
+                "ACTION_RESUME" => Some(Self::Resume),
+                _ => None,
+            }
+        }
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PlanTiersRequest {
+    /// Values that count in place of those of the cluster, by the names of their settings.
+    #[prost(map = "string, uint64", tag = "1")]
+    pub settings: ::std::collections::HashMap<::prost::alloc::string::String, u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TierPlan {
+    /// The default tier. Empty if there is none.
+    #[prost(string, tag = "1")]
+    pub tier: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub is_on: bool,
+    #[prost(message, optional, tag = "3")]
+    pub sent: ::core::option::Option<TierAmount>,
+    #[prost(message, optional, tag = "4")]
+    pub brought_back: ::core::option::Option<TierAmount>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetBackupScheduleRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetBackupScheduleRequest {
+    /// Absent to turn the nightly backup off.
+    #[prost(message, optional, tag = "1")]
+    pub bucket: ::core::option::Option<BucketSettings>,
+    /// In UTC.
+    #[prost(uint32, tag = "2")]
+    pub minute_of_day: u32,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupSchedule {
+    /// Absent if there is no nightly backup.
+    #[prost(message, optional, tag = "1")]
+    pub bucket: ::core::option::Option<BucketInfo>,
+    #[prost(uint32, tag = "2")]
+    pub minute_of_day: u32,
+    /// 0 until the first run has ended.
+    #[prost(uint64, tag = "3")]
+    pub last_run_ms: u64,
+    /// Empty unless that run has failed.
+    #[prost(string, tag = "4")]
+    pub error: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "5")]
+    pub next_run_ms: u64,
+    /// When an admin has set it.
+    #[prost(uint64, tag = "6")]
+    pub set_ms: u64,
+}
+/// Generated client implementations.
+pub mod tiers_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct TiersClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl TiersClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> TiersClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> TiersClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            TiersClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        pub async fn list_tiers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListTiersRequest>,
+        ) -> std::result::Result<tonic::Response<super::TierList>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/ListTiers");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "ListTiers"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Writes, reads and deletes a probe first. A dry run only reads.
+        pub async fn add_tier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TierSettings>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/AddTier");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "AddTier"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Absent fields stay as they are.
+        pub async fn set_tier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TierSettings>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/SetTier");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "SetTier"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Probes the store, compares its listing with the metadata, and marks the videos that are damaged.
+        pub async fn check_tier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/CheckTier");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "CheckTier"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Controls the reading of all objects, which the leader does in the background.
+        pub async fn scrub_tier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ScrubTierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/ScrubTier");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "ScrubTier"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Makes the prefix this library's, which then deletes the objects that it does not know.
+        pub async fn claim_tier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/ClaimTier");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "ClaimTier"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Marks the videos in a tier that cannot be read as damaged, so that they can be restored.
+        pub async fn give_up_tier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/GiveUpTier");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "GiveUpTier"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn remove_tier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/RemoveTier");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "RemoveTier"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// What the policy would move now.
+        pub async fn plan_tiers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PlanTiersRequest>,
+        ) -> std::result::Result<tonic::Response<super::TierPlan>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/PlanTiers");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "PlanTiers"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn get_backup_schedule(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetBackupScheduleRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupSchedule>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Tiers/GetBackupSchedule",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Tiers", "GetBackupSchedule"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn set_backup_schedule(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetBackupScheduleRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupSchedule>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Tiers/SetBackupSchedule",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Tiers", "SetBackupSchedule"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod tiers_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with TiersServer.
+    #[async_trait]
+    pub trait Tiers: std::marker::Send + std::marker::Sync + 'static {
+        async fn list_tiers(
+            &self,
+            request: tonic::Request<super::ListTiersRequest>,
+        ) -> std::result::Result<tonic::Response<super::TierList>, tonic::Status>;
+        /// Writes, reads and deletes a probe first. A dry run only reads.
+        async fn add_tier(
+            &self,
+            request: tonic::Request<super::TierSettings>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
+        /// Absent fields stay as they are.
+        async fn set_tier(
+            &self,
+            request: tonic::Request<super::TierSettings>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
+        /// Probes the store, compares its listing with the metadata, and marks the videos that are damaged.
+        async fn check_tier(
+            &self,
+            request: tonic::Request<super::TierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
+        /// Controls the reading of all objects, which the leader does in the background.
+        async fn scrub_tier(
+            &self,
+            request: tonic::Request<super::ScrubTierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
+        /// Makes the prefix this library's, which then deletes the objects that it does not know.
+        async fn claim_tier(
+            &self,
+            request: tonic::Request<super::TierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
+        /// Marks the videos in a tier that cannot be read as damaged, so that they can be restored.
+        async fn give_up_tier(
+            &self,
+            request: tonic::Request<super::TierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
+        async fn remove_tier(
+            &self,
+            request: tonic::Request<super::TierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
+        /// What the policy would move now.
+        async fn plan_tiers(
+            &self,
+            request: tonic::Request<super::PlanTiersRequest>,
+        ) -> std::result::Result<tonic::Response<super::TierPlan>, tonic::Status>;
+        async fn get_backup_schedule(
+            &self,
+            request: tonic::Request<super::GetBackupScheduleRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupSchedule>, tonic::Status>;
+        async fn set_backup_schedule(
+            &self,
+            request: tonic::Request<super::SetBackupScheduleRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupSchedule>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct TiersServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> TiersServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for TiersServer<T>
+    where
+        T: Tiers,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/vs.v1.Tiers/ListTiers" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListTiersSvc<T: Tiers>(pub Arc<T>);
+                    impl<T: Tiers> tonic::server::UnaryService<super::ListTiersRequest>
+                    for ListTiersSvc<T> {
+                        type Response = super::TierList;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListTiersRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::list_tiers(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListTiersSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/AddTier" => {
+                    #[allow(non_camel_case_types)]
+                    struct AddTierSvc<T: Tiers>(pub Arc<T>);
+                    impl<T: Tiers> tonic::server::UnaryService<super::TierSettings>
+                    for AddTierSvc<T> {
+                        type Response = super::Tier;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TierSettings>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::add_tier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AddTierSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/SetTier" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetTierSvc<T: Tiers>(pub Arc<T>);
+                    impl<T: Tiers> tonic::server::UnaryService<super::TierSettings>
+                    for SetTierSvc<T> {
+                        type Response = super::Tier;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TierSettings>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::set_tier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetTierSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/CheckTier" => {
+                    #[allow(non_camel_case_types)]
+                    struct CheckTierSvc<T: Tiers>(pub Arc<T>);
+                    impl<T: Tiers> tonic::server::UnaryService<super::TierRequest>
+                    for CheckTierSvc<T> {
+                        type Response = super::Tier;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TierRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::check_tier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CheckTierSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/ScrubTier" => {
+                    #[allow(non_camel_case_types)]
+                    struct ScrubTierSvc<T: Tiers>(pub Arc<T>);
+                    impl<T: Tiers> tonic::server::UnaryService<super::ScrubTierRequest>
+                    for ScrubTierSvc<T> {
+                        type Response = super::Tier;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ScrubTierRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::scrub_tier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ScrubTierSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/ClaimTier" => {
+                    #[allow(non_camel_case_types)]
+                    struct ClaimTierSvc<T: Tiers>(pub Arc<T>);
+                    impl<T: Tiers> tonic::server::UnaryService<super::TierRequest>
+                    for ClaimTierSvc<T> {
+                        type Response = super::Tier;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TierRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::claim_tier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ClaimTierSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/GiveUpTier" => {
+                    #[allow(non_camel_case_types)]
+                    struct GiveUpTierSvc<T: Tiers>(pub Arc<T>);
+                    impl<T: Tiers> tonic::server::UnaryService<super::TierRequest>
+                    for GiveUpTierSvc<T> {
+                        type Response = super::Tier;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TierRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::give_up_tier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GiveUpTierSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/RemoveTier" => {
+                    #[allow(non_camel_case_types)]
+                    struct RemoveTierSvc<T: Tiers>(pub Arc<T>);
+                    impl<T: Tiers> tonic::server::UnaryService<super::TierRequest>
+                    for RemoveTierSvc<T> {
+                        type Response = super::Tier;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TierRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::remove_tier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RemoveTierSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/PlanTiers" => {
+                    #[allow(non_camel_case_types)]
+                    struct PlanTiersSvc<T: Tiers>(pub Arc<T>);
+                    impl<T: Tiers> tonic::server::UnaryService<super::PlanTiersRequest>
+                    for PlanTiersSvc<T> {
+                        type Response = super::TierPlan;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::PlanTiersRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::plan_tiers(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PlanTiersSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/GetBackupSchedule" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetBackupScheduleSvc<T: Tiers>(pub Arc<T>);
+                    impl<
+                        T: Tiers,
+                    > tonic::server::UnaryService<super::GetBackupScheduleRequest>
+                    for GetBackupScheduleSvc<T> {
+                        type Response = super::BackupSchedule;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetBackupScheduleRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::get_backup_schedule(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetBackupScheduleSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Tiers/SetBackupSchedule" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetBackupScheduleSvc<T: Tiers>(pub Arc<T>);
+                    impl<
+                        T: Tiers,
+                    > tonic::server::UnaryService<super::SetBackupScheduleRequest>
+                    for SetBackupScheduleSvc<T> {
+                        type Response = super::BackupSchedule;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SetBackupScheduleRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::set_backup_schedule(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetBackupScheduleSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for TiersServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "vs.v1.Tiers";
+    impl<T> tonic::server::NamedService for TiersServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StatusRequest {
     #[prost(enumeration = "Consistency", tag = "1")]
@@ -4767,6 +5963,8 @@ pub struct StatusResponse {
     /// 0 from releases before version 10.
     #[prost(uint32, tag = "13")]
     pub cluster_version: u32,
+    #[prost(message, repeated, tag = "14")]
+    pub tiers: ::prost::alloc::vec::Vec<Tier>,
 }
 /// Bytes that videos share count once.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

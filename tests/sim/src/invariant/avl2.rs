@@ -26,8 +26,9 @@ impl PlaybackStart {
     pub(crate) fn stalls(&self, world: &Arc<World>) {
         let truth = world.log.truth();
         let as_before = with_view(&truth, |view| {
-            let asset = view.video(self.video).ok()??;
-            Some((view.current_epoch().ok()??, view.asset(asset.asset).ok()??.version))
+            let asset = view.asset(view.video(self.video).ok()??.asset).ok()??;
+            // A video in the tier also depends on its store, which has faults all the time.
+            asset.tier().is_none().then_some((view.current_epoch().ok()??, asset.version))
         });
         let faults = world.oracle.faults();
         let (before, during): (Vec<_>, Vec<_>) =

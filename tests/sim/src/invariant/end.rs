@@ -15,7 +15,7 @@ use vsd_core::{
 
 use super::{
     replicas::{Replicas, groups, live, with_view},
-    sweep1,
+    sweep1, tier1,
 };
 use crate::{replica::Replica, world::World};
 
@@ -59,7 +59,11 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
                     asset.placement_epoch
                 ));
             }
-            if is_deriving_on(&view) == Ok(true) && shrinkable_bytes(&asset).is_some() {
+            let is_on_hold = view.cluster_time().is_ok_and(|now| now < asset.no_migration_until);
+            if is_deriving_on(&view) == Ok(true)
+                && shrinkable_bytes(&asset).is_some()
+                && !is_on_hold
+            {
                 left.push(format!("{id} has not shrunk"));
             }
             if asset.damaged {
@@ -81,6 +85,7 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
 
     left.extend(with_view(truth, |view| open_jobs(&view)));
     left.extend(sweep1::garbage(world, truth));
+    left.extend(tier1::garbage(world, truth));
     left
 }
 
@@ -89,9 +94,9 @@ fn otherwise(view: &View<'_>, asset: &AssetRecord, room: usize) -> Option<String
     let policy = RedundancyPolicy::from_settings(*view).ok()?;
     let views = total_views(*view, asset.id).ok()?;
     let now = view.cluster_time().ok()?;
-    let desired = desired_scheme(asset, views, now, &policy, room).scheme;
-    let is_otherwise = asset.is_finished() && desired != asset.scheme;
-    is_otherwise.then(|| format!("{} has scheme {} instead of {desired}", asset.id, asset.scheme))
+    let desired = desired_scheme(asset, views, now, &policy, room);
+    let is_otherwise = asset.is_finished() && !desired.is_met_by(asset);
+    is_otherwise.then(|| format!("{} has scheme {} instead of {desired:?}", asset.id, asset.scheme))
 }
 
 /// Jobs that do not end.

@@ -29,6 +29,7 @@ mod replicas;
 pub mod show1;
 pub mod sweep1;
 pub mod sweep2;
+pub mod tier1;
 pub mod time1;
 
 pub use self::replicas::Replicas;
@@ -80,7 +81,10 @@ pub(crate) fn committed(
                 id1::joined(world, *key, *node);
             }
         }
-        Command::VersionCommit { asset, .. } => mig1::version_committed(world, after, *asset),
+        Command::VersionCommit { asset, .. } => {
+            mig1::version_committed(world, after, *asset);
+            tier1::version_committed(world, after, *asset);
+        }
         _ => {}
     }
 }

@@ -14,16 +14,21 @@ use vs_core::{
 use vsd_core::{
     cluster::{
         ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, PutTerms,
-        RepairEvent, Unavailable,
+        RepairEvent, Unavailable, io::OpenTier,
     },
     meta::{
         Command, LayoutCache,
-        table::{ClientId, LeaderTerm, Response},
+        table::{ClientId, LeaderTerm, Response, tiers::TierRecord},
+    },
+    tier::{
+        client::{SHORT_PATIENCE, TierClient},
+        inventory::objects_of,
     },
 };
 
 use super::{KnownLeader, Node};
 use crate::{
+    bucket::TIER,
     invariant::int1,
     kernel::Kernel,
     message::{NotProposed, Refused, Reply, Request},
@@ -150,6 +155,25 @@ impl Node {
             }
             self.kernel().sleep(PAUSE).await;
         }
+    }
+
+    /// As the daemon answers for a chunk in a tier, but without its caches.
+    pub(super) async fn read_from_tier(
+        &self,
+        asset: AssetId,
+        hash: ChunkHash,
+    ) -> Result<Bytes, Refused> {
+        let state = self.snapshot();
+        let Ok(Some(asset)) = state.view().asset(asset) else { return Err(Refused::Absent) };
+        for object in objects_of(&state.view(), &asset, TIER).map_err(|_| Refused::Failed)? {
+            if let Some(chunk) = object.chunks.iter().find(|chunk| chunk.hash == hash) {
+                let client = TierClient::open(self, TIER, SHORT_PATIENCE)
+                    .await
+                    .map_err(|_| Refused::Failed)?;
+                return client.read_chunk(&object, *chunk).await.map_err(|_| Refused::Failed);
+            }
+        }
+        Err(Refused::Absent)
     }
 
     async fn ask_index(&self, leader: NodeId, until: Duration) -> Option<u64> {
@@ -303,6 +327,10 @@ impl NodeHost for Node {
         let bytes = self.store()?.get(asset, chunk).await.ok()?;
         int1::served(&self.world, self.machine.at, chunk, &bytes);
         Some(bytes)
+    }
+
+    async fn open_tier(&self, _: &TierRecord) -> Result<OpenTier, Failure> {
+        Ok(self.world.open_tier())
     }
 
     fn report_full_nodes(&self, found: FullNodeReport) {

@@ -62,7 +62,10 @@ impl Node {
             }
             Request::Get { asset, chunk, .. } => match self.store() {
                 Some(store) => {
-                    let got = store.get(asset, chunk).await;
+                    let got = match store.get(asset, chunk).await {
+                        Err(Refused::Absent) => Box::pin(self.read_from_tier(asset, chunk)).await,
+                        got => got,
+                    };
                     got.iter()
                         .for_each(|bytes| int1::served(&self.world, self.machine.at, chunk, bytes));
                     Reply::Got(got)

@@ -4,6 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use bytes::Bytes;
 use vs_core::{
+    error::Failure,
     hash::ChunkHash,
     id::{AssetId, NodeId},
     read::gather::{ChunkSource, FetchError},
@@ -12,11 +13,11 @@ use vs_core::{
 use vsd_core::{
     cluster::{
         ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutTerms, RepairEvent,
-        Unavailable,
+        Unavailable, io::OpenTier,
     },
     meta::{
         Command, LayoutCache,
-        table::{LeaderTerm, Response},
+        table::{LeaderTerm, Response, tiers::TierRecord},
     },
 };
 
@@ -113,6 +114,10 @@ impl NodeHost for SharedNode {
 
     async fn read_own_copy(&self, asset: AssetId, chunk: ChunkHash) -> Option<Bytes> {
         self.0.read_own_copy(asset, chunk).await
+    }
+
+    async fn open_tier(&self, tier: &TierRecord) -> Result<OpenTier, Failure> {
+        self.0.open_tier(tier).await
     }
 
     fn report_full_nodes(&self, found: FullNodeReport) {

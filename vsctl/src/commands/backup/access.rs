@@ -20,8 +20,9 @@ use vs_core::{
 use vs_wire::v1;
 
 use super::{
-    folder::{Backup, FileMode, read_checked, write_checked, write_file},
+    contents::{Backup, read_checked, write_checked},
     last_run::AccessOutcome,
+    medium::folder::FileMode,
 };
 use crate::{app::App, commands::access::login::identity, output::human, tables::access::AuditRow};
 
@@ -85,7 +86,11 @@ impl SavedAccess {
     pub(super) fn read(backup: &Backup) -> Result<Option<Self>, Failure> {
         let path = Self::path(backup);
         let should_exist = backup.access_outcome() == Some(AccessOutcome::Saved);
-        if should_exist || path.exists() { read_checked(&path, KEY).map(Some) } else { Ok(None) }
+        if should_exist || backup.has_own(FILE) {
+            read_checked(backup, &path, KEY).map(Some)
+        } else {
+            Ok(None)
+        }
     }
 
     /// Forgets the links unless the last run has saved them. Older ones may have been revoked
@@ -140,7 +145,7 @@ pub(super) async fn save(backup: &Backup, app: &App) -> Result<AccessOutcome, Fa
 
     if !app.dry_run {
         let path = SavedAccess::path(backup);
-        write_checked(&path, KEY, &saved, FileMode::OwnerOnly)?;
+        write_checked(backup, &path, KEY, &saved, FileMode::OwnerOnly).await?;
 
         let is_open_to_others =
             fs::metadata(&path).is_ok_and(|file| file.permissions().mode() & 0o077 != 0);
@@ -222,7 +227,7 @@ pub(super) async fn save_audit_log(backup: &Backup, app: &App) -> Result<(), Fai
         page_token = page.next_page_token;
         if page_token.is_empty() {
             let path = backup.own_path(&format!("audit-{}.jsonl", backup.header.cluster));
-            return write_file(&path, &lines, FileMode::OwnerOnly);
+            return backup.medium.write_document(&path, &lines, FileMode::OwnerOnly).await;
         }
     }
 }
@@ -243,10 +248,10 @@ pub(super) fn marked_as_removed(backup: &Backup) -> Vec<String> {
 }
 
 /// Deletes the accounts that have left the library from the backup.
-pub(super) fn prune_removed_accounts(backup: &Backup) -> Result<(), Failure> {
+pub(super) async fn prune_removed_accounts(backup: &Backup) -> Result<(), Failure> {
     let Some(mut saved) = SavedAccess::read(backup)? else { return Ok(()) };
     saved.accounts.retain(|account| !account.is_removed);
-    write_checked(&SavedAccess::path(backup), KEY, &saved, FileMode::OwnerOnly)
+    write_checked(backup, &SavedAccess::path(backup), KEY, &saved, FileMode::OwnerOnly).await
 }
 
 /// Adds the accounts and links that are missing from the library. `wanted` are accounts to add

@@ -2,7 +2,6 @@
 
 use std::{
     collections::{BTreeSet, HashSet},
-    fs,
     path::{Path, PathBuf},
     sync::Arc,
     time::SystemTime,
@@ -10,7 +9,6 @@ use std::{
 
 use clap::Args;
 use vs_client::{
-    cli::failure_from_chain,
     read::{reader::VideoReader, video::VideoManifest},
     rpc,
 };
@@ -20,28 +18,28 @@ use vs_core::{
     library::{file_names::paths_beside, folder::FOLDER_TAG},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     media::rendition::Rendition,
-    text::{counted, shell_quote_path},
+    text::counted,
 };
 use vs_wire::v1;
 
 use super::{
     access,
     added_tracks::AddedTracks,
-    folder::{Backup, OwnSettings, Record, SavedSource, TrackFile},
+    contents::{Backup, OwnSettings, Record, SavedSource, TrackFile},
     last_run::{AccessOutcome, LastRun, MissingVideo},
+    medium::{
+        files::{Medium, is_outage},
+        place::BackupPlace,
+        source::TrackSource,
+    },
     report::{Outcome, Report, Status},
     sinks, watching,
 };
 use crate::{
     app::{App, millis},
     commands::{
-        download::{
-            file::{WriteMode, file_error, to_file},
-            names::paths_by_title,
-        },
-        ls::all_videos,
-        settings::fetch_settings,
-        upload::find_cluster,
+        download::names::paths_by_title, ls::all_videos, s3::scrub::fetch_tiers,
+        settings::fetch_settings, upload::find_cluster,
     },
 };
 
@@ -49,19 +47,23 @@ const AFTER_HELP: &str = "\
 Examples:
   vsctl backup create /media/usb/films
   vsctl backup create /media/usb/films --as-files --prune --yes
+  vsctl backup create s3://films/backup --key-file backup.key
 
 The same command copies only what is new, and resumes. Videos that have left
 the library stay in the backup until --prune. An admin also saves accounts,
-links and the audit log.";
+links and the audit log. A new backup makes its --key-file if that is missing.";
 
 /// Copy all videos with their details, the settings and the accounts
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct CreateArgs {
-    /// The folder of the backup; its parent must exist
-    dir: PathBuf,
-    /// Name files by title, for use without V-Stack; it is remembered
+    #[command(flatten)]
+    place: BackupPlace,
+    /// Ask the store to encrypt with its own keys (SSE-S3)
     #[arg(long)]
+    sse: bool,
+    /// Name files by title, for use without V-Stack; it is remembered
+    #[arg(long, conflicts_with = "key_file")]
     as_files: bool,
     /// Read the files that are there, and replace damaged ones
     #[arg(long)]
@@ -113,19 +115,32 @@ impl Leftovers {
 
 /// Runs `vsctl backup create`.
 pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
-    let mut report = Report::new(app)?;
-    check_parent_exists(&args.dir)?;
+    let report = Report::new(app)?;
+    args.place.check(args.sse)?;
 
     // Only a caller who sees every video may ask for the settings, so anybody else is refused here.
     let settings = fetch_settings(app).await?;
+    let (medium, lock) = args.place.open_to_write(args.sse, app).await?;
+    let ended = update(medium, settings, report, args, app).await;
+    if let Some(lock) = lock {
+        lock.release().await;
+    }
+    ended
+}
+
+async fn update(
+    medium: Medium,
+    settings: Vec<v1::Setting>,
+    mut report: Report<'_>,
+    args: &CreateArgs,
+    app: &App,
+) -> anyhow::Result<Exit> {
     let cluster = find_cluster(app).await?;
     let began = SystemTime::now();
     let videos = all_videos(&Default::default(), app).await?;
     let listed: BTreeSet<VideoId> = videos.iter().flat_map(|video| video.id.parse()).collect();
-
-    let _lock = if app.dry_run { None } else { Some(Backup::lock(&args.dir, app)?) };
     let mut backup =
-        if Backup::exists(&args.dir) { Backup::open(&args.dir)? } else { Backup::empty(&args.dir) };
+        if Backup::exists(&medium) { Backup::open(medium)? } else { Backup::empty(medium) };
 
     check_same_library(&backup, &cluster, &listed)?;
     check_keeps_list_of_missing(&backup, &cluster, &listed)?;
@@ -139,6 +154,9 @@ pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
         .map(|setting| (setting.name, setting.value))
         .collect();
     backup.header.as_files |= args.as_files;
+    let tiers = fetch_tiers(app).await?.into_iter();
+    backup.header.tiers =
+        tiers.map(|tier| (tier.name, tier.bucket.unwrap_or_default().place)).collect();
 
     let mut copier = Copier::new(args, app, backup);
     copier.copy_library(&videos, &mut report).await.map_err(|failure| match failure.code {
@@ -156,19 +174,13 @@ pub(super) async fn run(args: &CreateArgs, app: &App) -> anyhow::Result<Exit> {
 
     if !app.dry_run && !report.has_failures() {
         record_backup(began, app).await;
+        if let Err(failure) = copier.backup.medium.drop_unfinished().await {
+            app.print_message(&format!(
+                "! unfinished uploads may be left in the bucket: {failure}"
+            ));
+        }
     }
     report.finish("copied", Vec::new())
-}
-
-/// A missing parent may be a disk that is not mounted, so it is not created.
-fn check_parent_exists(dir: &Path) -> Result<(), Failure> {
-    let Some(parent) = dir.parent() else { return Ok(()) };
-    if parent.as_os_str().is_empty() || parent.is_dir() {
-        return Ok(());
-    }
-
-    Err(Failure::new(ErrorCode::LocalFile, format!("there is no folder {}", parent.display()))
-        .hint(format!("mount its disk, or `mkdir -p {}`", shell_quote_path(parent))))
 }
 
 /// Another cluster may continue a backup only if it has the videos of that backup, as it does after
@@ -190,7 +202,7 @@ fn check_same_library(
     }
 
     let what = format!("{} is the backup of another library", backup.root.display());
-    let folder = shell_quote_path(&backup.root);
+    let folder = &backup.medium.arguments;
     Err(Failure::new(ErrorCode::Conflict, what)
         .because(format!("this one lacks {} of it; nothing was changed", counted(missing, "video")))
         .hint(format!("name another folder, or first `vsctl backup restore {folder}`")))
@@ -253,7 +265,7 @@ async fn check_restore_finished(
         return Ok(());
     };
 
-    let folder = shell_quote_path(&backup.root);
+    let folder = &backup.medium.arguments;
     Err(Failure::new(
         ErrorCode::Conflict,
         format!("this library has only a part of the backup in {}", backup.root.display()),
@@ -354,10 +366,10 @@ impl<'a> Copier<'a> {
                 .collect(),
             access: AccessOutcome::LeftOut,
         };
-        self.note_run(&run)?;
+        self.note_run(&run).await?;
 
         run.access = access::save(&self.backup, self.app).await?;
-        self.note_run(&run)?;
+        self.note_run(&run).await?;
         if run.access == AccessOutcome::LeftOut {
             self.app.print_message(
                 "! accounts and links are not saved: that needs the role admin, and nodes of this \
@@ -365,12 +377,14 @@ impl<'a> Copier<'a> {
             );
         }
 
-        // A full disk ends the run. After any other failure it goes on with the next video.
+        // A full disk or a failing store ends the run. Otherwise it goes on with the next video.
         let removed_accounts = access::marked_as_removed(&self.backup);
         let mut failed = Vec::new();
         for video in wanted {
             let outcome = match self.copy_video(&video.id.to_string(), &removed_accounts).await {
-                Err(failure) if failure.code == ErrorCode::NoSpace => return Err(failure),
+                Err(failure) if failure.code == ErrorCode::NoSpace || is_outage(&failure) => {
+                    return Err(failure);
+                }
                 outcome => outcome,
             };
             if outcome.is_err() {
@@ -385,7 +399,7 @@ impl<'a> Copier<'a> {
         }
 
         let has_saved_access = run.access == AccessOutcome::Saved && !self.app.dry_run;
-        self.note_run(&LastRun { has_ended: true, missing: failed, ..run })?;
+        self.note_run(&LastRun { has_ended: true, missing: failed, ..run }).await?;
 
         // The audit log is never restored, so the backup is complete without it.
         if has_saved_access
@@ -397,9 +411,9 @@ impl<'a> Copier<'a> {
     }
 
     /// Writes the state of this run into the header.
-    fn note_run(&mut self, run: &LastRun) -> Result<(), Failure> {
+    async fn note_run(&mut self, run: &LastRun) -> Result<(), Failure> {
         self.backup.header.last_run = Some(run.clone());
-        if self.app.dry_run { Ok(()) } else { self.backup.save_header() }
+        if self.app.dry_run { Ok(()) } else { self.backup.save_header().await }
     }
 
     /// Copies the files of a video that the backup does not have, and then writes its record.
@@ -432,8 +446,11 @@ impl<'a> Copier<'a> {
 
         let mut copied_bytes = 0;
         for track in manifest.tracks.iter().filter(|track| is_needed(track, has_original)) {
-            let file = self.file_for(&manifest, track, &record, known_files, &added).await;
-            copied_bytes += self.copy_track(&reader, track, &file).await?;
+            let file = self.file_for(&manifest, track, &record, known_files, &added).await?;
+            let is_recorded = known_files
+                .iter()
+                .any(|known| known.path == file.path && known.sha256 == file.sha256);
+            copied_bytes += self.copy_track(&reader, track, &file, is_recorded).await?;
             record.files.push(file);
         }
         if record.files.is_empty() {
@@ -448,7 +465,7 @@ impl<'a> Copier<'a> {
             Some(_) => Status::Updated,
         };
         if status != Status::Unchanged && !self.app.dry_run {
-            self.backup.save(record)?;
+            self.backup.save(record).await?;
         }
         Ok(Outcome { status, bytes: copied_bytes })
     }
@@ -479,7 +496,7 @@ impl<'a> Copier<'a> {
         record: &Record,
         known_files: &[TrackFile],
         added: &AddedTracks,
-    ) -> TrackFile {
+    ) -> Result<TrackFile, Failure> {
         let mut file = TrackFile {
             track: track.name.clone(),
             kind: track.kind.as_str().to_owned(),
@@ -488,21 +505,22 @@ impl<'a> Copier<'a> {
             is_sidecar: added.contains(track),
             bytes: track.bytes,
             sha256: track.sha256.to_string(),
-            path: Backup::path_by_hash(track.sha256),
+            path: self.backup.path_by_hash(track.sha256),
         };
 
         let known = known_files.iter().find(|old| old.sha256 == file.sha256);
         if let Some(old) = known {
             file.path.clone_from(&old.path);
         } else if self.backup.header.as_files {
-            self.take_free_name(&mut file, names_by_title(manifest, track, record)).await;
+            self.take_free_name(&mut file, names_by_title(manifest, track, record)).await?;
         }
-        file
+        Ok(file)
     }
 
     /// The record of a video, still without its files.
     async fn describe(&self, manifest: &VideoManifest) -> Result<Record, Failure> {
-        let redundancy = self.chosen_redundancy(&manifest.video).await?;
+        let v1::RedundancyInfo { chosen: redundancy, chosen_tier: tier, .. } =
+            self.chosen_redundancy(&manifest.video).await?;
         let renditions = manifest
             .tracks
             .iter()
@@ -528,6 +546,7 @@ impl<'a> Copier<'a> {
             owner: video.owner,
             viewers: video.private.then_some(video.viewers),
             redundancy,
+            tier,
             renditions,
             files: Vec::new(),
             is_removed: false,
@@ -540,7 +559,7 @@ impl<'a> Copier<'a> {
 
     /// The redundancy that was chosen for a video. Every release of `vsd` sends `auto`,
     /// `replicate:N` or `erasure`, which is the form that an upload takes.
-    async fn chosen_redundancy(&self, video: &v1::Video) -> Result<String, Failure> {
+    async fn chosen_redundancy(&self, video: &v1::Video) -> Result<v1::RedundancyInfo, Failure> {
         let request = v1::ListRedundancyRequest {
             consistency: self.app.consistency(),
             video: video.id.clone(),
@@ -549,23 +568,31 @@ impl<'a> Copier<'a> {
         };
         let list = rpc!(meta.list_redundancy);
         let mut answer = self.app.query("ListRedundancy", request, list).await?;
-        Ok(answer.items.pop().map_or_else(|| "auto".to_owned(), |info| info.chosen))
+        Ok(answer.items.pop().unwrap_or_else(|| v1::RedundancyInfo {
+            chosen: "auto".to_owned(),
+            ..Default::default()
+        }))
     }
 
     /// Gives the file the first of these paths that no record has, and that is either free on the
     /// disk or holds these bytes already.
-    async fn take_free_name(&mut self, file: &mut TrackFile, paths: impl Iterator<Item = PathBuf>) {
+    async fn take_free_name(
+        &mut self,
+        file: &mut TrackFile,
+        paths: impl Iterator<Item = PathBuf>,
+    ) -> Result<(), Failure> {
         for path in paths {
             file.path = path;
             if self.taken.contains(&lower_case(&file.path)) {
                 continue;
             }
-            let is_free = self.backup.root.join(&file.path).symlink_metadata().is_err();
-            if is_free || self.backup.is_intact(file).await {
+            let is_free = !self.backup.medium.exists(&self.backup.root.join(&file.path));
+            if is_free || self.backup.is_intact(file).await? {
                 break;
             }
         }
         self.taken.insert(lower_case(&file.path));
+        Ok(())
     }
 
     /// Downloads a track, unless its file is there already. Without `--verify`, only the size of
@@ -575,32 +602,25 @@ impl<'a> Copier<'a> {
         reader: &Arc<VideoReader>,
         track: &Track,
         file: &TrackFile,
+        is_recorded: bool,
     ) -> Result<u64, Failure> {
         let dest = self.backup.root.join(&file.path);
-        let is_there = fs::metadata(&dest).is_ok_and(|there| there.len() == file.bytes);
-        if is_there && (!self.args.verify || self.backup.is_intact(file).await) {
+        let medium = &self.backup.medium;
+
+        // A file gets its name when it is verified, but an object has it before it is read back.
+        let is_trusted = !self.args.verify && (is_recorded || !medium.is_bucket());
+        if medium.has_length(&dest, file.bytes)
+            && (is_trusted || self.backup.is_intact(file).await?)
+        {
             return Ok(0);
         }
         if self.app.dry_run {
             return Ok(file.bytes);
         }
 
-        fs::create_dir_all(dest.parent().unwrap_or(&dest))
-            .map_err(|error| file_error(&dest, "create", &error))?;
-
-        let part_suffix = format!(".{}.part", track.sha256.short());
-        let mode = WriteMode { resume: true, force: true, part_suffix: &part_suffix };
-        let written = {
-            let reporter = self.app.progress_reporter();
-            let task = reporter.task(&reader.manifest().video.title);
-            to_file(reader, track, &dest, mode, &task).await
-        };
-        written.map_err(|error| {
-            failure_from_chain(error.chain())
-                .unwrap_or_else(|| Failure::new(ErrorCode::LocalFile, error.to_string()))
-        })?;
-
-        self.backup.sync_names(&file.path)?;
+        let reporter = self.app.progress_reporter();
+        let task = &reporter.task(&reader.manifest().video.title);
+        medium.store_track(&dest, TrackSource { reader, track, task }).await?;
         Ok(file.bytes)
     }
 
@@ -627,9 +647,9 @@ impl<'a> Copier<'a> {
         // The marks are saved before the question, so they stay if the user declines to prune.
         if !self.app.dry_run {
             for record in gone.iter().filter(|record| !record.is_removed) {
-                self.backup.save(Record { is_removed: true, ..record.clone() })?;
+                self.backup.save(Record { is_removed: true, ..record.clone() }).await?;
             }
-            self.backup.save_header()?;
+            self.backup.save_header().await?;
         }
 
         let prunes = !leftovers.is_empty();
@@ -659,9 +679,9 @@ impl<'a> Copier<'a> {
             app.confirm(&format!("delete {videos}{also} and {files} from the backup, for good?"))
                 .await?;
 
-            self.backup.delete(&leftovers.videos, &leftovers.files)?;
+            self.backup.delete(&leftovers.videos, &leftovers.files).await?;
             if !leftovers.accounts.is_empty() {
-                access::prune_removed_accounts(&self.backup)?;
+                access::prune_removed_accounts(&self.backup).await?;
             }
         }
 

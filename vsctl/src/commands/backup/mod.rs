@@ -1,4 +1,4 @@
-//! `vsctl backup …`: the library in a folder (`backup.md`).
+//! `vsctl backup …`: the library in a folder or a bucket (`backup.md`).
 //!
 //! Invariants:
 //! - A video's record is written once its files are verified and durable, so an interrupted backup
@@ -9,11 +9,13 @@
 
 mod access;
 mod added_tracks;
+mod contents;
 mod create;
-mod folder;
 mod last_run;
+mod medium;
 mod report;
 mod restore;
+mod schedule;
 mod sinks;
 pub(crate) mod snapshot;
 mod verify;
@@ -24,7 +26,7 @@ use vs_core::error::Exit;
 
 use crate::app::App;
 
-/// Copy the library into a folder, and get it back
+/// Copy the library into a folder or S3, and get it back
 #[derive(Debug, Subcommand)]
 #[command(after_help = "Examples:\n  vsctl backup create /media/usb/films\n  vsctl backup \
                         restore /media/usb/films")]
@@ -32,6 +34,7 @@ pub(crate) enum BackupCommand {
     Create(create::CreateArgs),
     Verify(verify::VerifyArgs),
     Restore(restore::RestoreArgs),
+    Schedule(schedule::ScheduleArgs),
 }
 
 /// Runs a subcommand of `vsctl backup`.
@@ -41,5 +44,6 @@ pub(crate) async fn run(command: BackupCommand, app: &App) -> anyhow::Result<Exi
         BackupCommand::Create(args) => create::run(&args, app).await,
         BackupCommand::Verify(args) => verify::run(&args, app).await,
         BackupCommand::Restore(args) => restore::run(&args, app).await,
+        BackupCommand::Schedule(args) => schedule::run(&args, app).await,
     }
 }

@@ -3,7 +3,6 @@
 
 use std::{
     ffi::OsString,
-    fs,
     path::{Path, PathBuf},
     process::Stdio,
     time::Duration,
@@ -22,7 +21,8 @@ use vs_wire::v1;
 
 use super::{
     access,
-    folder::{Backup, Record, TrackFile},
+    contents::{Backup, Record, TrackFile},
+    medium::{files::is_outage, place::BackupPlace, scratch::Scratch},
     report::{Outcome, Report, Status},
     sinks,
     verify::check_files,
@@ -32,7 +32,7 @@ use crate::{
     app::App,
     commands::{
         access::viewers::set_viewers,
-        download::file::file_error,
+        s3::scrub::fetch_tiers,
         settings,
         upgrade::fetch_upgrade,
         upload::{
@@ -40,7 +40,7 @@ use crate::{
             find_cluster,
             limits::RateLimiter,
             one_file::{TransferOptions, upload_file},
-            options::{OnDuplicate, RestoredVideo, VideoOptions, WaitUntil},
+            options::{OnDuplicate, Redundancy, RestoredVideo, VideoOptions, WaitUntil},
         },
     },
 };
@@ -60,8 +60,8 @@ Exits 8 if the backup is not complete, after it has restored all that is there."
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct RestoreArgs {
-    /// The folder of the backup
-    dir: PathBuf,
+    #[command(flatten)]
+    place: BackupPlace,
     /// Only these, by id, prefix or title; also removed ones
     #[arg(value_name = "ID")]
     videos: Vec<String>,
@@ -83,6 +83,8 @@ struct Restorer<'a> {
     cluster: String,
     /// The names of the library's accounts. None if the library refused to list them.
     accounts: Option<Vec<String>>,
+    /// The names of the library's tiers.
+    tiers: Vec<String>,
     /// Whether the library has reached [`DETAILS_VERSION`].
     takes_details: bool,
     /// Whether a video that the library has may still be without its owner or a viewer.
@@ -94,12 +96,12 @@ struct Restorer<'a> {
 
 /// Runs `vsctl backup restore`.
 pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
-    let backup = Backup::open(&args.dir)?;
+    let backup = Backup::open(args.place.open().await?)?;
     let mut report = Report::new(app)?;
     let records = select_records(&backup, args, app)?;
     let is_whole_backup = args.videos.is_empty();
 
-    let takes_details = check_release(&args.dir, app).await?;
+    let takes_details = check_release(&args.place.dir, app).await?;
     let current_settings = settings::fetch_settings(app).await?;
     let cluster = find_cluster(app).await?;
     let is_other_cluster = cluster != backup.header.cluster;
@@ -121,6 +123,7 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
         backup: &backup,
         cluster,
         accounts: account_names(app).await?,
+        tiers: tier_names(&backup, app).await?,
         takes_details,
         may_assign_accounts: takes_details && (is_other_cluster || !args.accounts.is_empty()),
         restored_accounts: &args.accounts,
@@ -128,7 +131,7 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     };
     for record in records {
         match restorer.restore(record).await {
-            Err(failure) if failure.code == ErrorCode::Unreachable => {
+            Err(failure) if failure.code == ErrorCode::Unreachable || is_outage(&failure) => {
                 return Err(failure.hint("run the same command to resume").into());
             }
             outcome => report.add(record.id, &record.title, outcome),
@@ -246,6 +249,18 @@ async fn account_names(app: &App) -> Result<Option<Vec<String>>, Failure> {
     }
 }
 
+/// Warns of the tiers that the library does not have, before their videos fill its disks.
+async fn tier_names(backup: &Backup, app: &App) -> Result<Vec<String>, Failure> {
+    let names: Vec<_> = fetch_tiers(app).await?.into_iter().map(|tier| tier.name).collect();
+    for (name, place) in backup.header.tiers.iter().filter(|(name, _)| !names.contains(name)) {
+        app.print_message(&sanitize(&format!(
+            "! any videos of tier {name} ({place}) go to the disks; if they do not fit, stop this \
+             and run `vsctl tier add {name}` with a new prefix"
+        )));
+    }
+    Ok(names)
+}
+
 /// Warns of removed videos and of settings that were not restored.
 fn print_left_out(backup: &Backup, args: &RestoreArgs, app: &App) {
     let removed = backup.records.values().filter(|record| record.is_removed).count();
@@ -282,7 +297,12 @@ impl Restorer<'_> {
             }
         };
 
-        let bytes = check_files(self.backup, record).await?;
+        // What comes from a bucket is verified as it is fetched.
+        let bytes = if self.backup.medium.is_bucket() {
+            record.files.iter().map(|file| file.bytes).sum()
+        } else {
+            check_files(self.backup, record).await?
+        };
         if !self.app.dry_run {
             if is_new {
                 self.upload_missing(record).await?;
@@ -394,7 +414,7 @@ impl Restorer<'_> {
     }
 
     /// Reads the wanted files of a record into memory.
-    fn read_sidecars(
+    async fn read_sidecars(
         &self,
         record: &Record,
         is_wanted: impl Fn(&TrackFile) -> bool,
@@ -403,7 +423,7 @@ impl Restorer<'_> {
         for file in &record.files {
             if is_wanted(file) {
                 let path = self.backup.root.join(&file.path);
-                let data = fs::read(&path).map_err(|error| file_error(&path, "read", &error))?;
+                let data = self.backup.medium.read_track(&path, file.content()?).await?;
                 let details = Some((&file.details).into());
                 sidecars.push(v1::Sidecar { data, language: file.language.clone(), details });
             }
@@ -416,17 +436,13 @@ impl Restorer<'_> {
     async fn upload(&self, record: &Record, is_new: bool) -> Result<(), Failure> {
         let original = record.files.iter().find(|file| file.track == ORIGINAL_TRACK);
         // This folder is deleted when it is dropped, so it has to outlive the upload.
-        let scratch;
+        let mut scratch = Scratch::default();
         let path = match original {
-            Some(file) => self.backup.root.join(&file.path),
-            None => {
-                scratch = tempfile::tempdir()
-                    .map_err(|error| file_error(&std::env::temp_dir(), "write to", &error))?;
-                join_tracks(&self.backup.root, record, scratch.path()).await?
-            }
+            Some(file) => local_track(self.backup, file, &mut scratch).await?,
+            None => join_tracks(self.backup, record, &mut scratch).await?,
         };
 
-        let options = self.video_options(record, is_new, original.is_some())?;
+        let options = self.video_options(record, is_new, original.is_some()).await?;
         if !is_new && original.is_none() {
             return Err(Failure::new(
                 ErrorCode::Conflict,
@@ -440,7 +456,7 @@ impl Restorer<'_> {
             options,
             wait: WaitUntil::Ready,
             limiter: RateLimiter::new(None),
-            resumable: original.is_some(),
+            resumable: original.is_some() && !self.backup.medium.is_bucket(),
             cluster: self.cluster.clone(),
             roots: Vec::new(),
             session: None,
@@ -452,14 +468,14 @@ impl Restorer<'_> {
     }
 
     /// All that an upload can say about the video of a record.
-    fn video_options(
+    async fn video_options(
         &self,
         record: &Record,
         is_new: bool,
         has_original: bool,
     ) -> Result<VideoOptions, Failure> {
         // An upload takes only so many sidecars. `complete` adds the rest to a new video.
-        let mut sidecars = self.read_sidecars(record, |file| file.is_sidecar)?;
+        let mut sidecars = self.read_sidecars(record, |file| file.is_sidecar).await?;
         sidecars.truncate(SIDECARS_MAX);
         let mut bytes = 0;
         sidecars.retain(|sidecar| {
@@ -488,10 +504,14 @@ impl Restorer<'_> {
                 .collect(),
             keep_original: has_original,
             renditions: "none".to_owned(),
-            redundancy: record
-                .redundancy
-                .parse()
-                .map_err(|why: String| Failure::new(ErrorCode::Invalid, why))?,
+            redundancy: if self.tiers.contains(&record.tier) {
+                Redundancy::Tier(record.tier.clone())
+            } else {
+                record
+                    .redundancy
+                    .parse()
+                    .map_err(|why: String| Failure::new(ErrorCode::Invalid, why))?
+            },
             on_duplicate: if is_new { OnDuplicate::New } else { OnDuplicate::Skip },
             // A repair must not give a video viewers of its own that only its folder had.
             private: record.viewers.is_some() && (is_new || record.own.viewers_to_wire().is_none()),
@@ -526,9 +546,11 @@ impl Restorer<'_> {
 
         // Subtitles that are no sidecars are compared too, because one that came from the original
         // may have been replaced by another with its name.
-        let mut missing = self.read_sidecars(record, |file| {
-            file.is_sidecar || file.kind == TrackKind::Subtitle.as_str()
-        })?;
+        let mut missing = self
+            .read_sidecars(record, |file| {
+                file.is_sidecar || file.kind == TrackKind::Subtitle.as_str()
+            })
+            .await?;
         let hashes: Vec<_> = tracks.iter().map(|track| track.sha256).collect();
         missing.retain(|sidecar| !hashes.contains(&Hash::of(&sidecar.data)));
         let needs_renditions =
@@ -610,17 +632,29 @@ fn saved_media(record: &Record) -> Option<v1::SavedMedia> {
     })
 }
 
+async fn local_track(
+    backup: &Backup,
+    file: &TrackFile,
+    scratch: &mut Scratch,
+) -> Result<PathBuf, Failure> {
+    backup.medium.local_track(&backup.root.join(&file.path), file.content()?, scratch).await
+}
+
 /// Joins the tracks into one file in `scratch`, for a video whose original was not kept. Nothing is
 /// encoded.
-async fn join_tracks(root: &Path, record: &Record, scratch: &Path) -> Result<PathBuf, Failure> {
-    let joined = scratch.join("joined.mp4");
+async fn join_tracks(
+    backup: &Backup,
+    record: &Record,
+    scratch: &mut Scratch,
+) -> Result<PathBuf, Failure> {
+    let joined = scratch.path("joined.mp4")?;
     let tracks: Vec<_> = record.files.iter().filter(|file| !file.is_sidecar).collect();
 
     let mut ffmpeg = tokio::process::Command::new("ffmpeg");
     ffmpeg.args(["-nostdin", "-v", "error", "-copyts"]).stdin(Stdio::null()).kill_on_drop(true);
     for file in &tracks {
         let mut input = OsString::from("file:");
-        input.push(root.join(&file.path));
+        input.push(local_track(backup, file, scratch).await?);
         ffmpeg.args(["-f", "mp4", "-i"]).arg(input);
     }
     for (nth, file) in tracks.iter().enumerate() {

@@ -7,7 +7,8 @@ use vs_wire::v1;
 
 use super::{
     access::is_admin,
-    folder::{Backup, FileMode, read_checked, write_checked},
+    contents::{Backup, read_checked, write_checked},
+    medium::folder::FileMode,
 };
 use crate::{
     app::App,
@@ -28,7 +29,7 @@ pub(super) struct SavedSink {
 
 pub(super) fn read(backup: &Backup) -> Result<Vec<SavedSink>, Failure> {
     let path = backup.own_path(FILE);
-    if path.exists() { read_checked(&path, KEY) } else { Ok(Vec::new()) }
+    if backup.has_own(FILE) { read_checked(backup, &path, KEY) } else { Ok(Vec::new()) }
 }
 
 pub(super) async fn save(backup: &Backup, app: &App) -> Result<(), Failure> {
@@ -41,7 +42,7 @@ pub(super) async fn save(backup: &Backup, app: &App) -> Result<(), Failure> {
     };
 
     let path = backup.own_path(FILE);
-    if sinks.is_empty() && !path.exists() {
+    if sinks.is_empty() && !backup.has_own(FILE) {
         return Ok(());
     }
     let saved: Vec<_> = sinks
@@ -53,13 +54,13 @@ pub(super) async fn save(backup: &Backup, app: &App) -> Result<(), Failure> {
             authorities_pem,
         })
         .collect();
-    write_checked(&path, KEY, &saved, FileMode::OwnerOnly)
+    write_checked(backup, &path, KEY, &saved, FileMode::OwnerOnly).await
 }
 
 /// Adds the sinks that the library does not have. They are paused, so that a trial of a backup feeds
 /// nobody's pipeline. To be called after the videos are restored, which then are no news to them.
 pub(super) async fn restore(backup: &Backup, app: &App) -> Result<(), Failure> {
-    if !backup.own_path(FILE).exists() || !is_admin(app).await? {
+    if !backup.has_own(FILE) || !is_admin(app).await? {
         return Ok(());
     }
 

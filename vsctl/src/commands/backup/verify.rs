@@ -1,16 +1,15 @@
 //! `vsctl backup verify`: reads a whole backup. It needs no cluster.
 
-use std::path::PathBuf;
-
 use clap::Args;
-use vs_core::{
-    error::{ErrorCode, Exit, Failure},
-    text::shell_quote_path,
-};
+use vs_core::error::{ErrorCode, Exit, Failure};
 
 use super::{
     access::{SavedAccess, shortfall},
-    folder::{Backup, Record},
+    contents::{Backup, Record},
+    medium::{
+        files::{damaged_or_missing, is_outage},
+        place::BackupPlace,
+    },
     report::{Outcome, Report, Status},
     sinks, watching,
 };
@@ -22,15 +21,15 @@ use crate::app::App;
                         /media/usb/films -o jsonl\n\nExits 8 when something is damaged or \
                         missing, or the last run did not end.")]
 pub(crate) struct VerifyArgs {
-    /// The folder of the backup
-    dir: PathBuf,
+    #[command(flatten)]
+    place: BackupPlace,
 }
 
 /// Runs `vsctl backup verify`.
 pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
-    let backup = Backup::open(&args.dir)?;
+    let backup = Backup::open(args.place.open().await?)?;
     let mut report = Report::new(app)?;
-    check_videos(&backup, &mut report, app).await;
+    check_videos(&backup, &mut report, app).await?;
 
     let incomplete = backup.check_complete(app).err();
     // A file that only another user may read is not damaged.
@@ -56,21 +55,21 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     failure.why.extend(failures.into_iter().map(|one| one.what));
     failure.why.extend(incomplete.into_iter().flat_map(|incomplete| incomplete.why));
     Err(failure
-        .hint(format!(
-            "write it again: `vsctl backup create {} --verify`",
-            shell_quote_path(&args.dir)
-        ))
+        .hint(format!("write it again: `vsctl backup create {} --verify`", backup.medium.arguments))
         .into())
 }
 
 /// Reads the files of every video, and adds the outcomes to the report.
-async fn check_videos(backup: &Backup, report: &mut Report<'_>, app: &App) {
+async fn check_videos(backup: &Backup, report: &mut Report<'_>, app: &App) -> Result<(), Failure> {
     let total = backup.records.len() as u64;
     let reporter = app.progress_reporter();
     let task = reporter.task("verify");
     task.start_stage("reading", "videos", 0, total, "videos");
     for (record, done) in backup.records.values().zip(1..) {
-        let checked = check_files(backup, record).await;
+        let checked = match check_files(backup, record).await {
+            Err(failure) if is_outage(&failure) => return Err(failure),
+            checked => checked,
+        };
         let outcome = checked.map(|bytes| Outcome { status: Status::Intact, bytes });
         report.add(record.id, &record.title, outcome);
         task.set(done, total);
@@ -78,6 +77,7 @@ async fn check_videos(backup: &Backup, report: &mut Report<'_>, app: &App) {
     drop(task);
 
     report.add_unreadable(&backup.unreadable);
+    Ok(())
 }
 
 /// Checks the file of accounts and links, and prints what it holds or what is missing from it.
@@ -102,11 +102,8 @@ fn check_access(backup: &Backup, app: &App) -> Result<(), Failure> {
 /// Checks the files of a video against their SHA-256, and returns their total size.
 pub(super) async fn check_files(backup: &Backup, record: &Record) -> Result<u64, Failure> {
     for file in &record.files {
-        if !backup.is_intact(file).await {
-            return Err(Failure::new(
-                ErrorCode::Integrity,
-                format!("{} is damaged or missing", backup.root.join(&file.path).display()),
-            ));
+        if !backup.is_intact(file).await? {
+            return Err(damaged_or_missing(&backup.root.join(&file.path)));
         }
     }
     Ok(record.files.iter().map(|file| file.bytes).sum())

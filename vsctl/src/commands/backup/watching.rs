@@ -13,7 +13,8 @@ use vs_wire::v1;
 
 use super::{
     access::is_admin,
-    folder::{Backup, FileMode, read_checked, write_checked},
+    contents::{Backup, read_checked, write_checked},
+    medium::folder::FileMode,
 };
 use crate::app::App;
 
@@ -41,7 +42,7 @@ struct Position {
 /// By the name of the account. It is empty if nothing was watched.
 pub(super) fn read(backup: &Backup) -> Result<BTreeMap<String, Watching>, Failure> {
     let path = backup.own_path(FILE);
-    if path.exists() { read_checked(&path, KEY) } else { Ok(BTreeMap::new()) }
+    if backup.has_own(FILE) { read_checked(backup, &path, KEY) } else { Ok(BTreeMap::new()) }
 }
 
 /// Positions in videos that have left the library stay for as long as the backup has those videos.
@@ -65,10 +66,10 @@ pub(super) async fn save(backup: &Backup, app: &App) -> Result<(), Failure> {
 
     saved.retain(|_, watching| *watching != Watching::default());
     let path = backup.own_path(FILE);
-    if saved.is_empty() && !path.exists() {
+    if saved.is_empty() && !backup.has_own(FILE) {
         return Ok(());
     }
-    write_checked(&path, KEY, &saved, FileMode::OwnerOnly)
+    write_checked(backup, &path, KEY, &saved, FileMode::OwnerOnly).await
 }
 
 async fn fetch_into(watching: &mut Watching, account: &str, app: &App) -> Result<(), Failure> {
@@ -88,7 +89,7 @@ async fn fetch_into(watching: &mut Watching, account: &str, app: &App) -> Result
 
 /// To be called after the videos are restored, since positions in missing ones are ignored.
 pub(super) async fn restore(backup: &Backup, app: &App) -> Result<(), Failure> {
-    if app.dry_run || !backup.own_path(FILE).exists() || !is_admin(app).await? {
+    if app.dry_run || !backup.has_own(FILE) || !is_admin(app).await? {
         return Ok(());
     }
 

@@ -11,7 +11,8 @@ use std::{
     time::{Duration, UNIX_EPOCH},
 };
 
-use futures::{StreamExt, TryStreamExt, stream};
+use bytes::Bytes;
+use futures::{Stream, StreamExt, TryStreamExt, stream};
 use tokio_util::task::AbortOnDropHandle;
 use vs_client::{connect::chunk::ChunkClient, read::reader::VideoReader};
 use vs_core::{
@@ -249,13 +250,13 @@ impl TrackDownload<'_> {
                     None => skipping = false,
                 }
             }
-            self.fetch(&part, &missing, &chunks, |bytes| {
-                hasher.update(bytes);
+            let mut fetched = fetch_in_order(self.reader, part, missing, &chunks);
+            while let Some(bytes) = fetched.try_next().await? {
+                hasher.update(&bytes);
                 done += bytes.len() as u64;
                 self.task.set(done, self.track.bytes);
-                sink.write(bytes)
-            })
-            .await?;
+                sink.write(&bytes)?;
+            }
         }
 
         if skipping {
@@ -272,32 +273,28 @@ impl TrackDownload<'_> {
         }
         Ok(())
     }
+}
 
-    /// Fetches several chunks at a time, and passes them on in order. Each has a task of its own,
-    /// so they are received and checked while `take` hashes and writes an earlier one.
-    async fn fetch(
-        &self,
-        part: &Part,
-        missing: &[ChunkRef],
-        chunks: &ChunkClient,
-        mut take: impl FnMut(&[u8]) -> anyhow::Result<()>,
-    ) -> anyhow::Result<()> {
-        let part = Arc::new(part.clone());
-        let start = |&chunk: &ChunkRef| {
-            let reader = self.reader.clone();
-            let chunks = chunks.clone();
-            let part = part.clone();
-            AbortOnDropHandle::new(tokio::spawn(async move {
-                reader.chunk(&chunks, &part, &chunk).await
-            }))
-        };
-
-        let mut fetched = stream::iter(missing).map(start).buffered(FETCHES);
-        while let Some(bytes) = fetched.try_next().await? {
-            take(&bytes?)?;
-        }
-        Ok(())
-    }
+/// Fetches several chunks at a time, and yields them in order. Each has a task of its own, so they
+/// are received and checked while the caller hashes and writes an earlier one.
+pub(crate) fn fetch_in_order(
+    reader: &Arc<VideoReader>,
+    part: Part,
+    wanted: Vec<ChunkRef>,
+    client: &ChunkClient,
+) -> impl Stream<Item = Result<Bytes, Failure>> {
+    let part = Arc::new(part);
+    let start = move |chunk: ChunkRef| {
+        let reader = reader.clone();
+        let client = client.clone();
+        let part = part.clone();
+        AbortOnDropHandle::new(tokio::spawn(
+            async move { reader.chunk(&client, &part, &chunk).await },
+        ))
+    };
+    let fetched = stream::iter(wanted).map(start).buffered(FETCHES);
+    fetched
+        .map(|ended| ended.map_err(|panic| Failure::new(ErrorCode::Internal, panic.to_string()))?)
 }
 
 #[cfg(test)]

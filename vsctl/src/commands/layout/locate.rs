@@ -182,6 +182,10 @@ async fn locate_chunks(
         app.print_message("no node stores this original: it is rebuilt from the other tracks");
     }
 
+    if manifest.video.scheme.as_ref().is_some_and(|scheme| !scheme.tier.is_empty()) {
+        app.print_message("chunks that are in a tier are on no node, and are not listed");
+    }
+
     let has_handoffs = has_handoffs(manifest, app).await?;
     let mut all = Vec::new();
     for track in manifest.stored_tracks() {

@@ -265,9 +265,9 @@ impl Batch {
         for notice in &row.notices {
             app.print_message(&sanitize(&format!("note: {notice}")));
         }
-        let redundancy = self.transfer.options.redundancy;
+        let redundancy = &self.transfer.options.redundancy;
         if row.deduplicated
-            && redundancy != Redundancy::Auto
+            && *redundancy != Redundancy::Auto
             && let Some(id) = &row.video_id
         {
             let change = format!("vsctl redundancy set {} {redundancy}", short_id(id));

@@ -138,7 +138,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         tags: args.tag.iter().map(|text| vs_wire::parse_tag(text)).collect(),
         keep_original: args.keep_original,
         renditions: args.renditions,
-        redundancy: args.redundancy,
+        redundancy: args.redundancy.clone(),
         on_duplicate: if args.watch { OnDuplicate::Leave } else { args.on_duplicate },
         private: args.private,
         restored: Default::default(),

@@ -51,12 +51,13 @@ pub(crate) enum WaitUntil {
     None,
 }
 
-/// `auto`, `replicate[:N]` or `erasure[:K+M]`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// `auto`, `replicate[:N]`, `erasure[:K+M]` or `tier:NAME`.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Redundancy {
     Auto,
     Replicate(u8),
     Erasure,
+    Tier(String),
 }
 
 /// Replicas of `replicate` without a number.
@@ -80,7 +81,8 @@ impl FromStr for Redundancy {
             ("erasure", None) => Ok(Self::Erasure),
             ("erasure", Some(members)) if members == erasure => Ok(Self::Erasure),
             ("erasure", Some(_)) => Err(format!("stripes are {erasure}")),
-            _ => Err(format!("choose auto, replicate:{REPLICAS} or erasure:{erasure}")),
+            ("tier", Some(name)) if !name.is_empty() => Ok(Self::Tier(name.to_owned())),
+            _ => Err(format!("choose auto, replicate:{REPLICAS}, erasure:{erasure} or tier:NAME")),
         }
     }
 }
@@ -90,6 +92,7 @@ impl fmt::Display for Redundancy {
         match self {
             Self::Auto => f.write_str("auto"),
             Self::Replicate(n) => write!(f, "replicate:{n}"),
+            Self::Tier(name) => write!(f, "tier:{name}"),
             Self::Erasure => write!(f, "erasure:{STRIPE_DATA}+{STRIPE_PARITY}"),
         }
     }

@@ -57,6 +57,7 @@ pub(crate) fn part() -> Part {
         parity: vec![],
         misplaced: vec![misplaced_replica(1, Some(NodeId(4))), misplaced_replica(2, None)],
         recipes: None,
+        tiered: None,
     }
 }
 

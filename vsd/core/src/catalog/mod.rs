@@ -7,6 +7,7 @@ mod searchable;
 mod series;
 pub mod shelves;
 mod store;
+pub mod tiers;
 mod typed_search;
 mod video;
 

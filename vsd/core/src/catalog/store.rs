@@ -68,10 +68,33 @@ pub struct AssetSummary {
     pub shrinkable_bytes: u64,
     pub is_damaged: bool,
     pub is_misplaced: bool,
+    pub(super) stored_tracks: u16,
+    /// Present if it is in a tier, or the policy has sent it to one.
+    pub(super) tiering: Option<Box<Tiering>>,
     pub(super) has_picture: bool,
     pub(super) duration_ms: u64,
     /// By the tags of its container.
     pub(super) recorded_ms: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Tiering {
+    pub(super) bytes: u64,
+    pub(super) objects: u64,
+    pub(super) has_lost_object: bool,
+    pub(super) sent_ms: Option<u64>,
+}
+
+impl Tiering {
+    fn of(asset: &AssetRecord) -> Option<Self> {
+        let tiering = Self {
+            bytes: asset.tiered_bytes(),
+            objects: asset.object_count(),
+            has_lost_object: asset.lost_object.is_some(),
+            sent_ms: asset.assignment.map(|assignment| assignment.at_ms),
+        };
+        (tiering != Self::default()).then_some(tiering)
+    }
 }
 
 /// The videos of an asset.
@@ -284,6 +307,8 @@ impl Catalog {
                     shrinkable_bytes: shrinkable_share(asset, physical_bytes),
                     is_damaged: asset.damaged,
                     is_misplaced: asset.has_misplaced_replicas(),
+                    stored_tracks: asset.stored_tracks().count().try_into().unwrap_or(u16::MAX),
+                    tiering: Tiering::of(asset).map(Box::new),
                     has_picture: asset
                         .tracks
                         .iter()

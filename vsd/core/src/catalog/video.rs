@@ -31,6 +31,8 @@ pub struct VideoSummary {
     pub file_stem: Box<str>,
     pub(super) created_ms: u64,
     pub(super) views: u64,
+    /// Its last view, or else its upload.
+    pub(super) used_ms: u64,
     pub(super) dates: RecordingDates,
     /// By the name of its series or film if it has one, and otherwise by its title.
     pub(super) name_key: NaturalKey,
@@ -93,6 +95,7 @@ impl VideoSummary {
             access: record.access.clone(),
             file_stem: if naming.is_title_set { title } else { stem_of(&record.file_name) }.into(),
             views: record.views,
+            used_ms: record.viewed_ms.unwrap_or(0).max(record.created_ms),
             dates: RecordingDates::of(record),
             name_key: NaturalKey::of(whole.unwrap_or(title)),
             created_ms: record.created_ms,

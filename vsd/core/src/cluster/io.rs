@@ -17,12 +17,15 @@ use std::{sync::Arc, time::Duration};
 
 use bytes::Bytes;
 use vs_core::{
+    bucket::Store,
+    cipher::StorageKey,
     error::{ErrorCode, Failure},
     hash::ChunkHash,
-    id::{AssetId, Epoch, JobId, NodeId},
+    id::{AssetId, Epoch, JobId, NodeId, TierId},
     layout::Scheme,
     read::gather::ChunkSource,
     state::ReplicaState,
+    tier::ObjectKey,
 };
 
 use super::view::{ClusterView, FullNodeReport};
@@ -31,7 +34,7 @@ use crate::{
         command::Command,
         kv::TableError,
         layout_cache::LayoutCache,
-        table::{clock::LeaderTerm, rejection::Rejection, response::Response},
+        table::{clock::LeaderTerm, rejection::Rejection, response::Response, tiers::TierRecord},
         view::View,
     },
     timing::Timing,
@@ -70,6 +73,7 @@ pub enum BackgroundWork {
     ReadParts,
     NodeJobs,
     Migrate,
+    Tiers,
 }
 
 impl BackgroundWork {
@@ -85,6 +89,7 @@ impl BackgroundWork {
             Self::ReadParts => "read a manifest part",
             Self::NodeJobs => "check the jobs",
             Self::Migrate => "check pending migrations",
+            Self::Tiers => "look after a tier",
         }
     }
 
@@ -123,6 +128,8 @@ pub enum RepairEvent<'a> {
     },
     /// Chunks of the asset are lost.
     AssetDamaged(AssetId),
+    /// An object in a tier is missing or changed.
+    ObjectLost(ObjectKey),
     /// All chunks of the asset can be read again.
     AssetRecovered(AssetId),
     /// The metadata log refused to record that the asset is damaged, or is not any more.
@@ -135,6 +142,7 @@ pub enum RepairEvent<'a> {
     Migrated {
         asset: AssetId,
         scheme: Scheme,
+        tier: Option<TierId>,
     },
     MigrationFailed(&'a Failure),
     /// The original of the asset is derived now, and this many bytes of each copy come back.
@@ -235,6 +243,13 @@ pub enum PutError {
     Failed(String),
 }
 
+/// The store of a tier, and its key if it is encrypted.
+#[derive(Clone, Debug)]
+pub struct OpenTier {
+    pub store: Arc<dyn Store>,
+    pub key: Option<StorageKey>,
+}
+
 /// A node, as repair and uploads see it.
 pub trait NodeHost: ChunkSource {
     type State: MetaState;
@@ -304,6 +319,12 @@ pub trait NodeHost: ChunkSource {
         asset: AssetId,
         chunk: ChunkHash,
     ) -> impl Future<Output = Option<Bytes>> + Send;
+
+    /// Sends nothing to the store. It fails if this node does not have the tier's secrets.
+    fn open_tier(
+        &self,
+        tier: &TierRecord,
+    ) -> impl Future<Output = Result<OpenTier, Failure>> + Send;
 
     /// Reports the nodes that have no space for what is placed on them: the
     /// [weights](crate::layout::weights) of the next layout follow.

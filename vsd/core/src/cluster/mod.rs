@@ -4,6 +4,7 @@
 pub mod health;
 pub mod io;
 pub(crate) mod read;
+pub(crate) mod scan;
 pub mod view;
 pub mod write;
 

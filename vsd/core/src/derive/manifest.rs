@@ -57,6 +57,7 @@ impl DerivedTrack {
             parity: Vec::new(),
             misplaced: Vec::new(),
             recipes: Some(recipes),
+            tiered: None,
         };
         let (encoded, hash) = part.encode();
 

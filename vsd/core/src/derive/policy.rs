@@ -59,5 +59,6 @@ pub fn shrinkable_bytes(asset: &AssetRecord) -> Option<u64> {
     if !is_stored_original || !asset.is_finished() || asset.damaged || asset.is_not_derivable {
         return None;
     }
-    expected_saving(original.bytes, others)
+    // Shrinking would have to fetch all of it from its tier.
+    expected_saving(original.bytes, others).filter(|_| asset.tier().is_none())
 }

@@ -42,6 +42,7 @@ use crate::{
         command::Command,
         kv::TableError,
         table::jobs::{JobKind, JobRecord},
+        view::View,
     },
     upload::{
         ffmpeg_args::FfmpegVersion,
@@ -128,7 +129,10 @@ pub async fn keep_encoding(
         }
 
         on_failure(job.id, &failure);
-        attempts.failed += 1;
+        // A tier that is away is no fault of the job.
+        if failure.code != ErrorCode::OtherServer {
+            attempts.failed += 1;
+        }
         if attempts.failed >= ATTEMPTS_MAX || failure.code == ErrorCode::MediaRejected {
             new.abort(Some(failure.to_string())).await;
         } else {
@@ -162,11 +166,16 @@ fn next_job(node: &impl NodeHost, lane: Lane) -> Result<Option<(AssetId, JobReco
         }
         let Some(asset) = job.asset else { continue };
         let begin = Command::TrackBegin { asset, node: node.node_id(), job: Some(job.id) };
-        if would_accept(&state.view(), begin) {
+        if would_accept(&state.view(), begin) && !waits_for_tier(&state.view(), asset)? {
             return Ok(Some((asset, job)));
         }
     }
     Ok(None)
+}
+
+fn waits_for_tier(view: &View<'_>, asset: AssetId) -> Result<bool, TableError> {
+    let Some(tier) = view.asset(asset)?.and_then(|asset| asset.tier()) else { return Ok(false) };
+    Ok(view.tier(tier)?.is_some_and(|tier| !tier.is_readable()))
 }
 
 /// Writes the first rendition of the job that the asset does not have yet.

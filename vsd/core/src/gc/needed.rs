@@ -104,7 +104,9 @@ impl<'a> NodeRetention<'a> {
     /// Whether the needed chunks of a live asset can be listed.
     fn has_exact_list(&self, asset: &AssetRecord) -> bool {
         let is_being_written = asset.pending.is_some() || asset.status == IngestStatus::Processing;
-        !is_being_written && asset.placement_epoch >= self.epoch_min
+
+        // What is left from before a move to a tier may be the only intact copy.
+        asset.lost_object.is_none() && !is_being_written && asset.placement_epoch >= self.epoch_min
     }
 
     /// The chunks that the asset's layout, or any later one, places on the node, and those that

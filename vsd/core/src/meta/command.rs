@@ -38,6 +38,7 @@ use super::{
         settings::SettingName,
         uploads::{OnDuplicate, Redundancy, TrackOptions},
     },
+    tier_command::TierCommand,
 };
 
 /// One entry of the log.
@@ -399,6 +400,7 @@ pub enum Command {
     Restore(Box<RestoreCommand>),
     Library(Box<LibraryCommand>),
     Events(Box<EventsCommand>),
+    Tier(Box<TierCommand>),
     /// Takes a removed node out of lists.
     NodeHide {
         node: NodeId,
@@ -425,6 +427,8 @@ impl Command {
             Self::NodeRejoin { .. } => 4,
 
             Self::SettingSet { name, .. } | Self::SettingReset { name } => name.command_version(),
+            // Other commands can name a tier only after one of these has added it.
+            Self::Tier(_) => 12,
             Self::Events(_) => 11,
             _ if self.has_transcript() => 11,
 
@@ -543,6 +547,12 @@ impl From<RestoreCommand> for Command {
 impl From<LibraryCommand> for Command {
     fn from(command: LibraryCommand) -> Self {
         Self::Library(Box::new(command))
+    }
+}
+
+impl From<TierCommand> for Command {
+    fn from(command: TierCommand) -> Self {
+        Self::Tier(Box::new(command))
     }
 }
 

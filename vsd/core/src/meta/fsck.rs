@@ -32,6 +32,7 @@ use super::{
         security::Security,
         settings::Settings,
         sinks::Sinks,
+        tiers::{NightlyBackup, Tiers},
         tokens::Tokens,
         upgrade::Upgrade,
         uploads::Uploads,
@@ -62,7 +63,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 40] = [
+const TABLES: [(u8, CheckRecord); 42] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -95,6 +96,8 @@ const TABLES: [(u8, CheckRecord); 40] = [
     table_check::<Bounds>(),
     table_check::<Sinks>(),
     table_check::<Alarms>(),
+    table_check::<Tiers>(),
+    table_check::<NightlyBackup>(),
     table_check::<Security>(),
     table_check::<Accounts>(),
     table_check::<Tokens>(),
@@ -169,7 +172,7 @@ fn check_asset(
     for track in &asset.tracks {
         for no in (0u32..).take(track.parts.len()) {
             match load_part(tables, &asset, track, no) {
-                Ok(Ok(part)) if part.is_derived() => {}
+                Ok(Ok(part)) if !part.is_on_nodes() => {}
                 Ok(Ok(part)) => {
                     let parity = part.parity.iter().flat_map(|stripe| &stripe.chunks);
                     let chunks = part.chunks().chain(parity);

@@ -16,6 +16,7 @@ use super::{
         counters::{self, Counter},
         events::{self, EventKind},
         journal, layouts,
+        tiers::{TierRecord, Tiers},
     },
     view::View,
 };
@@ -43,6 +44,15 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
     txn.put::<Cluster>(&(), &cluster);
     for counter in ID_COUNTERS {
         counters::start_incarnation(txn, counter, cluster.incarnation)?;
+    }
+
+    // Lost entries may have written objects, and the library that they belong to may still run.
+    for tier in View::new(txn).tiers()? {
+        let id = tier.id;
+        txn.put::<Tiers>(
+            &id.0,
+            &TierRecord { claim: None, was_recovered: true, trouble: None, ..tier },
+        );
     }
 
     layout.epoch = layouts::next_epoch(txn)?;

@@ -61,6 +61,8 @@
 //! | `56` | [`table::journal`], bounds | - | the last deleted and the last event |
 //! | `57` | [`table::sinks`] | name | [`SinkRecord`](table::sinks::SinkRecord) |
 //! | `58` | [`table::alarms`] | - | the raised alarms |
+//! | `59` | [`table::tiers`] | tier | [`TierRecord`](table::tiers::TierRecord) |
+//! | `5a` | [`table::tiers`] | | [`BackupSchedule`](table::tiers::BackupSchedule) |
 //! | `60` | [`table::security`] | - | [`SecurityRecord`](table::SecurityRecord) |
 //! | `61` | [`table::accounts`] | account | [`AccountRecord`](table::AccountRecord) |
 //! | `62` | [`table::tokens`] | SHA-256 of the secret | [`TokenRecord`](table::TokenRecord) |
@@ -85,6 +87,7 @@ pub mod table;
 pub(crate) mod table_def;
 #[cfg(test)]
 pub(crate) mod test;
+mod tier_command;
 pub(crate) mod view;
 
 pub use access_command::{AccessCommand, AccountChanges};
@@ -97,4 +100,5 @@ pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use layout_cache::LayoutCache;
 pub use library_command::LibraryCommand;
 pub use restore_command::{RestoreCommand, RestoredMedia, RestoredVideo};
+pub use tier_command::TierCommand;
 pub use view::{SettingValue, VideoMatch, View};

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
-    id::{AccountId, AssetId, Ballot, Epoch, JobId, NodeId, UploadId, Version, VideoId},
+    id::{AccountId, AssetId, Ballot, Epoch, JobId, NodeId, TierId, UploadId, Version, VideoId},
     layout::Layout,
     library::watching::Languages,
     limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
@@ -40,6 +40,7 @@ use super::{
         security::{Security, SecurityRecord},
         settings::{self, SettingName},
         sinks::{SINKS_MAX, SinkRecord, Sinks},
+        tiers::{BackupSchedule, BucketAccess, NightlyBackup, TIERS_MAX, TierRecord, Tiers},
         tokens::{TOKENS_MAX, TokenRecord, Tokens},
         upgrade::{Upgrade, UpgradeRecord},
         uploads::{TrackOptions, UploadPhase, UploadRecord, Uploads},
@@ -523,6 +524,29 @@ impl<'a> View<'a> {
     /// In the order of their names.
     pub fn sinks(&self) -> Read<Vec<SinkRecord>> {
         self.all::<Sinks>(SINKS_MAX)
+    }
+
+    pub fn tier(&self, id: TierId) -> Read<Option<TierRecord>> {
+        load::<Tiers>(self.tables, &id.0)
+    }
+
+    pub fn tier_name(&self, id: Option<TierId>) -> Read<Option<String>> {
+        Ok(id.map_or(Ok(None), |id| self.tier(id))?.map(|tier| tier.name))
+    }
+
+    /// The oldest first.
+    pub fn tiers(&self) -> Read<Vec<TierRecord>> {
+        self.all::<Tiers>(TIERS_MAX)
+    }
+
+    pub fn backup_schedule(&self) -> Read<Option<BackupSchedule>> {
+        load::<NightlyBackup>(self.tables, &())
+    }
+
+    /// Those of the tiers and of the nightly backup.
+    pub fn buckets(&self) -> Read<Vec<BucketAccess>> {
+        let of_backup = self.backup_schedule()?.map(|schedule| schedule.access);
+        Ok(self.tiers()?.into_iter().map(|tier| tier.access).chain(of_backup).collect())
     }
 
     /// The alarms that are raised.

@@ -18,7 +18,7 @@ use std::{
     time::Duration,
 };
 
-use futures::{FutureExt, StreamExt, future::join3, stream::FuturesUnordered};
+use futures::{FutureExt, StreamExt, future::join4, stream::FuturesUnordered};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{AssetId, Epoch},
@@ -47,6 +47,7 @@ use crate::{
             settings::SettingName,
         },
     },
+    tier::upkeep,
 };
 
 /// How often the cluster view is read.
@@ -71,6 +72,7 @@ pub struct Repairer<S> {
     /// Skips the pause before the next pass.
     pub(crate) survey_requested: AtomicBool,
     pub(crate) throttle: WriteThrottle,
+    pub(crate) tier_throttle: WriteThrottle,
     /// Whether replicas are missing that can be written now: moves and migrations wait for them.
     pub(crate) has_urgent_repairs: AtomicBool,
 }
@@ -98,6 +100,7 @@ impl<S: NodeHost> Repairer<S> {
             status: Mutex::default(),
             survey_requested: AtomicBool::new(false),
             throttle: WriteThrottle::default(),
+            tier_throttle: WriteThrottle::default(),
             has_urgent_repairs: AtomicBool::new(false),
         }
     }
@@ -109,10 +112,11 @@ impl<S: NodeHost> Repairer<S> {
 
     /// Runs until it is dropped.
     pub async fn run(&self) {
-        join3(
+        join4(
             self.run_repairs().boxed(),
             self.run_migrations().boxed(),
             self.run_node_jobs().boxed(),
+            upkeep::run(&self.host).boxed(),
         )
         .await;
     }

@@ -24,9 +24,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     group::ChunkGroup,
     hash::ChunkHash,
-    id::{Ballot, JobId, NodeId},
+    id::{Ballot, JobId, NodeId, TierId},
     layout::{Layout, Scheme},
-    manifest::{ChunkRef, Part, Track},
+    manifest::{ChunkRef, ObjectId, Part, Track},
     read::{ReadContext, gather::read_group},
     state::ReplicaState,
 };
@@ -35,6 +35,7 @@ use super::{
     cluster_state::{LayoutHistory, PassContext, disk_reports_in, first_down_node},
     executor::{POLL_INTERVAL, Repairer},
     survey::{load_part, part_ids},
+    term_state::new_job,
     verify::{AssetVerification, VerifyStep, required_replica},
 };
 use crate::{
@@ -50,11 +51,12 @@ use crate::{
         policy::{is_copied, is_deriving_on},
     },
     meta::{
+        TierCommand,
         command::Command,
         kv::TableError,
         table::{
             assets::{AssetRecord, PendingVersion},
-            jobs::{JobRecord, JobState},
+            jobs::{JobKind, JobRecord, JobState},
             response::Response,
         },
     },
@@ -64,7 +66,7 @@ use crate::{
 /// How long a node may refuse a chunk: the restart of a node must not undo hours of work.
 const PUT_RETRY_BUDGET: Duration = Duration::from_secs(60);
 /// How often the progress is written to the log.
-const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
+pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 /// An already stored chunk is charged this fraction of its length, so a restarted migration catches
 /// up even when leaders change often.
 const FOUND_COST_DIVISOR: u64 = 4;
@@ -93,6 +95,10 @@ pub(super) struct Migration<'a, S> {
 pub(super) enum Goal {
     /// It has this scheme, and the current layout places it.
     Scheme(Scheme),
+    /// Its tracks are in this [tier](super::tiering).
+    Tier(TierId),
+    /// The same, in [objects that are there already](super::adoption), beginning with this one.
+    Adopt(TierId, ObjectId),
     /// Its original is [derived](super::shrink). All other chunks stay where they are.
     Shrink,
 }
@@ -151,15 +157,20 @@ impl<S: NodeHost> Repairer<S> {
         let Some(epochs) = context.layouts_since(asset.placement_epoch) else { return Ok(None) };
         let (scheme, layout) = match goal {
             Goal::Scheme(scheme) => (scheme, context.current_layout()),
+            Goal::Tier(_) | Goal::Adopt(..) => (Scheme::REPLICATED, context.current_layout()),
             Goal::Shrink => (asset.scheme, epochs.layouts().first()),
         };
         let Some(layout) = layout.cloned() else { return Ok(None) };
 
-        let begin = Command::VersionBegin {
-            asset: asset.id,
-            scheme,
-            epoch: layout.epoch,
-            term: context.term,
+        let tier = match goal {
+            Goal::Tier(tier) | Goal::Adopt(tier, _) => Some(tier),
+            Goal::Scheme(_) | Goal::Shrink => None,
+        };
+        let epoch = layout.epoch;
+        let term = context.term;
+        let begin = match tier {
+            Some(tier) => TierCommand::VersionBegin { asset: asset.id, tier, epoch, term }.into(),
+            None => Command::VersionBegin { asset: asset.id, scheme, epoch, term },
         };
         let started = self.host.propose(begin).await?.into_result().map_err(Failure::from)?;
         let Response::Pending { version, ballot, scheme, epoch, .. } = started else {
@@ -175,7 +186,7 @@ impl<S: NodeHost> Repairer<S> {
             context,
             asset,
             epochs,
-            pending: PendingVersion { version, scheme, epoch, lease: None },
+            pending: PendingVersion { version, scheme, epoch, lease: None, tier },
             ballot,
             layout,
             placed: Vec::new(),
@@ -209,6 +220,7 @@ impl<S: NodeHost> Migration<'_, S> {
             Ok(()) => self.repairer.host.on_event(RepairEvent::Migrated {
                 asset: self.asset.id,
                 scheme: self.pending.scheme,
+                tier: self.pending.tier,
             }),
             Err(why) => {
                 self.job.description = because(&self.job.description, why);
@@ -247,6 +259,12 @@ impl<S: NodeHost> Migration<'_, S> {
     /// Writes all tracks; returns their descriptions in the same order.
     async fn write(&mut self) -> Result<Vec<Track>, MigrationError> {
         self.report_progress().await?;
+        match self.goal {
+            Goal::Tier(tier) => return self.write_to_tier(tier, None).boxed().await,
+            Goal::Adopt(tier, first) => return self.write_to_tier(tier, Some(first)).boxed().await,
+            Goal::Scheme(_) | Goal::Shrink => {}
+        }
+
         let mut tracks = Vec::new();
         for at in 0..self.asset.tracks.len() {
             tracks.push(self.write_track(at).await?);
@@ -319,7 +337,7 @@ impl<S: NodeHost> Migration<'_, S> {
     pub(super) async fn write_track(&mut self, at: usize) -> Result<Track, MigrationError> {
         let old = self.asset.tracks[at].clone();
         if old.is_derived() {
-            return self.copy_derived(old).await;
+            return self.copy_parts(old).await;
         }
 
         let mut builder = TrackBuilder::new(old.clone(), self.ballot, self.pending.scheme);
@@ -329,7 +347,10 @@ impl<S: NodeHost> Migration<'_, S> {
             let part = load_part(&self.repairer.host, &state, &self.asset, name)?
                 .ok_or_else(|| integrity_failure("a manifest part of the video is missing"))?;
             drop(state);
-            self.write_part(&mut builder, &old, &part).await?;
+            match old.tier() {
+                Some(tier) => self.fetch_part(&mut builder, &old, &part, tier).boxed().await?,
+                None => self.write_part(&mut builder, &old, &part).await?,
+            }
         }
 
         let track = self.finish_track(builder, &old).await?;
@@ -361,8 +382,8 @@ impl<S: NodeHost> Migration<'_, S> {
         Ok(track)
     }
 
-    /// A derived original has no chunks to write, and the same parts in every scheme.
-    async fn copy_derived(&self, track: Track) -> Result<Track, MigrationError> {
+    /// For a track without chunks to write: a derived original, or one that stays in its tier.
+    pub(super) async fn copy_parts(&self, track: Track) -> Result<Track, MigrationError> {
         for no in 0..track.parts.len() {
             let state = self.repairer.host.local_state();
             let part = require_part(&state.view(), self.asset.id, self.asset.version, &track, no)?;
@@ -466,7 +487,7 @@ impl<S: NodeHost> Migration<'_, S> {
     fn count_written(&mut self, track: &Track, group: &StoredGroup) {
         let bytes = group.data.iter().map(|chunk| u64::from(chunk.bytes)).sum::<u64>();
         match self.goal {
-            Goal::Scheme(_) => {
+            Goal::Scheme(_) | Goal::Tier(_) | Goal::Adopt(..) => {
                 self.job.chunks_done += u64::try_from(group.data.len()).unwrap_or(0);
                 self.job.bytes_done += bytes;
             }
@@ -579,7 +600,7 @@ impl<S: NodeHost> Migration<'_, S> {
 
     /// Waits while repairs are urgent. Gives up when a node of this migration is down: repair may
     /// have to move the asset, which a pending version prevents.
-    async fn wait_for_repairs(&self) -> Result<(), Failure> {
+    pub(super) async fn wait_for_repairs(&self) -> Result<(), Failure> {
         while self.repairer.has_urgent_repairs.load(Relaxed) {
             let placement = self.epochs.layouts().first().into_iter().chain([&self.layout]);
             let nodes = placement.flat_map(|layout| &layout.nodes).map(|node| node.id);
@@ -636,6 +657,25 @@ impl<S: NodeHost> Migration<'_, S> {
             self.job.state = job.map_or(JobState::Failed, |job| job.state);
         }
         if self.job.state.is_over() { Err(MigrationError::JobEnded) } else { Ok(()) }
+    }
+}
+
+/// The job that shows a migration. Its progress starts at 0 even if the job existed,
+/// because everything is checked again.
+pub(super) fn migration_job(
+    id: JobId,
+    asset: &AssetRecord,
+    tier: Option<TierId>,
+    description: &str,
+) -> JobRecord {
+    let moved = || asset.stored_tracks().filter(|track| tier.is_none() || track.tier() != tier);
+    JobRecord {
+        id,
+        description: description.chars().take(200).collect(),
+        bytes_total: moved().map(|track| track.bytes - track.init.len() as u64).sum(),
+        chunks_total: moved().map(|track| track.chunks).sum(),
+        asset: Some(asset.id),
+        ..new_job(JobKind::Migrate)
     }
 }
 

@@ -4,23 +4,19 @@
 use std::time::Duration;
 
 use futures::FutureExt;
-use vs_core::{id::JobId, layout::Scheme};
 
 use super::{
     executor::Repairer,
-    migrate::{Goal, MigrationError, because},
+    migrate::{Goal, MigrationError, because, migration_job},
     migration_queue::{MigrationHistory, NextMigration},
+    scheme_policy::scheme_label,
     shrink_queue::ShrinkHistory,
-    term_state::new_job,
 };
 use crate::{
     cluster::io::{BackgroundWork, MetaState, NodeHost, RepairEvent},
     meta::{
         command::Command,
-        table::{
-            assets::AssetRecord,
-            jobs::{JobKind, JobRecord, JobState},
-        },
+        table::jobs::{JobRecord, JobState},
     },
 };
 
@@ -73,6 +69,9 @@ impl<S: NodeHost> Repairer<S> {
                 drop(state);
 
                 let pause = timing.migration_scan.max(self.since(started_at) * SCAN_DELAY_FACTOR);
+                if self.adopt_one(&context, &mut memory.searched).boxed().await? {
+                    return Ok(Duration::ZERO);
+                }
                 let has_shrunk = self.shrink_some(shrinking).boxed().await?;
                 return Ok(if has_shrunk { Duration::ZERO } else { pause });
             }
@@ -82,11 +81,18 @@ impl<S: NodeHost> Repairer<S> {
 
         let asset_id = asset.id;
         let title = state.view().videos_of(asset_id, 1)?.pop().map(|video| video.title);
+        let from = scheme_label(&state.view(), asset.scheme, asset.tier())?;
+        let to = scheme_label(&state.view(), desired.scheme, desired.tier)?;
         drop(state);
         let id = job.as_ref().map(|job| job.id).unwrap_or_default();
-        let new_job = migration_job(id, &asset, desired.scheme, &title.unwrap_or_default());
+        let new_job = migration_job(
+            id,
+            &asset,
+            desired.tier,
+            &format!("{from} -> {to}: {}", title.unwrap_or_default()),
+        );
 
-        let goal = Goal::Scheme(desired.scheme);
+        let goal = desired.tier.map_or(Goal::Scheme(desired.scheme), Goal::Tier);
         let ended = match self.begin_migration(&context, asset, goal, new_job).await {
             Ok(Some(mut migration)) => migration.run().boxed().await,
             Ok(None) => return Ok(timing.migration_scan),
@@ -121,18 +127,5 @@ impl<S: NodeHost> Repairer<S> {
                 true
             }
         });
-    }
-}
-
-/// The job that shows a migration to `scheme`. Its progress starts at 0 even if the job existed,
-/// because everything is checked again.
-fn migration_job(id: JobId, asset: &AssetRecord, scheme: Scheme, title: &str) -> JobRecord {
-    JobRecord {
-        id,
-        description: format!("{} -> {scheme}: {title}", asset.scheme).chars().take(200).collect(),
-        bytes_total: asset.stored_tracks().map(|track| track.bytes - track.init.len() as u64).sum(),
-        chunks_total: asset.stored_tracks().map(|track| track.chunks).sum(),
-        asset: Some(asset.id),
-        ..new_job(JobKind::Migrate)
     }
 }

@@ -1,9 +1,13 @@
 //! Which asset changes its redundancy scheme next.
 
-use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::atomic::Ordering::Relaxed,
+    time::Duration,
+};
 
 use vs_core::{
-    id::{AssetId, Version},
+    id::{AssetId, TierId, Version},
     layout::Layout,
     limit::PAGE_ITEMS_MAX,
 };
@@ -12,10 +16,12 @@ use super::{
     cluster_state::{LayoutHistory, PassContext, first_down_node},
     executor::Repairer,
     scheme_policy::{DesiredScheme, RedundancyPolicy, desired_scheme, total_views},
-    survey::asset_page,
 };
 use crate::{
-    cluster::io::{MetaState, NodeHost, Unavailable},
+    cluster::{
+        io::{MetaState, NodeHost, Unavailable},
+        scan::asset_page,
+    },
     meta::{
         command::Command,
         kv::TableError,
@@ -24,6 +30,7 @@ use crate::{
             clock::ClusterTime,
             jobs::{JobKind, JobNote, JobRecord, JobState},
             settings::SettingName,
+            tiers::TierRecord,
         },
         view::View,
     },
@@ -46,6 +53,8 @@ pub(super) struct MigrationHistory {
     pub(super) failed: BTreeMap<AssetId, Duration>,
     /// Pending versions of other leaders that were left alone, and since when.
     pub(super) pending_since: BTreeMap<(AssetId, Version), ClusterTime>,
+    /// Damaged assets that this leader has [looked for](super::adoption) in a tier, in vain.
+    pub(super) searched: BTreeSet<(TierId, AssetId)>,
     /// The next scan begins with the page in which the last one found work.
     page_after: Option<AssetId>,
 }
@@ -58,7 +67,10 @@ pub(super) struct MigrationInputs<'a> {
     now: ClusterTime,
     drop_delay_ms: u64,
     open: Vec<JobRecord>,
+    tiers: Vec<TierRecord>,
     /// No migration may start now.
+    is_held: bool,
+    /// None may start that writes to the nodes.
     is_blocked: bool,
 }
 
@@ -68,7 +80,17 @@ impl MigrationInputs<'_> {
         let views = total_views(self.view, asset.id)?;
         let nodes = self.context.current_layout().map_or(0, Layout::width);
         let desired = desired_scheme(asset, views, self.now, &self.policy, nodes);
-        Ok(Some(desired).filter(|desired| desired.scheme != asset.scheme))
+        Ok(Some(desired).filter(|desired| !desired.is_met_by(asset)))
+    }
+
+    /// A move to a tier writes nothing to the nodes, and is the way out for those that are full.
+    fn may_start(&self, asset: &AssetRecord, desired: &DesiredScheme) -> bool {
+        let record = |id| self.tiers.iter().find(|tier| tier.id == id);
+        let has_target = match desired.tier {
+            Some(target) => record(target).is_some_and(TierRecord::is_writable),
+            None => !self.is_blocked && !asset.has_misplaced_replicas(),
+        };
+        has_target && asset.tier().and_then(record).is_none_or(TierRecord::is_readable)
     }
 
     fn job_of(&self, asset: AssetId) -> Option<Box<JobRecord>> {
@@ -97,10 +119,8 @@ impl<S: NodeHost> Repairer<S> {
             memory.failed.clear();
         }
         let is_paused = open.iter().any(|job| job.state == JobState::Paused);
-        let is_blocked = is_paused
-            || context.has_full_node()
-            || is_away
-            || self.has_urgent_repairs.load(Relaxed);
+        let is_held = is_paused || is_away || self.has_urgent_repairs.load(Relaxed);
+        let is_blocked = is_held || context.has_full_node();
         let inputs = MigrationInputs {
             context,
             view,
@@ -108,7 +128,9 @@ impl<S: NodeHost> Repairer<S> {
             now: view.cluster_time()?,
             drop_delay_ms: view.setting(SettingName::DropDelay)?,
             open,
+            tiers: view.tiers()?,
             is_blocked,
+            is_held,
         };
 
         for id in inputs.open.iter().filter_map(|job| job.asset) {
@@ -179,11 +201,13 @@ impl<S: NodeHost> Repairer<S> {
             return Ok(aborted.is_ok().then_some(NextMigration::Rescan));
         }
 
-        let is_healthy = asset.is_finished() && !asset.damaged && !asset.has_misplaced_replicas();
-        if !is_healthy || !is_due || inputs.is_blocked {
+        let is_healthy = asset.is_finished() && !asset.damaged;
+        if !is_healthy || !is_due || inputs.is_held {
             return Ok(None);
         }
-        let desired = inputs.desired_scheme(&asset)?;
+
+        let desired =
+            inputs.desired_scheme(&asset)?.filter(|desired| inputs.may_start(&asset, desired));
         let job = inputs.job_of(asset.id);
         Ok(desired.map(|desired| NextMigration::Migrate(Box::new(asset), desired, job)))
     }
@@ -205,7 +229,8 @@ impl<S: NodeHost> Repairer<S> {
             epochs.iter().flat_map(LayoutHistory::layouts).flat_map(|layout| &layout.nodes);
         let is_urgent = self.has_urgent_repairs.load(Relaxed)
             && first_down_node(&self.host, placement.map(|node| node.id)).is_some();
-        Ok(inputs.is_blocked && is_desired && is_current && !is_urgent)
+        // Objects are never used again, so nothing is gained by keeping those of a move to a tier.
+        Ok(pending.tier.is_none() && inputs.is_blocked && is_desired && is_current && !is_urgent)
     }
 
     /// Ends the jobs of assets that need no migration.
@@ -221,8 +246,14 @@ impl<S: NodeHost> Repairer<S> {
                 continue;
             }
 
+            let desired = asset.as_ref().map_or(Ok(None), |asset| inputs.desired_scheme(asset))?;
+            let waits_for_tier = desired
+                .zip(asset.as_ref())
+                .is_some_and(|(desired, asset)| desired.tier.or(asset.tier()).is_some());
             let (state, line) = if asset.is_some_and(|asset| asset.damaged) {
                 (JobState::Failed, "the asset is damaged, so its scheme was not changed")
+            } else if waits_for_tier {
+                (JobState::Failed, "the move starts again when its tier can be used")
             } else {
                 (JobState::Done, "no scheme change is needed now")
             };

@@ -12,6 +12,7 @@
 //! - State in memory lasts at most for one leader term. Every commit names the term, so that a
 //!   deposed leader changes nothing.
 
+mod adoption;
 pub(crate) mod cluster_state;
 pub(crate) mod commit;
 pub mod drain;
@@ -29,6 +30,7 @@ pub(crate) mod status;
 pub(crate) mod survey;
 pub(crate) mod task;
 pub(crate) mod term_state;
+mod tiering;
 pub mod verify;
 
 pub use cluster_state::{ChunkReport, MisplacedReplicas};

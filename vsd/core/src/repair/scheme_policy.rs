@@ -9,7 +9,11 @@
 
 use std::fmt;
 
-use vs_core::{id::AssetId, layout::Scheme, limit::PAGE_ITEMS_MAX};
+use vs_core::{
+    id::{AssetId, TierId},
+    layout::Scheme,
+    limit::PAGE_ITEMS_MAX,
+};
 
 use crate::meta::{
     kv::TableError,
@@ -60,12 +64,15 @@ pub enum SchemeReason {
     Views(u64),
     /// Its last migration was cancelled recently.
     Cancelled,
+    /// The [policy of tiers](crate::tier::policy) has sent it there.
+    Assigned,
 }
 
 impl fmt::Display for SchemeReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Requested => f.write_str("asked for"),
+            Self::Assigned => f.write_str("tier.auto"),
             Self::New => f.write_str("new"),
             Self::Cancelled => f.write_str("its migration was cancelled"),
             Self::Views(1) => f.write_str("1 view"),
@@ -95,16 +102,45 @@ impl fmt::Display for ErasureDeferral {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DesiredScheme {
     pub scheme: Scheme,
+    /// With a tier, `scheme` is only for tracks that are added later, until they follow.
+    pub tier: Option<TierId>,
     pub reason: SchemeReason,
     /// Why the asset does not get the scheme that the policy suggests.
     pub deferred: Option<ErasureDeferral>,
+}
+
+impl DesiredScheme {
+    fn in_tier(tier: TierId, reason: SchemeReason) -> Self {
+        Self { scheme: Scheme::REPLICATED, tier: Some(tier), reason, deferred: None }
+    }
+
+    /// Whether the asset needs no migration.
+    #[must_use]
+    pub fn is_met_by(&self, asset: &AssetRecord) -> bool {
+        let is_in_place = asset.stored_tracks().all(|track| track.tier() == self.tier);
+        self.reason == SchemeReason::Cancelled || (self.scheme == asset.scheme && is_in_place)
+    }
+}
+
+/// `replicate(3)`, or `tier:cold`.
+///
+/// # Errors
+/// When the tables cannot be read.
+pub fn scheme_label(
+    view: &View<'_>,
+    scheme: Scheme,
+    tier: Option<TierId>,
+) -> Result<String, TableError> {
+    Ok(view.tier_name(tier)?.map_or_else(|| scheme.to_string(), |name| format!("tier:{name}")))
 }
 
 /// What the scheme of an asset depends on, besides its views.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SchemeFacts {
     pub scheme: Scheme,
-    redundancy: Redundancy,
+    pub tier: Option<TierId>,
+    pub redundancy: Redundancy,
+    assigned_tier: Option<TierId>,
     pub created_at: ClusterTime,
     no_migration_until: ClusterTime,
 }
@@ -112,7 +148,23 @@ pub struct SchemeFacts {
 impl From<&AssetRecord> for SchemeFacts {
     fn from(asset: &AssetRecord) -> Self {
         let &AssetRecord { scheme, redundancy, created_at, no_migration_until, .. } = asset;
-        Self { scheme, redundancy, created_at, no_migration_until }
+        let assigned_tier = asset.assignment.map(|assignment| assignment.tier);
+        Self {
+            scheme,
+            tier: asset.tier(),
+            redundancy,
+            assigned_tier,
+            created_at,
+            no_migration_until,
+        }
+    }
+}
+
+impl SchemeFacts {
+    /// The tier that somebody, or else the policy, has chosen.
+    #[must_use]
+    pub fn wanted_tier(&self) -> Option<TierId> {
+        if let Redundancy::Tier(tier) = self.redundancy { Some(tier) } else { self.assigned_tier }
     }
 }
 
@@ -161,13 +213,19 @@ pub fn desired_scheme(
     if now < asset.no_migration_until {
         return DesiredScheme {
             scheme: asset.scheme,
+            tier: asset.tier,
             reason: SchemeReason::Cancelled,
             deferred: None,
         };
     }
 
+    if let Some(tier) = asset.assigned_tier {
+        return DesiredScheme::in_tier(tier, SchemeReason::Assigned);
+    }
+
     let (scheme, why) = match asset.redundancy {
         Redundancy::Replicate(copies) => (Scheme::Replicate(copies), SchemeReason::Requested),
+        Redundancy::Tier(tier) => return DesiredScheme::in_tier(tier, SchemeReason::Requested),
         Redundancy::Erasure => (Scheme::ERASURE_CODED, SchemeReason::Requested),
         Redundancy::Auto => match temperature(asset, views, now, policy) {
             (Temperature::Hot, why) => (Scheme::REPLICATED, why),
@@ -175,15 +233,16 @@ pub fn desired_scheme(
         },
     };
     if !scheme.is_erasure_coded() || layout_nodes >= scheme.width() {
-        return DesiredScheme { scheme, reason: why, deferred: None };
+        return DesiredScheme { scheme, tier: None, reason: why, deferred: None };
     }
 
     // The layout is too small for a stripe. Existing stripes stay, and new ones are deferred.
     if asset.scheme.is_erasure_coded() {
-        return DesiredScheme { scheme: asset.scheme, reason: why, deferred: None };
+        return DesiredScheme { scheme: asset.scheme, tier: None, reason: why, deferred: None };
     }
     DesiredScheme {
         scheme: Scheme::REPLICATED,
+        tier: None,
         reason: why,
         deferred: Some(ErasureDeferral { nodes: layout_nodes }),
     }
@@ -250,8 +309,12 @@ mod tests {
         let desired = |redundancy, views| {
             desired_scheme(&asset(Scheme::REPLICATED, redundancy), views, YOUNG, &POLICY, 5)
         };
-        let queries =
-            |scheme| DesiredScheme { scheme, reason: SchemeReason::Requested, deferred: None };
+        let queries = |scheme| DesiredScheme {
+            scheme,
+            tier: None,
+            reason: SchemeReason::Requested,
+            deferred: None,
+        };
         assert_eq!(desired(Redundancy::Erasure, u64::MAX), queries(Scheme::ERASURE_CODED));
         assert_eq!(desired(Redundancy::Replicate(2), 0), queries(Scheme::Replicate(2)));
     }

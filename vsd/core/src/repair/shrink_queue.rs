@@ -14,11 +14,13 @@ use super::{
     cluster_state::PassContext,
     executor::Repairer,
     migrate::{Goal, MigrationError},
-    survey::asset_page,
     term_state::new_job,
 };
 use crate::{
-    cluster::io::{MetaState, NodeHost, RepairEvent},
+    cluster::{
+        io::{MetaState, NodeHost, RepairEvent},
+        scan::asset_page,
+    },
     derive::policy::{is_deriving_on, shrinkable_bytes},
     meta::{
         command::Command,
@@ -180,13 +182,17 @@ impl<S: NodeHost> Repairer<S> {
     }
 
     async fn shrink_candidates(&self, state: &S::State) -> Result<Vec<Candidate>, TableError> {
+        // After a cancelled migration, the log refuses new versions of its asset for a while.
+        let now = state.view().cluster_time()?;
+        let is_free = |asset: &&AssetRecord| asset.no_migration_until <= now;
+
         let mut candidates = Vec::new();
         let mut after = None;
         loop {
             let page = asset_page(&self.host, state, after).await?;
             let Some(last) = page.last() else { return Ok(candidates) };
             after = Some(last.id);
-            candidates.extend(page.iter().filter_map(Candidate::of));
+            candidates.extend(page.iter().filter(is_free).filter_map(Candidate::of));
         }
     }
 

@@ -3,16 +3,12 @@
 //! Queries each node for the chunks that it should have, part by part; [`plan`] evaluates the
 //! responses. Nodes respond from their index, and the task limit bounds memory.
 
-use std::{
-    collections::{BTreeMap, HashSet},
-    time::Duration,
-};
+use std::collections::{BTreeMap, HashSet};
 
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{ChunkHash, Hash},
     id::{AssetId, Epoch, NodeId},
-    limit::PAGE_ITEMS_MAX,
     manifest::Part,
 };
 
@@ -23,7 +19,10 @@ use super::{
     task::{CopyTask, TaskKind},
 };
 use crate::{
-    cluster::io::{BackgroundWork, MetaState, NodeHost},
+    cluster::{
+        io::{BackgroundWork, MetaState, NodeHost},
+        scan::asset_page,
+    },
     meta::{
         kv::TableError,
         table::assets::{AssetRecord, AssetState},
@@ -31,8 +30,6 @@ use crate::{
     },
 };
 
-/// How long a scan pauses after a full page of assets.
-const PAGE_PAUSE: Duration = Duration::from_millis(1);
 /// Disks whose usage differs by less count as equally full.
 const FULLNESS_STEP: u64 = 5;
 
@@ -145,20 +142,6 @@ impl<'a> AssetPlacement<'a> {
             .and_then(|target| layouts.iter().position(|layout| layout.epoch == target.epoch));
         at.filter(|_| self.is_placeable()).unwrap_or(0)
     }
-}
-
-/// The next assets of a scan. It pauses after each full page, because scans, copies and the actions
-/// of operators share one async task: until it yields, nothing else runs and it cannot be stopped.
-pub(crate) async fn asset_page<S: NodeHost>(
-    host: &S,
-    state: &S::State,
-    after: Option<AssetId>,
-) -> Result<Vec<AssetRecord>, TableError> {
-    let page = state.view().assets(after, PAGE_ITEMS_MAX)?;
-    if page.len() == PAGE_ITEMS_MAX as usize {
-        host.sleep(PAGE_PAUSE).await;
-    }
-    Ok(page)
 }
 
 /// Tracks and numbers of all parts of an asset.
@@ -363,7 +346,7 @@ impl Survey {
         if to + 1 < layouts.len() && subject.is_placeable() {
             self.short_of_nodes += 1;
         }
-        if readable && asset.damaged {
+        if readable && asset.damaged && asset.lost_object.is_none() {
             self.readable_again.push(asset.id);
         }
         if is_lost && !asset.damaged {
@@ -503,6 +486,8 @@ impl Survey {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use vs_core::{group::ChunkGroup, manifest::ChunkRef};
 
     use super::*;

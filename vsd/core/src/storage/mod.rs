@@ -27,6 +27,7 @@ pub(crate) mod engine;
 pub(crate) mod files;
 pub(crate) mod format;
 pub(crate) mod fsck;
+pub mod heat;
 pub(crate) mod index;
 pub(crate) mod inspect;
 pub(crate) mod op;

@@ -11,6 +11,7 @@ use std::{
 use bytes::Bytes;
 use futures::{executor::LocalPool, task::LocalSpawnExt};
 use vs_core::{
+    error::{ErrorCode, Failure},
     hash::{ChunkHash, Hash},
     id::{AssetId, Ballot, NodeId},
     manifest::{ChunkRef, ORIGINAL_TRACK},
@@ -21,7 +22,9 @@ use vs_core::{
 
 use crate::{
     cluster::{
-        io::{ChunkQuery, MetaState, NodeHost, PutError, PutTerms, RepairEvent, Unavailable},
+        io::{
+            ChunkQuery, MetaState, NodeHost, OpenTier, PutError, PutTerms, RepairEvent, Unavailable,
+        },
         view::{ClusterNode, ClusterView, FullNodeReport},
     },
     meta::{
@@ -33,6 +36,7 @@ use crate::{
             clock::LeaderTerm,
             jobs::JobRecord,
             response::Response,
+            tiers::TierRecord,
             uploads::Redundancy,
         },
         test::{TestMeta, begin, code, commit, part_of, put, track_of, upload_id, video_id},
@@ -316,6 +320,10 @@ impl NodeHost for TestCluster {
 
     async fn read_own_copy(&self, _: AssetId, _: ChunkHash) -> Option<Bytes> {
         None
+    }
+
+    async fn open_tier(&self, _: &TierRecord) -> Result<OpenTier, Failure> {
+        Err(Failure::new(ErrorCode::NotSupported, "only the simulator has a store"))
     }
 
     fn report_full_nodes(&self, _: FullNodeReport) {}

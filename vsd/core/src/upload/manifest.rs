@@ -131,6 +131,7 @@ impl TrackBuilder {
             duration_us: 0,
             parity_bytes: 0,
             parts: Vec::new(),
+            tiered: None,
             ..track
         };
         let group_size = if scheme.is_erasure_coded() { STRIPE_DATA } else { 1 };
@@ -290,6 +291,7 @@ fn empty_part(track: &Track, no: u32, first_segment: u32) -> Part {
         parity: Vec::new(),
         misplaced: Vec::new(),
         recipes: None,
+        tiered: None,
     }
 }
 

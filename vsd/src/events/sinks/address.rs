@@ -3,10 +3,9 @@
 use hyper::{Uri, http::uri::Authority};
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;
+use vs_client::outbound::http::check_not_link_local;
 use vs_core::error::{ErrorCode, Failure};
 use vsd_core::meta::table::sinks::SINK_URL_CHARS_MAX;
-
-use crate::outbound::http::check_not_link_local;
 
 /// The exchange or the topic, unless the URL names one.
 const DEFAULT_NAME: &str = "vstack.events";

@@ -11,16 +11,14 @@ use amqprs::{
     tls::TlsAdaptor,
 };
 use tokio::sync::mpsc;
+use vs_client::outbound::tls::client_config;
 use vs_core::{
     error::{ErrorCode, Failure},
     event_type::EventType,
 };
 
 use super::address::AmqpAddress;
-use crate::{
-    events::cloud_event::{MEDIA_TYPE, Message},
-    outbound::tls::client_config,
-};
+use crate::events::cloud_event::{MEDIA_TYPE, Message};
 
 /// The name and the password of the account that a new RabbitMQ has.
 const GUEST: &str = "guest";

@@ -12,12 +12,12 @@ use rskafka::{
     },
     record::Record,
 };
+use vs_client::outbound::tls::client_config;
 use vs_core::error::{ErrorCode, Failure};
 
 use super::address::{KafkaAddress, SaslMechanism};
 use crate::{
     events::cloud_event::{MEDIA_TYPE, Message},
-    outbound::tls::client_config,
     system::wall_ms,
 };
 

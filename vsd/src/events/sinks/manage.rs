@@ -3,7 +3,10 @@
 use std::time::Duration;
 
 use uuid::Uuid;
-use vs_client::connect::{Client, channel};
+use vs_client::{
+    connect::{Client, channel},
+    outbound::tls::check_authorities,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     event_type::{EventType, TypeFilter},
@@ -28,7 +31,6 @@ use super::{
 use crate::{
     call::Call,
     events::{cloud_event::Message, service::EventService},
-    outbound::tls::client_config,
     rpc::previous_response,
     system::wall_ms,
 };
@@ -230,14 +232,6 @@ fn check_secret(
         Some(secret) if matches!(address, Address::Webhook(_)) => signing_key(secret).map(drop),
         Some(_) => Ok(()),
     }
-}
-
-fn check_authorities(pem: &str) -> Result<(), Failure> {
-    if pem.contains("PRIVATE KEY") {
-        return Err(invalid("the file of authorities has a private key, which backups would copy")
-            .hint("give a file that has only certificates"));
-    }
-    if pem.is_empty() { Ok(()) } else { client_config(pem).map(drop) }
 }
 
 fn find_sink(view: &View<'_>, name: &str) -> Result<SinkRecord, Failure> {

@@ -5,6 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 use tokio::time::sleep;
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 use vs_core::error::Failure;
+use vsd_core::meta::table::tiers::BucketAccess;
 
 use super::delivery;
 use crate::meta::handle::Meta;
@@ -53,13 +54,15 @@ fn reconcile(meta: &Meta, running: &mut BTreeMap<String, RunningSink>) -> Result
     Ok(())
 }
 
-/// Opens the secrets of all sinks from time to time, which fetches their keys. A node that joins
+/// Opens all sealed secrets from time to time, which fetches their keys. A node that joins
 /// later then has them before the nodes that it replaces are gone. Runs for ever.
 pub(crate) async fn keep_sealing_keys(meta: Meta) {
     loop {
         let sinks = meta.local().view().sinks().into_iter().flatten();
-        for sealed in sinks.flat_map(|sink| [sink.spec.secret, sink.spec.query]).flatten() {
-            // The sink itself reports a key that is lost.
+        let buckets = meta.local().view().buckets().into_iter().flatten();
+        let of_sinks = sinks.flat_map(|sink| [sink.spec.secret, sink.spec.query]).flatten();
+        for sealed in of_sinks.chain(buckets.flat_map(BucketAccess::secrets)) {
+            // Whoever needs the secret reports a key that is lost.
             drop(meta.unseal(&sealed).await);
         }
         sleep(KEY_CHECK_INTERVAL).await;

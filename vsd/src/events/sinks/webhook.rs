@@ -7,11 +7,11 @@ use bytes::Bytes;
 use http_body_util::{BodyExt, Limited};
 use hyper::{Request, Uri, header};
 use ring::hmac;
+use vs_client::outbound::http::HttpClient;
 use vs_core::error::{ErrorCode, Failure};
 
 use crate::{
     events::cloud_event::{MEDIA_TYPE, Message},
-    outbound::http::HttpClient,
     system::wall_ms,
 };
 

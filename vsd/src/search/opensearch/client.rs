@@ -12,10 +12,13 @@ use hyper::{
     header::{self, HeaderValue},
 };
 use serde::de::DeserializeOwned;
-use vs_client::cli::secret_file::{read_secret, read_short_text};
+use vs_client::{
+    cli::secret_file::{read_secret, read_short_text},
+    outbound::http::HttpClient,
+};
 use vs_core::error::{ErrorCode, Failure};
 
-use crate::{config::SearchConfig, outbound::http::HttpClient, search::engine::no_index};
+use crate::{config::SearchConfig, search::engine::no_index};
 
 /// Somebody waits for a read, and gets titles if it takes longer.
 const READ_TIMEOUT: Duration = Duration::from_secs(3);

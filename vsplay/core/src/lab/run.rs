@@ -93,6 +93,7 @@ fn track((name, kind, bps): (&str, TrackKind, f64), random: &mut Random) -> (Tra
         parity: vec![],
         misplaced: vec![],
         recipes: None,
+        tiered: None,
     };
     (track, part)
 }

@@ -193,6 +193,7 @@ fn track(shape: TrackShape, name: &str, scheme: SimScheme) -> (Track, Vec<Part>)
             parity,
             misplaced: vec![],
             recipes: None,
+            tiered: None,
         });
         first_segment += u32::try_from(group.len()).expect("few");
     }

@@ -124,8 +124,9 @@ impl Comparison<'_> {
             _ => {}
         }
 
+        let is_stored_otherwise = old.scheme != new.scheme || old.tier() != new.tier();
         let differences = [
-            (Changed::Redundancy, old.redundancy != new.redundancy || old.scheme != new.scheme),
+            (Changed::Redundancy, old.redundancy != new.redundancy || is_stored_otherwise),
             (Changed::Chapters, old.chapters() != new.chapters()),
             (Changed::Details, old.recorded_ms() != new.recorded_ms()),
         ];

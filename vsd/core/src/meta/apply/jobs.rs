@@ -123,7 +123,7 @@ impl ApplyContext<'_, '_> {
             }
             (JobKind::Drain | JobKind::Remove, Some(node)) => {
                 // This also cancels the node's jobs.
-                self.node_desire(node, DesiredState::In)?;
+                self.node_set_desired_state(node, DesiredState::In)?;
             }
             (JobKind::Drain | JobKind::Remove, None)
             | (JobKind::Encode | JobKind::Reprocess | JobKind::Probe, _) => {
@@ -144,10 +144,10 @@ impl ApplyContext<'_, '_> {
 
         let state = match (job.kind, job.node) {
             (JobKind::Drain, Some(node)) => {
-                return self.node_desire(node, DesiredState::Draining);
+                return self.node_set_desired_state(node, DesiredState::Draining);
             }
             (JobKind::Remove, Some(node)) => {
-                return self.node_desire(node, DesiredState::Out);
+                return self.node_set_desired_state(node, DesiredState::Out);
             }
             (JobKind::Migrate, _) => {
                 let Some(asset) = self.live_asset(job.asset)? else {

@@ -29,6 +29,12 @@ impl ApplyContext<'_, '_> {
         journal::append(self.txn, self.now, self.wall_ms, reports)
     }
 
+    /// Adds an event about the whole cluster.
+    pub(super) fn announce(&mut self, kind: EventType, detail: String) -> Result<(), TableError> {
+        let report = Report { detail: Some(detail), ..Report::new(kind, About::Cluster) };
+        journal::append(self.txn, self.now, self.wall_ms, vec![report])
+    }
+
     pub(super) fn events_command(&mut self, command: &EventsCommand) -> ApplyResult {
         use EventsCommand::*;
 

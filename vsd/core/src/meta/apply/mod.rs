@@ -21,6 +21,7 @@ pub(crate) mod jobs;
 mod journal;
 mod library;
 pub(crate) mod misplaced;
+mod nightly_backup;
 pub(crate) mod node_goals;
 pub(crate) mod nodes;
 mod notes;
@@ -31,6 +32,7 @@ pub(crate) mod rejoin;
 mod reprocess;
 mod restore;
 mod sinks;
+mod tiers;
 mod tokens;
 pub(crate) mod tracks;
 pub(crate) mod upgrade;
@@ -130,6 +132,7 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Passes a command to the method that applies it.
+    #[allow(clippy::too_many_lines, reason = "it is a table with one arm for each command")]
     fn dispatch(&mut self, command: &Command) -> ApplyResult {
         use Command::*;
 
@@ -141,7 +144,9 @@ impl ApplyContext<'_, '_> {
             NodeSet { node, zone, weight_milli } => {
                 self.node_set(*node, zone.as_deref(), *weight_milli)
             }
-            NodeSetDesiredState { node, desired_state } => self.node_desire(*node, *desired_state),
+            NodeSetDesiredState { node, desired_state } => {
+                self.node_set_desired_state(*node, *desired_state)
+            }
             NodeRemove { node, layout, lost, job } => {
                 self.node_remove(*node, layout.as_ref(), *lost, *job)
             }
@@ -196,7 +201,7 @@ impl ApplyContext<'_, '_> {
                 self.asset_damaged(*asset, *version, *damaged, *term)
             }
             VersionBegin { asset, scheme, epoch, term } => {
-                self.version_begin(*asset, *scheme, *epoch, *term)
+                self.version_begin(*asset, *scheme, None, *epoch, *term)
             }
             VersionCommit { asset, version, tracks, term } => {
                 self.version_commit(*asset, *version, tracks, *term)
@@ -232,6 +237,7 @@ impl ApplyContext<'_, '_> {
             Restore(command) => self.restore_from_backup(command),
             Library(command) => self.library(command),
             Events(command) => self.events_command(command),
+            Tier(command) => self.tier_command(command),
             NodeHide { node } => self.node_hide(*node),
             BackupDone => self.backup_done(),
             SnapshotSaved { shrunk_ms } => self.snapshot_saved(*shrunk_ms),

@@ -19,7 +19,11 @@ use crate::meta::table::{
 };
 
 impl ApplyContext<'_, '_> {
-    pub(crate) fn node_desire(&mut self, id: NodeId, desired_state: DesiredState) -> ApplyResult {
+    pub(crate) fn node_set_desired_state(
+        &mut self,
+        id: NodeId,
+        desired_state: DesiredState,
+    ) -> ApplyResult {
         let node = self.require_registered_node(id)?;
         let was = node.desired_state;
         if desired_state != DesiredState::In {

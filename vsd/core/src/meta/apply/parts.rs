@@ -162,6 +162,9 @@ impl ApplyContext<'_, '_> {
             if recipes_offset != track.is_derived().then_some(sum.recipe_bytes) {
                 return reject(Reason::PartRecipes { track: track.name.clone(), part: no });
             }
+            if part.tiered.as_ref().map(|tiered| tiered.tier) != track.tier() {
+                return reject(Reason::TrackTier { track: track.name.clone() });
+            }
             if !has_its_parity(&part, scheme, sum.stripes) {
                 return reject(Reason::PartParity { track: track.name.clone(), part: no });
             }

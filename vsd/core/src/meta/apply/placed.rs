@@ -60,6 +60,8 @@ impl ApplyContext<'_, '_> {
     ) -> ApplyResult {
         self.check_term(term)?;
         let mut asset = self.require_current_version(id, version)?;
+        // Repair has looked only at the chunks on nodes.
+        let damaged = damaged || asset.lost_object.is_some();
         if asset.damaged != damaged {
             asset.damaged = damaged;
             self.txn.put::<Assets>(&id, &asset);
@@ -77,7 +79,7 @@ impl ApplyContext<'_, '_> {
     }
 
     /// The live asset, or a rejection if `version` is not its current version.
-    fn require_current_version(
+    pub(super) fn require_current_version(
         &self,
         id: AssetId,
         version: Version,

@@ -60,7 +60,7 @@ impl ApplyContext<'_, '_> {
 
         // A drain or removal that was under way continues under the new id.
         if !old.removed && old.desired_state != DesiredState::In {
-            self.node_desire(node.id, old.desired_state)?;
+            self.node_set_desired_state(node.id, old.desired_state)?;
         }
         Ok(Response::Node { node: node.id, dirs: vec![] })
     }

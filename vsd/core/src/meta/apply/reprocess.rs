@@ -96,6 +96,7 @@ impl ApplyContext<'_, '_> {
         asset.tracks = vec![original.clone()];
         self.check_added_tracks(&asset, others)?;
         asset.tracks.extend_from_slice(others);
+        asset.forget_loss_outside_tiers();
         self.check_ingredients(asset.id, asset.version, &asset.tracks)?;
         Ok(asset)
     }

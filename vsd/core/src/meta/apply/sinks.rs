@@ -110,11 +110,16 @@ fn check_spec(spec: &SinkSpec) -> Result<(), ApplyError> {
     check_text(Subject::Authorities, &spec.authorities_pem, AUTHORITIES_CHARS_MAX)
 }
 
-/// Names stand in labels of metrics and in commands, so they need no quoting in either.
 fn check_name(name: &str) -> Result<(), ApplyError> {
-    let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
-    if is_plain && !name.starts_with('-') && (1..=NAME_CHARS_MAX).contains(&name.len()) {
-        return Ok(());
+    if is_plain_name(name) {
+        Ok(())
+    } else {
+        reject(Reason::InvalidSinkName { limit: NAME_CHARS_MAX })
     }
-    reject(Reason::InvalidSinkName { limit: NAME_CHARS_MAX })
+}
+
+/// Names stand in labels of metrics and in commands, so they need no quoting in either.
+pub(super) fn is_plain_name(name: &str) -> bool {
+    let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
+    is_plain && !name.starts_with('-') && (1..=NAME_CHARS_MAX).contains(&name.len())
 }

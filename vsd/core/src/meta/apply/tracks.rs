@@ -147,6 +147,7 @@ impl ApplyContext<'_, '_> {
             scheme,
             epoch,
             lease: Some(self.new_lease(node, job)?),
+            tier: None,
         });
         layouts::add_epoch_ref(self.txn, epoch)?;
         self.txn.put::<Assets>(&id, &asset);
@@ -264,6 +265,7 @@ impl ApplyContext<'_, '_> {
             asset.tracks[at].kind = TrackKind::Hidden;
         } else {
             asset.tracks.remove(at);
+            asset.forget_loss_outside_tiers();
         }
 
         self.forget_aac_rendition(id, name)?;

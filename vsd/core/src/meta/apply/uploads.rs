@@ -144,6 +144,8 @@ impl ApplyContext<'_, '_> {
             no_migration_until: ClusterTime::default(),
             has_automatic_job: false,
             is_not_derivable: false,
+            assignment: None,
+            lost_object: None,
             wants_transcript: self.view().setting(SettingName::TranscriptsAuto)? == 1,
         };
 

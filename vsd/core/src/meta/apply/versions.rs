@@ -2,7 +2,7 @@
 //! and replaces the current version in one step.
 
 use vs_core::{
-    id::{AssetId, Epoch, Version},
+    id::{AssetId, Epoch, TierId, Version},
     layout::Scheme,
     limit::SLOT_NODES_MAX,
     manifest::{REST_TRACK, Track, TrackKind},
@@ -24,6 +24,7 @@ impl ApplyContext<'_, '_> {
         &mut self,
         id: AssetId,
         scheme: Scheme,
+        tier: Option<TierId>,
         epoch: Epoch,
         term: LeaderTerm,
     ) -> ApplyResult {
@@ -47,7 +48,7 @@ impl ApplyContext<'_, '_> {
 
         let version = asset.highest_version.next();
         asset.highest_version = version;
-        asset.pending = Some(PendingVersion { version, scheme, epoch, lease: None });
+        asset.pending = Some(PendingVersion { version, scheme, epoch, lease: None, tier });
         layouts::add_epoch_ref(self.txn, epoch)?;
         self.txn.put::<Assets>(&id, &asset);
         Ok(Response::Pending { asset: id, version, ballot: asset.ballot, scheme, epoch })
@@ -75,6 +76,17 @@ impl ApplyContext<'_, '_> {
         let shrinks = asset.derived_original().is_none() && tracks.iter().any(Track::is_derived);
         self.check_same_content(&asset, pending, tracks, shrinks)?;
         self.check_ingredients(id, version, tracks)?;
+        if let Some(stray) =
+            tracks.iter().find(|track| !track.is_derived() && track.tier() != pending.tier)
+        {
+            return reject(Reason::TrackTier { track: stray.name.clone() });
+        }
+
+        // The objects of tracks that stay in their tier were not read again.
+        asset.lost_object = asset.lost_object.filter(|_| asset.tier() == pending.tier);
+        if asset.tier().or(pending.tier).is_some() {
+            self.note_snapshots_outdated()?;
+        }
 
         // The pending version's reference to its epoch becomes the asset's, so only the old one is
         // dropped.
@@ -86,7 +98,7 @@ impl ApplyContext<'_, '_> {
         asset.scheme = pending.scheme;
         asset.placement_epoch = pending.epoch;
         asset.tracks = tracks.to_vec();
-        asset.damaged = false;
+        asset.damaged = asset.lost_object.is_some();
         asset.clear_misplaced();
         self.txn.put::<Assets>(&id, &asset);
         self.txn.put::<Cleanup>(&id, &CleanupCursor::default());
@@ -97,7 +109,7 @@ impl ApplyContext<'_, '_> {
         if shrinks {
             self.note_shrunk(id)?;
         }
-        if was_damaged {
+        if was_damaged && !asset.damaged {
             self.event(EventKind::AssetDamaged { asset: id, damaged: false })?;
         }
         layouts::prune_unused(self.txn)?;
@@ -162,6 +174,7 @@ impl ApplyContext<'_, '_> {
                 ballot: old.ballot,
                 parts: old.parts.clone(),
                 parity_bytes: old.parity_bytes,
+                tiered: old.tiered,
                 sources: if becomes_derived { Vec::new() } else { new.sources.clone() },
                 ..new.clone()
             };

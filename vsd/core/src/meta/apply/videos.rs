@@ -13,9 +13,9 @@ use super::{
     uploads::{check_facts, check_redundancy, check_tags, check_title},
 };
 use crate::meta::table::{
+    SettingName,
     aging::{self, ExpiryKind},
-    assets::{AssetRecord, Assets},
-    clock::ClusterTime,
+    assets::Assets,
     events::EventKind,
     rejection::{Reason, Subject},
     response::Response,
@@ -169,18 +169,17 @@ impl ApplyContext<'_, '_> {
     /// Sets the redundancy of the video's asset, and so of every video that shares it.
     pub(crate) fn redundancy_set(&mut self, id: VideoId, redundancy: Redundancy) -> ApplyResult {
         check_redundancy(redundancy)?;
+        if let Redundancy::Tier(tier) = redundancy {
+            self.require_tier(tier)?;
+        }
         let video = self.require_video(id)?;
         if video.trashed.is_some() {
             return reject(Reason::VideoTrashed);
         }
         if let Some(asset) = self.view().asset(video.asset)? {
             let before = asset.redundancy;
-            // A new choice ends the hold that follows a cancelled migration.
-            let no_migration_until = ClusterTime::default();
-            self.txn.put::<Assets>(
-                &video.asset,
-                &AssetRecord { redundancy, no_migration_until, ..asset },
-            );
+            let is_policy_on = self.view().setting(SettingName::TierAuto)? > 0;
+            self.txn.put::<Assets>(&video.asset, &asset.with_redundancy(redundancy, is_policy_on));
             if before != redundancy {
                 self.event(EventKind::RedundancyChanged { video: id, redundancy })?;
             }

@@ -12,14 +12,15 @@
 use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
-    id::{AssetId, Ballot, Epoch, JobId, NodeId, UploadId, Version},
+    id::{AssetId, Ballot, Epoch, JobId, NodeId, TierId, UploadId, Version},
     layout::Scheme,
-    manifest::{ManifestHead, Track, TrackKind},
+    manifest::{ManifestHead, ObjectId, Track, TrackKind},
     media::details::Chapter,
 };
 
 use super::{
     clock::ClusterTime,
+    tiers::TierAssignment,
     uploads::{Redundancy, TrackOptions},
 };
 use crate::meta::table_def::TableDef;
@@ -78,6 +79,9 @@ pub struct PendingVersion {
     /// Set if it adds a track; otherwise the leader writes it by another scheme.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lease: Option<TrackLease>,
+    /// Set if the leader writes it to a tier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tier: Option<TierId>,
 }
 
 /// Who writes a new track, and until when nobody else may.
@@ -151,6 +155,7 @@ pub struct AssetRecord {
     /// The epoch it is placed by.
     #[serde(rename = "since")]
     pub placement_epoch: Epoch,
+    /// Of the tracks that are on nodes. A track that is added to an asset in a tier begins there.
     pub scheme: Scheme,
     /// The redundancy that the user chose. A replicated asset with `erasure` is converted once
     /// there are enough nodes.
@@ -196,6 +201,11 @@ pub struct AssetRecord {
     /// It was uploaded while `transcripts.auto` was on, and has had no job for a transcript yet.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub wants_transcript: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assignment: Option<TierAssignment>,
+    /// An object in its tier that is missing or changed. The asset is damaged while it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lost_object: Option<ObjectId>,
 }
 
 impl AssetRecord {
@@ -248,7 +258,10 @@ impl AssetRecord {
     #[must_use]
     pub fn physical_bytes(&self, room: usize) -> u64 {
         let all = match self.scheme {
-            Scheme::Replicate(_) => self.replicated_bytes(self.scheme, room),
+            Scheme::Replicate(_) => {
+                let on_nodes = self.track_bytes() - self.tiered_bytes();
+                on_nodes.saturating_mul(self.scheme.width().min(room) as u64)
+            }
             Scheme::Erasure { .. } => {
                 self.track_bytes() + self.tracks.iter().map(|track| track.parity_bytes).sum::<u64>()
             }
@@ -271,6 +284,55 @@ impl AssetRecord {
     /// Its tracks without a derived original, which takes no space.
     pub fn stored_tracks(&self) -> impl Iterator<Item = &Track> {
         self.tracks.iter().filter(|track| !track.is_derived())
+    }
+
+    /// The asset after somebody has chosen this redundancy.
+    #[must_use]
+    pub fn with_redundancy(self, redundancy: Redundancy, is_tier_policy_on: bool) -> Self {
+        // The policy decides whether it leaves its tier, or else it might be sent again at once.
+        let stays_in = self.tier().filter(|_| is_tier_policy_on && redundancy == Redundancy::Auto);
+        Self {
+            redundancy,
+            assignment: stays_in.map(|tier| TierAssignment { tier, at_ms: 0 }),
+            // A new choice ends the hold that follows a cancelled migration.
+            no_migration_until: ClusterTime::default(),
+            ..self
+        }
+    }
+
+    /// The tier that has tracks of it. There is at most one.
+    #[must_use]
+    pub fn tier(&self) -> Option<TierId> {
+        self.tracks.iter().find_map(Track::tier)
+    }
+
+    /// Whether it has objects in this tier, or some are being written.
+    #[must_use]
+    pub fn uses_tier(&self, tier: TierId) -> bool {
+        let tiers = [self.tier(), self.pending.and_then(|pending| pending.tier)];
+        self.state == AssetState::Live && tiers.contains(&Some(tier))
+    }
+
+    /// Once its last track in a tier is gone, no check of a tier would clear the mark.
+    pub(crate) fn forget_loss_outside_tiers(&mut self) {
+        if self.tier().is_none() {
+            self.lost_object = None;
+        }
+    }
+
+    pub fn tiered_tracks(&self) -> impl Iterator<Item = &Track> {
+        self.tracks.iter().filter(|track| track.tiered.is_some())
+    }
+
+    /// The part of [`track_bytes`](Self::track_bytes) that is in its tier.
+    #[must_use]
+    pub fn tiered_bytes(&self) -> u64 {
+        self.tiered_tracks().map(|track| track.bytes).sum()
+    }
+
+    #[must_use]
+    pub fn object_count(&self) -> u64 {
+        self.tracks.iter().flat_map(|track| track.tiered).map(|it| u64::from(it.objects)).sum()
     }
 
     /// The uploaded file, if it was kept.
@@ -407,6 +469,7 @@ mod tests {
             segments: 6,
             chunks: number,
             parity_bytes: number,
+            tiered: None,
             init,
             sha256: Hash::of(text.as_bytes()),
             ballot: Ballot(number),
@@ -424,6 +487,7 @@ mod tests {
             version: Version(1),
             highest_version: Version(number),
             pending: Some(PendingVersion {
+                tier: None,
                 lease: None,
                 version: Version(number),
                 scheme: Scheme::Erasure { data: 3, parity: 2 },
@@ -456,6 +520,8 @@ mod tests {
             missing_bytes: number,
             no_migration_until: ClusterTime(number),
             is_not_derivable: false,
+            assignment: None,
+            lost_object: None,
             wants_transcript: false,
         }
     }

@@ -25,6 +25,7 @@ pub(crate) enum Counter {
     ClosedClients = 8,
     /// All sinks share it, so a sink has no revision of a removed one with the same name.
     SinkRevision = 9,
+    Tier = 10,
 }
 
 const FIRST: u64 = 1;

@@ -25,6 +25,7 @@ pub mod sealed;
 pub mod security;
 pub mod settings;
 pub mod sinks;
+pub mod tiers;
 pub mod tokens;
 pub mod upgrade;
 pub mod uploads;

@@ -85,6 +85,16 @@ reasons! {
         "{node} is a member: only a removed node can be hidden";
 
     // events
+    NoTier { name: String } = NotFound, "no tier `{name}`";
+    TierRemoved = NotFound, "the tier was removed";
+    TierExists { name: String } = Conflict, "there is a tier `{name}`";
+    InvalidTierName { limit: usize } = Invalid,
+        "the name of a tier has 1 to {limit} letters, digits, `.`, `_` and `-`";
+    TierInUse { name: String, videos: u64 } = Conflict,
+        "videos lie in tier {name}, or are on their way: {videos}, counting the trash";
+    PrefixInUse { place: String } = Conflict,
+        "the prefix overlaps {place}, which is a tier or the nightly backup";
+    TrackTier { track: String } = Invalid, "track {track} is not in the tier of its version";
     NoSink { name: String } = NotFound, "no sink `{name}`";
     SinkExists { name: String } = Conflict, "there is a sink `{name}`";
     InvalidSinkName { limit: usize } = Invalid,
@@ -303,6 +313,17 @@ impl Reason {
                 "until it is raised, nodes can go back to the release before".to_owned(),
                 "vsctl cluster upgrade finish".to_owned(),
             ),
+            Self::NoTier { .. } => {
+                ("it was never added, or was removed".to_owned(), "vsctl tier ls".to_owned())
+            }
+            Self::TierExists { name } => {
+                ("names are unique".to_owned(), format!("vsctl tier set {name} --help"))
+            }
+            Self::TierInUse { .. } => (
+                "it has their only copies".to_owned(),
+                "turn tier.auto off, and bring them back with `vsctl redundancy clear ID…`"
+                    .to_owned(),
+            ),
             Self::NoSink { .. } => {
                 ("it was never added, or was removed".to_owned(), "vsctl sink ls".to_owned())
             }
@@ -361,6 +382,7 @@ macro_rules! subjects {
 subjects! {
     Authorities = "file of certificates";
     Sinks = "sinks";
+    Tiers = "tiers";
     Folder = "path of a folder";
     FolderRules = "folders with viewers";
     Series = "name of the series";

@@ -107,12 +107,30 @@ settings! {
         "how many events are kept at most";
     TranscriptsAuto = "transcripts.auto", Switch, default 0, 0 => 1,
         "whether new videos without subtitles get them from speech";
+    TierAuto = "tier.auto", Switch, default 0, 0 => 1,
+        "whether videos go to the default tier by themselves, and come back when they are watched";
+    TierAfter = "tier.after", Milliseconds, default 90 * DAY, 0 => 36_500 * DAY,
+        "how long a video is without a view before it goes there; with 0, all stay there";
+    TierFullPercent = "tier.full_percent", Count, default 100, 1 => 100,
+        "how full the disks may be before the videos that were watched longest ago go there too";
+    TierRate = "tier.rate", BytesPerSecond, default TIB, 64 * KIB => TIB,
+        "how much the cluster sends to tiers a second, at most";
+    TierScrubInterval = "tier.scrub_interval", Milliseconds, default 180 * DAY, SECOND => 3_650 * DAY,
+        "how often all objects of a tier are read and checked, which a store may charge for";
+    TierScrubRate = "tier.scrub_rate", BytesPerSecond, default 4 * MIB, 64 * KIB => TIB,
+        "how much is read a second for that, at most";
 }
 
 impl SettingName {
     /// The command version that brought it.
     pub(crate) fn command_version(self) -> u32 {
         match self {
+            Self::TierAuto
+            | Self::TierAfter
+            | Self::TierFullPercent
+            | Self::TierRate
+            | Self::TierScrubInterval
+            | Self::TierScrubRate => 12,
             Self::EventsKeep | Self::EventsMax | Self::TranscriptsAuto => 11,
             Self::OriginalsDerive => 9,
             Self::AuditKeep => 8,

@@ -3,14 +3,14 @@
 use serde::{Deserialize, Serialize};
 use vs_core::{
     id::VideoId,
-    limit::{EVENTS_VERSION, FIRST_HELD_VERSION, LIBRARY_VERSION, TRACKS_MAX},
+    limit::{EVENTS_VERSION, FIRST_HELD_VERSION, LIBRARY_VERSION, TIERS_VERSION, TRACKS_MAX},
 };
 
 use super::rejection::{Reason, Rejection};
 use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 11;
+pub const COMMAND_VERSION: u32 = 12;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -37,6 +37,13 @@ impl UpgradeRecord {
     #[must_use]
     pub fn can_go_back(&self) -> bool {
         (FIRST_HELD_VERSION..COMMAND_VERSION).contains(&self.version)
+    }
+
+    /// # Errors
+    /// Unless the state takes tiers and a nightly backup.
+    pub fn require_tiers(&self) -> Result<(), Rejection> {
+        let too_early = Reason::VersionNotRaised { has: self.version, needed: TIERS_VERSION };
+        if self.version >= TIERS_VERSION { Ok(()) } else { Err(too_early.into()) }
     }
 
     /// Whether changes are written to the journal, and a poster can be replaced.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
-    id::{AssetId, Ballot, Epoch, NodeId, UploadId, Version, VideoId},
+    id::{AssetId, Ballot, Epoch, NodeId, TierId, UploadId, Version, VideoId},
     layout::Scheme,
     library::naming::VideoFacts,
 };
@@ -41,6 +41,7 @@ pub enum Redundancy {
     Auto,
     Replicate(u8),
     Erasure,
+    Tier(TierId),
 }
 
 impl Redundancy {
@@ -50,7 +51,7 @@ impl Redundancy {
         match self {
             Self::Replicate(n) => Scheme::Replicate(n),
             Self::Erasure if layout_nodes >= Scheme::ERASURE_CODED.width() => Scheme::ERASURE_CODED,
-            Self::Auto | Self::Erasure => Scheme::REPLICATED,
+            Self::Auto | Self::Erasure | Self::Tier(_) => Scheme::REPLICATED,
         }
     }
 }

@@ -386,6 +386,14 @@ fn commands_of_all_releases_still_decode() {
         "it is what this build writes"
     );
     assert_eq!(unframed(sinks), events::entries());
+
+    let buckets = include_bytes!("../golden/commands-v16.bin");
+    assert_eq!(
+        tiers::entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        buckets,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(buckets), tiers::entries());
 }
 
 #[test]

@@ -14,6 +14,7 @@ pub(crate) mod placement;
 pub(crate) mod random;
 pub(crate) mod restore;
 mod rules;
+mod tiers;
 pub(crate) mod tracks;
 pub(crate) mod upgrade;
 pub(crate) mod versions;
@@ -220,6 +221,7 @@ pub(crate) fn part_of(track: &str, no: u32, chunks: Vec<ChunkRef>) -> Part {
         parity: vec![],
         misplaced: vec![],
         recipes: None,
+        tiered: None,
     }
 }
 
@@ -281,6 +283,7 @@ pub(crate) fn track_of(name: &str, ballot: Ballot, parts: &[Part], content: u8) 
         segments: count(segments().count()),
         chunks: segments().map(|segment| segment.chunks.len() as u64).sum(),
         parity_bytes: parity.map(|chunk| u64::from(chunk.bytes)).sum(),
+        tiered: None,
         init: vec![],
         sha256: content_hash(content),
         ballot,

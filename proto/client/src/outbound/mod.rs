@@ -1,4 +1,4 @@
 //! Connections to servers outside the cluster, which an admin has named.
 
-pub(crate) mod http;
-pub(crate) mod tls;
+pub mod http;
+pub mod tls;

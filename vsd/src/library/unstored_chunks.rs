@@ -1,5 +1,5 @@
-//! Answers for chunks of derived originals, which no node stores. Clients of earlier releases know
-//! nothing of that, and ask any node for them by their hash.
+//! Answers for the chunks that no node stores: those in a tier, and those of derived originals, which
+//! clients of earlier releases cannot rebuild. Clients ask any node for them by their hash.
 
 use std::{sync::Arc, time::Duration};
 
@@ -11,6 +11,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::ChunkHash,
     id::{AssetId, Version},
+    read::chunk_list::{ChunkList, ListedChunk},
 };
 use vsd_core::meta::table::AssetIdState;
 
@@ -31,15 +32,15 @@ enum Purpose {
     Verify,
 }
 
-/// Rebuilds chunks by their name; cheap to clone.
+/// Fetches or rebuilds chunks by their name; cheap to clone.
 #[derive(Clone, Debug)]
-pub(crate) struct DerivedChunks {
+pub(crate) struct UnstoredChunks {
     library: Library,
     reader: Arc<NodeReader>,
     open: Cache<(AssetId, Version), Arc<OpenVideo>>,
 }
 
-impl DerivedChunks {
+impl UnstoredChunks {
     pub(crate) fn new(library: Library, reader: Arc<NodeReader>) -> Self {
         let open = Cache::builder()
             .max_capacity(OPEN_VIDEOS_BYTES.into())
@@ -53,23 +54,30 @@ impl DerivedChunks {
         Self { library, reader, open }
     }
 
-    /// Rebuilds a chunk from the disks, to check that it can be. `None` if the asset has no such
-    /// derived chunk.
+    /// Reads a chunk without the caches, to check that it can be. `None` if the asset has no such
+    /// chunk.
     pub(crate) async fn verify(
         &self,
         asset: AssetId,
         hash: ChunkHash,
     ) -> Result<Option<Bytes>, Failure> {
-        self.find_and_rebuild(asset, hash, Purpose::Verify).boxed().await
+        self.find_and_read(asset, hash, Purpose::Verify).boxed().await
     }
 
-    async fn find_and_rebuild(
+    async fn find_and_read(
         &self,
         asset: AssetId,
         hash: ChunkHash,
         purpose: Purpose,
     ) -> Result<Option<Bytes>, Failure> {
-        let Some(video) = self.open_derived(asset).await? else { return Ok(None) };
+        let Some(video) = self.open_video(asset).await? else { return Ok(None) };
+        if let Some((list, listed)) = find_in_tier(&video, hash) {
+            return Ok(Some(match purpose {
+                Purpose::Serve => self.reader.tiers.read(asset, list, listed).await?,
+                Purpose::Verify => self.reader.tiers.fetch(asset, listed).await?,
+            }));
+        }
+
         let Some(original) = &video.derived else { return Ok(None) };
         let Some(chunk) = original.find(hash) else { return Ok(None) };
 
@@ -87,11 +95,13 @@ impl DerivedChunks {
         rebuilt.map(Some)
     }
 
-    /// A video of the asset, if that has a derived original.
-    async fn open_derived(&self, id: AssetId) -> Result<Option<Arc<OpenVideo>>, Failure> {
+    /// A video of the asset, if that has a derived original or is in a tier.
+    async fn open_video(&self, id: AssetId) -> Result<Option<Arc<OpenVideo>>, Failure> {
         let state = self.state_that_knows(id).await?;
         let asset = state.view().asset(id)?;
-        let Some(asset) = asset.filter(|asset| asset.derived_original().is_some()) else {
+        let Some(asset) =
+            asset.filter(|asset| asset.derived_original().is_some() || asset.tier().is_some())
+        else {
             return Ok(None);
         };
         let Some(video) = state.view().videos_of(id, 1)?.pop() else { return Ok(None) };
@@ -116,7 +126,12 @@ impl DerivedChunks {
     }
 }
 
-impl ChunkRebuilder for DerivedChunks {
+fn find_in_tier(video: &OpenVideo, hash: ChunkHash) -> Option<(&ChunkList, &ListedChunk)> {
+    let is_it = |listed: &&ListedChunk| listed.chunk.hash == hash && listed.part.tiered.is_some();
+    video.lists.values().find_map(|list| Some((list, list.chunks().iter().find(is_it)?)))
+}
+
+impl ChunkRebuilder for UnstoredChunks {
     fn rebuild(
         &self,
         asset: AssetId,
@@ -125,7 +140,7 @@ impl ChunkRebuilder for DerivedChunks {
         // In a task of its own it ends in the cache, also if the client has given up meanwhile.
         let chunks = self.clone();
         let task =
-            tokio::spawn(async move { chunks.find_and_rebuild(asset, hash, Purpose::Serve).await });
+            tokio::spawn(async move { chunks.find_and_read(asset, hash, Purpose::Serve).await });
         Box::pin(async {
             task.await.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?
         })

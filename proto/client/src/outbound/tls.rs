@@ -6,11 +6,15 @@ use rustls::{
     ClientConfig, RootCertStore,
     pki_types::{CertificateDer, pem::PemObject},
 };
-use vs_client::connect::tls::PROVIDER;
 use vs_core::error::{ErrorCode, Failure};
 
+use crate::connect::tls::PROVIDER;
+
 /// Trusts the authorities in this PEM text, or those of the machine if it is empty. This blocks.
-pub(crate) fn client_config(authorities_pem: &str) -> Result<Arc<ClientConfig>, Failure> {
+///
+/// # Errors
+/// When the text has no certificate.
+pub fn client_config(authorities_pem: &str) -> Result<Arc<ClientConfig>, Failure> {
     let mut roots = RootCertStore::empty();
     if authorities_pem.is_empty() {
         roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
@@ -30,4 +34,18 @@ pub(crate) fn client_config(authorities_pem: &str) -> Result<Arc<ClientConfig>, 
         .with_safe_default_protocol_versions()
         .expect("ring supports the default versions");
     Ok(Arc::new(builder.with_root_certificates(roots).with_no_client_auth()))
+}
+
+/// Checks authorities that are about to be stored.
+///
+/// # Errors
+/// When the text has a private key, or no certificate.
+pub fn check_authorities(pem: &str) -> Result<(), Failure> {
+    if pem.contains("PRIVATE KEY") {
+        let what = "the file of authorities has a private key, which backups would copy";
+        return Err(
+            Failure::new(ErrorCode::Invalid, what).hint("give a file that has only certificates")
+        );
+    }
+    if pem.is_empty() { Ok(()) } else { client_config(pem).map(drop) }
 }

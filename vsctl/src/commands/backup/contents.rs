@@ -1,4 +1,4 @@
-//! A backup on disk, format 1.
+//! What a backup holds, format 1.
 //!
 //! - `v-stack/backup.json` is the [`Header`].
 //! - `v-stack/videos/ID.json` holds a [`Record`] and the SHA-256 of its JSON text.
@@ -9,9 +9,7 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    fs::{self, DirBuilder, File, TryLockError},
-    io::{self, ErrorKind, Write},
-    os::unix::fs::{DirBuilderExt, OpenOptionsExt},
+    io::ErrorKind,
     path::{Component, Path, PathBuf},
 };
 
@@ -27,17 +25,20 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::last_run::{AccessOutcome, LastRun};
-use crate::{
-    app::App,
-    commands::download::file::{file_error, has_content},
-    output::human,
+use super::{
+    last_run::{AccessOutcome, LastRun},
+    medium::{
+        files::{Medium, damaged_or_missing},
+        folder::{FileMode, temporary_path},
+        source::{Content, OWN},
+    },
 };
+use crate::{app::App, commands::download::file::file_error, output::human};
 
 const FORMAT: u32 = 1;
-/// The subfolder that holds everything but the files that are named by title.
-const OWN: &str = "v-stack";
 const HEADER_FILE: &str = "backup.json";
+const DELETE_HEADER: &str =
+    "check `--key-file`; the videos do not depend on this object, so it can be deleted";
 /// The JSON key of the record in its file.
 const RECORD_KEY: &str = "video";
 
@@ -55,6 +56,15 @@ pub(super) struct Header {
     /// None if an earlier `vsctl` wrote to the backup last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) last_run: Option<LastRun>,
+    /// The places of its tiers by their names, which a restore asks to add again.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) tiers: BTreeMap<String, String>,
+}
+
+impl Header {
+    fn empty() -> Self {
+        Self { format: FORMAT, ..Self::default() }
+    }
 }
 
 /// One video of a backup: its details and its files.
@@ -71,6 +81,9 @@ pub(super) struct Record {
     pub(super) viewers: Option<Vec<String>>,
     /// `auto`, `replicate:N` or `erasure`.
     pub(super) redundancy: String,
+    /// The tier that was chosen for it, if one was.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub(super) tier: String,
     /// The names of its renditions. They are not copied: a restore has them encoded again.
     pub(super) renditions: Vec<String>,
     pub(super) files: Vec<TrackFile>,
@@ -176,15 +189,23 @@ pub(super) struct TrackFile {
 }
 
 impl TrackFile {
+    pub(super) fn content(&self) -> Result<Content, Failure> {
+        Ok(Content {
+            bytes: self.bytes,
+            sha256: self.sha256.parse().map_err(|_| damaged_or_missing(&self.path))?,
+        })
+    }
+
     pub(super) fn is_named_by_title(&self) -> bool {
         !self.path.starts_with(OWN)
     }
 }
 
-/// The folder of a backup, with its header and its records in memory.
+/// A backup, with its header and its records in memory.
 #[derive(Debug)]
 pub(super) struct Backup {
     pub(super) root: PathBuf,
+    pub(super) medium: Medium,
     pub(super) header: Header,
     pub(super) has_header: bool,
     pub(super) records: BTreeMap<VideoId, Record>,
@@ -195,17 +216,18 @@ pub(super) struct Backup {
 impl Backup {
     /// Whether the folder has a header or at least one record. Records that cannot be listed
     /// count as present, so that [`Self::open`] reports the error.
-    pub(super) fn exists(root: &Path) -> bool {
-        let own = root.join(OWN);
-        own.join(HEADER_FILE).exists()
-            || !entries(&own.join("videos")).is_ok_and(|records| records.is_empty())
+    pub(super) fn exists(medium: &Medium) -> bool {
+        let own = medium.root.join(OWN);
+        medium.exists(&own.join(HEADER_FILE))
+            || !medium.entries(&own.join("videos")).is_ok_and(|records| records.is_empty())
     }
 
     /// A backup without videos. Nothing is written yet.
-    pub(super) fn empty(root: &Path) -> Self {
+    pub(super) fn empty(medium: Medium) -> Self {
         Self {
-            root: root.to_owned(),
-            header: Header { format: FORMAT, ..Header::default() },
+            root: medium.root.clone(),
+            medium,
+            header: Header::empty(),
             has_header: false,
             records: BTreeMap::new(),
             unreadable: BTreeMap::new(),
@@ -213,17 +235,17 @@ impl Backup {
     }
 
     /// Reads the header and all records. A record that cannot be read is noted in `unreadable`.
-    pub(super) fn open(root: &Path) -> Result<Self, Failure> {
-        let header = Self::read_header(root)?;
-        let mut backup = Self { header, ..Self::empty(root) };
+    pub(super) fn open(medium: Medium) -> Result<Self, Failure> {
+        let header = Self::read_header(&medium)?;
+        let mut backup = Self { header, ..Self::empty(medium) };
 
         // The header names the records that were lost, and the folder has those that were written
         // after the header.
         let mut ids: BTreeSet<VideoId> = backup.header.videos.iter().copied().collect();
-        let listed = entries(&backup.own_path("videos"))?;
+        let listed = backup.medium.entries(&backup.own_path("videos"))?;
         ids.extend(listed.iter().filter_map(|path| id_of_record(path)));
         for id in ids {
-            match read_record(&backup.record_path(id)) {
+            match read_record(&backup, &backup.record_path(id)) {
                 Ok(record) => {
                     backup.records.insert(id, record);
                 }
@@ -234,7 +256,7 @@ impl Backup {
         }
 
         // If the header was lost, the records still show how the files are named.
-        backup.has_header = backup.own_path(HEADER_FILE).exists();
+        backup.has_header = backup.has_own(HEADER_FILE);
         let mut files = backup.records.values().flat_map(|record| &record.files);
         backup.header.as_files |= files.any(TrackFile::is_named_by_title);
         Ok(backup)
@@ -242,19 +264,24 @@ impl Backup {
 
     /// A backup that has records but no header gets an empty one, since the videos do not depend on
     /// it.
-    fn read_header(root: &Path) -> Result<Header, Failure> {
+    fn read_header(medium: &Medium) -> Result<Header, Failure> {
+        let root = &medium.root;
         let path = root.join(OWN).join(HEADER_FILE);
-        let text = match fs::read(&path) {
+        let text = match medium.read_document(&path) {
             Ok(text) => text,
+            Err(error) if error.kind() == ErrorKind::InvalidData => {
+                return Err(damaged(&path, error).hint(DELETE_HEADER));
+            }
             Err(error) if error.kind() != ErrorKind::NotFound => {
                 return Err(file_error(&path, "read", &error));
             }
-            Err(_) if Self::exists(root) => return Ok(Self::empty(root).header),
+            Err(_) if Self::exists(medium) => return Ok(Header::empty()),
             Err(_) => {
                 let what = format!("there is no backup in {}", root.display());
                 return Err(Failure::new(ErrorCode::NotFound, what).hint(format!(
-                    "mount its disk, or make one: `vsctl backup create {}`",
-                    shell_quote_path(root)
+                    "{}, or make one: `vsctl backup create {}`",
+                    if medium.is_bucket() { "check the prefix" } else { "mount its disk" },
+                    medium.arguments
                 )));
             }
         };
@@ -268,47 +295,24 @@ impl Backup {
         }
 
         serde_json::from_slice(&text).map_err(|error| {
+            if medium.is_bucket() {
+                return damaged(&path, error).hint(DELETE_HEADER);
+            }
             damaged(&path, error).hint(format!(
                 "the videos do not depend on it: `echo '{}' > {}`",
-                json!(Self::empty(root).header),
+                json!(Header::empty()),
                 shell_quote_path(&path)
             ))
         })
     }
 
-    /// Creates the folders of a backup, and keeps a second `create` out while the returned file is
-    /// open.
-    pub(super) fn lock(root: &Path, app: &App) -> Result<File, Failure> {
-        let own = root.join(OWN);
-        // Only the owner may enter the folders, since a backup has private videos too.
-        let file = DirBuilder::new()
-            .recursive(true)
-            .mode(0o700)
-            .create(own.join("videos"))
-            .and_then(|()| File::create(own.join("lock")))
-            .map_err(|error| file_error(&own, "write", &error))?;
-
-        match file.try_lock() {
-            Err(TryLockError::WouldBlock) => Err(Failure::new(
-                ErrorCode::Conflict,
-                format!("another backup writes to {}", root.display()),
-            )
-            .hint("wait until it ends")),
-            // A file system that cannot lock does not prevent a backup.
-            Err(TryLockError::Error(error)) => {
-                app.print_message(&format!(
-                    "! cannot lock {}: {error}; do not run two backups into it at once",
-                    root.display()
-                ));
-                Ok(file)
-            }
-            Ok(()) => Ok(file),
-        }
-    }
-
     /// The path of a file in the subfolder `v-stack`.
     pub(super) fn own_path(&self, file: &str) -> PathBuf {
         self.root.join(OWN).join(file)
+    }
+
+    pub(super) fn has_own(&self, file: &str) -> bool {
+        self.medium.exists(&self.own_path(file))
     }
 
     /// What the last run did with accounts and links. None if the backup does not say.
@@ -322,11 +326,11 @@ impl Backup {
         let hint = format!(
             "if the library that it was made of still runs, finish it there: `vsctl backup create \
              {}`",
-            shell_quote_path(&self.root)
+            self.medium.arguments
         );
 
         // On a disk that was full from the start, a run cannot even note that it has begun.
-        if temporary_path(&self.own_path(HEADER_FILE)).exists() {
+        if self.medium.exists(&temporary_path(&self.own_path(HEADER_FILE))) {
             return Err(Failure::new(ErrorCode::Integrity, "the backup is not complete")
                 .because("its last run could not write backup.json, so newer videos may be missing")
                 .hint(hint));
@@ -346,15 +350,15 @@ impl Backup {
     }
 
     /// The path of a file that is named by hash, relative to the root.
-    pub(super) fn path_by_hash(hash: Hash) -> PathBuf {
-        let name = hash.to_string();
+    pub(super) fn path_by_hash(&self, hash: Hash) -> PathBuf {
+        let name = self.medium.name_for(hash).to_string();
         Path::new(OWN).join("files").join(&name[..2]).join(name)
     }
 
-    /// Reads the file, and compares its size and SHA-256. False if it cannot be read.
-    pub(super) async fn is_intact(&self, file: &TrackFile) -> bool {
-        let Ok(sha256) = file.sha256.parse() else { return false };
-        has_content(&self.root.join(&file.path), file.bytes, sha256).await
+    /// Reads the file, and compares its size and SHA-256. It fails only if a store does not tell.
+    pub(super) async fn is_intact(&self, file: &TrackFile) -> Result<bool, Failure> {
+        let Ok(content) = file.content() else { return Ok(false) };
+        self.medium.has_content(&self.root.join(&file.path), content).await
     }
 
     /// The ids of all videos, including those whose record cannot be read.
@@ -367,27 +371,22 @@ impl Backup {
     pub(super) async fn free_name(&mut self, id: VideoId, file: &TrackFile) -> Result<(), Failure> {
         let Some(mut record) = self.records.get(&id).cloned() else { return Ok(()) };
         let Ok(hash) = file.sha256.parse() else { return Ok(()) };
-        let moved = TrackFile { path: Self::path_by_hash(hash), ..file.clone() };
+        let moved = TrackFile { path: self.path_by_hash(hash), ..file.clone() };
         let from = self.root.join(&file.path);
         let to = self.root.join(&moved.path);
-        if from == to || !from.exists() {
+        if from == to || !self.medium.exists(&from) {
             return Ok(());
         }
 
-        if !self.is_intact(&moved).await {
-            // The file is copied, because USB disks have no hard links.
-            fs::create_dir_all(to.parent().unwrap_or(&to))
-                .and_then(|()| fs::copy(&from, &to))
-                .and_then(|_| File::open(&to)?.sync_all())
-                .map_err(|error| file_error(&to, "write", &error))?;
-            self.sync_names(&moved.path)?;
+        if !self.is_intact(&moved).await? {
+            self.medium.copy_track(&from, &to).await?;
         }
 
         for old in record.files.iter_mut().filter(|old| old.path == file.path) {
             old.path.clone_from(&moved.path);
         }
-        self.save(record)?;
-        fs::remove_file(&from).map_err(|error| file_error(&from, "remove", &error))
+        self.save(record).await?;
+        self.medium.remove(&from).await
     }
 
     /// The files named by hash that no record names. There are none while a record cannot be read,
@@ -402,8 +401,8 @@ impl Backup {
             path.file_name().is_some_and(|name| name.to_string_lossy().parse::<Hash>().is_ok())
         };
         let mut files = Vec::new();
-        for folder in entries(&self.own_path("files"))? {
-            files.extend(entries(&folder)?);
+        for folder in self.medium.entries(&self.own_path("files"))? {
+            files.extend(self.medium.entries(&folder)?);
         }
         files.retain(|path| is_track(path) && !used.contains(path));
         Ok(files)
@@ -418,50 +417,48 @@ impl Backup {
     }
 
     /// Writes the header, with the current list of videos.
-    pub(super) fn save_header(&mut self) -> Result<(), Failure> {
+    pub(super) async fn save_header(&mut self) -> Result<(), Failure> {
         self.header.videos = self.ids().collect();
         let text = format!("{:#}\n", json!(self.header));
-        write_file(&self.own_path(HEADER_FILE), &text, FileMode::Usual)
+        self.medium.write_document(&self.own_path(HEADER_FILE), &text, FileMode::Usual).await
     }
 
     /// Writes a record. The files that it names must be durable already.
-    pub(super) fn save(&mut self, record: Record) -> Result<(), Failure> {
-        write_checked(&self.record_path(record.id), RECORD_KEY, &record, FileMode::Usual)?;
+    pub(super) async fn save(&mut self, record: Record) -> Result<(), Failure> {
+        write_checked(self, &self.record_path(record.id), RECORD_KEY, &record, FileMode::Usual)
+            .await?;
         self.unreadable.remove(&record.id);
         self.records.insert(record.id, record);
         Ok(())
     }
 
     /// Deletes records, and then `unused` and those of their files that no other video has.
-    pub(super) fn delete(&mut self, ids: &[VideoId], unused: &[PathBuf]) -> Result<(), Failure> {
+    pub(super) async fn delete(
+        &mut self,
+        ids: &[VideoId],
+        unused: &[PathBuf],
+    ) -> Result<(), Failure> {
         let gone: Vec<_> = ids.iter().filter_map(|id| self.records.remove(id)).collect();
         self.unreadable.retain(|id, _| !ids.contains(id));
         // The header is written first, or the deleted records would count as lost after a crash.
-        self.save_header()?;
+        self.save_header().await?;
 
         // Records go before files, so that no record names a file that is missing.
         for id in ids {
-            remove_if_present(&self.record_path(*id))?;
+            self.medium.remove(&self.record_path(*id)).await?;
         }
 
         let used = self.used_files();
         for file in gone.iter().flat_map(|record| &record.files) {
             let path = self.root.join(&file.path);
             if !used.contains(&path) {
-                remove_if_present(&path)?;
+                self.medium.remove(&path).await?;
             }
         }
         for path in unused {
-            remove_if_present(path)?;
+            self.medium.remove(path).await?;
         }
         Ok(())
-    }
-
-    /// Makes the name of a new file durable, with the folders that were made for it.
-    pub(super) fn sync_names(&self, file: &Path) -> Result<(), Failure> {
-        file.ancestors().skip(1).try_for_each(|folder| {
-            sync_folder(&self.root.join(folder)).map_err(|error| file_error(folder, "sync", &error))
-        })
     }
 
     fn record_path(&self, id: VideoId) -> PathBuf {
@@ -469,36 +466,9 @@ impl Backup {
     }
 }
 
-/// The paths in a folder. There are none if it does not exist, or is a file such as `.DS_Store`.
-fn entries(dir: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let failed = |error: io::Error| file_error(dir, "list", &error);
-    let listing = match fs::read_dir(dir) {
-        Ok(listing) => listing,
-        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
-            return Ok(Vec::new());
-        }
-        Err(error) => return Err(failed(error)),
-    };
-
-    let mut paths = Vec::new();
-    for entry in listing {
-        paths.push(entry.map_err(failed)?.path());
-    }
-    Ok(paths)
-}
-
 /// The id in a file name of the form `ID.json`.
 fn id_of_record(path: &Path) -> Option<VideoId> {
     path.file_name()?.to_str()?.strip_suffix(".json")?.parse().ok()
-}
-
-fn remove_if_present(path: &Path) -> Result<(), Failure> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != ErrorKind::NotFound => {
-            Err(file_error(path, "remove", &error))
-        }
-        _ => Ok(()),
-    }
 }
 
 fn damaged(path: &Path, why: impl ToString) -> Failure {
@@ -507,8 +477,12 @@ fn damaged(path: &Path, why: impl ToString) -> Failure {
 }
 
 /// Reads what [`write_checked`] wrote.
-pub(super) fn read_checked<T: DeserializeOwned>(path: &Path, key: &str) -> Result<T, Failure> {
-    let text = fs::read(path).map_err(|error| match error.kind() {
+pub(super) fn read_checked<T: DeserializeOwned>(
+    backup: &Backup,
+    path: &Path,
+    key: &str,
+) -> Result<T, Failure> {
+    let text = backup.medium.read_document(path).map_err(|error| match error.kind() {
         ErrorKind::PermissionDenied => file_error(path, "read", &error),
         _ => damaged(path, error),
     })?;
@@ -521,7 +495,8 @@ pub(super) fn read_checked<T: DeserializeOwned>(path: &Path, key: &str) -> Resul
 }
 
 /// Writes a value under this key, beside the SHA-256 of its JSON text.
-pub(super) fn write_checked(
+pub(super) async fn write_checked(
+    backup: &Backup,
     path: &Path,
     key: &str,
     value: &impl Serialize,
@@ -530,59 +505,16 @@ pub(super) fn write_checked(
     let value = json!(value);
     let stored =
         json!({ "sha256": Hash::of(value.to_string().as_bytes()).to_string(), key: value });
-    write_file(path, &format!("{stored:#}\n"), mode)
+    backup.medium.write_document(path, &format!("{stored:#}\n"), mode).await
 }
 
 /// Refuses a record whose paths leave the backup, since its files are read, written and deleted.
-fn read_record(path: &Path) -> Result<Record, Failure> {
-    let record: Record = read_checked(path, RECORD_KEY)?;
+fn read_record(backup: &Backup, path: &Path) -> Result<Record, Failure> {
+    let record: Record = read_checked(backup, path, RECORD_KEY)?;
     let is_inside = record
         .files
         .iter()
         .flat_map(|file| file.path.components())
         .all(|part| matches!(part, Component::Normal(_)));
     if is_inside { Ok(record) } else { Err(damaged(path, "it names a file outside the backup")) }
-}
-
-/// Syncs a folder where that is possible. Network shares cannot do it, which is no error.
-fn sync_folder(folder: &Path) -> io::Result<()> {
-    match File::open(folder)?.sync_all() {
-        Err(error) if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::Unsupported) => {
-            Ok(())
-        }
-        synced => synced,
-    }
-}
-
-/// The permissions of a new file.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum FileMode {
-    /// What the umask allows.
-    Usual = 0o666,
-    OwnerOnly = 0o600,
-}
-
-/// Replaces a file atomically and durably.
-pub(super) fn write_file(path: &Path, text: &str, mode: FileMode) -> Result<(), Failure> {
-    write_and_rename(path, text, mode).map_err(|error| file_error(path, "write", &error))
-}
-
-/// Where a file is written before it gets its name.
-fn temporary_path(path: &Path) -> PathBuf {
-    path.with_extension("new")
-}
-
-fn write_and_rename(path: &Path, text: &str, mode: FileMode) -> io::Result<()> {
-    // A file that an interrupted run has left is not reused, because it would keep its mode.
-    let new = temporary_path(path);
-    if new.symlink_metadata().is_ok() {
-        fs::remove_file(&new)?;
-    }
-
-    let mut file = File::options().write(true).create_new(true).mode(mode as u32).open(&new)?;
-    file.write_all(text.as_bytes())?;
-    file.sync_all()?;
-
-    fs::rename(new, path)?;
-    sync_folder(path.parent().unwrap_or(path))
 }

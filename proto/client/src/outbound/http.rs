@@ -7,6 +7,7 @@
 //! - No error has the path or the query of a request.
 
 use std::{
+    convert::Infallible,
     io,
     net::{IpAddr, Ipv6Addr, SocketAddr},
     sync::{Arc, Mutex},
@@ -14,7 +15,7 @@ use std::{
 };
 
 use bytes::Bytes;
-use http_body_util::Full;
+use http_body_util::{BodyExt, Full, combinators::BoxBody};
 use hyper::{
     Request, Response, Uri,
     body::Incoming,
@@ -25,13 +26,13 @@ use hyper_util::rt::TokioIo;
 use rustls::{ClientConfig, pki_types::ServerName};
 use tokio::net::{TcpStream, lookup_host};
 use tokio_rustls::TlsConnector;
-use vs_client::connect::connection::NodeStream;
 use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
 };
 
 use super::tls::client_config;
+use crate::connect::connection::NodeStream;
 
 const USER_AGENT: &str = concat!("v-stack/", env!("CARGO_PKG_VERSION"));
 const KEPT_CONNECTIONS_MAX: usize = 8;
@@ -39,11 +40,12 @@ const ADDRESS_TIMEOUT: Duration = Duration::from_secs(2);
 /// It does over IPv6 what a link-local address does over IPv4.
 const AWS_METADATA_IP: Ipv6Addr = Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254);
 
-type Connection = SendRequest<Full<Bytes>>;
+type RequestBody = BoxBody<Bytes, Infallible>;
+type Connection = SendRequest<RequestBody>;
 
 /// A client of one server. Its callers limit the time.
 #[derive(Debug)]
-pub(crate) struct HttpClient {
+pub struct HttpClient {
     /// Without the brackets of an IPv6 address.
     host: String,
     port: u16,
@@ -54,7 +56,10 @@ pub(crate) struct HttpClient {
 
 impl HttpClient {
     /// Only the scheme, the host and the port of `url` count.
-    pub(crate) fn new(url: &Uri, authorities_pem: &str) -> Result<Self, Failure> {
+    ///
+    /// # Errors
+    /// When the authorities are no certificates.
+    pub fn new(url: &Uri, authorities_pem: &str) -> Result<Self, Failure> {
         let uses_tls = url.scheme_str() == Some("https");
         let host = url.host().unwrap_or_default();
         let named = url.port().map_or(host.to_owned(), |port| format!("{host}:{port}"));
@@ -68,12 +73,19 @@ impl HttpClient {
     }
 
     /// Sends a request whose URI is a path. Its connection is used again once the body is read.
-    pub(crate) async fn send(
+    ///
+    /// # Errors
+    /// When the server cannot be reached, or sends no HTTP.
+    pub async fn send(&self, request: Request<Bytes>) -> Result<Response<Incoming>, Failure> {
+        self.send_body(request.map(|bytes| Full::new(bytes).boxed())).await
+    }
+
+    pub(crate) async fn send_body(
         &self,
-        request: Request<Bytes>,
+        mut request: Request<RequestBody>,
     ) -> Result<Response<Incoming>, Failure> {
-        let mut request = request.map(Full::new);
-        request.headers_mut().insert(header::HOST, self.host_header.clone());
+        // A signed request has its own.
+        request.headers_mut().entry(header::HOST).or_insert_with(|| self.host_header.clone());
         request.headers_mut().insert(header::USER_AGENT, HeaderValue::from_static(USER_AGENT));
 
         let mut connection = match self.take_idle() {
@@ -146,7 +158,9 @@ fn allowed_addrs(mut resolved: Vec<SocketAddr>) -> Result<Vec<SocketAddr>, Failu
     refusal.filter(|_| resolved.is_empty()).map_or(Ok(resolved), Err)
 }
 
-pub(crate) fn check_not_link_local(ip: IpAddr) -> Result<(), Failure> {
+/// # Errors
+/// For an address that is never connected to.
+pub fn check_not_link_local(ip: IpAddr) -> Result<(), Failure> {
     let is_link_local = match ip.to_canonical() {
         IpAddr::V4(ip) => ip.is_link_local(),
         IpAddr::V6(ip) => ip.is_unicast_link_local() || ip == AWS_METADATA_IP,

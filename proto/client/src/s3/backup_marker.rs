@@ -1,0 +1,76 @@
+//! The object that says whether a backup in a bucket is encrypted. It is the first that is written.
+
+use serde::{Deserialize, Serialize, de::IgnoredAny};
+use vs_core::{
+    bucket::{StoreError, put_checked},
+    error::{ErrorCode, Failure},
+};
+
+use super::bucket::{Bucket, SHORT_PATIENCE, retry};
+
+pub(super) const BACKUP_MARKER_KEY: &str = "v-stack-backup.json";
+pub const BACKUP_HEADER_KEY: &str = "v-stack/backup.json";
+const FORMAT: u32 = 1;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct BackupMarker {
+    format: u32,
+    key_id: Option<String>,
+}
+
+impl BackupMarker {
+    /// # Errors
+    /// Unless this is the backup's key, or both are absent.
+    pub fn check_key(&self, given_id: Option<&str>) -> Result<(), Failure> {
+        let refuse =
+            |what: String, hint: &str| Err(Failure::new(ErrorCode::Config, what).hint(hint));
+        match (self.key_id.as_deref(), given_id) {
+            _ if self.format > FORMAT => {
+                Err(Failure::new(ErrorCode::NotSupported, "the backup was made by a newer vsctl")
+                    .hint("vsctl version"))
+            }
+            (Some(id), None) => refuse(
+                format!("the backup is encrypted with key {id}"),
+                "name its file with `--key-file FILE`",
+            ),
+            (Some(id), Some(given)) if id != given => refuse(
+                format!("the backup is encrypted with key {id}, not with {given}"),
+                "name the file that it was made with",
+            ),
+            (None, Some(_)) => refuse(
+                "the backup is not encrypted".to_owned(),
+                "leave the key out, or name another prefix",
+            ),
+            _ => Ok(()),
+        }
+    }
+}
+
+#[allow(clippy::missing_errors_doc, reason = "each fails when its requests do")]
+impl Bucket {
+    /// `None` if there is no marker. A plain backup that was copied here from a folder needs none.
+    pub async fn backup_marker(&self) -> Result<Option<BackupMarker>, Failure> {
+        match self.get_agreed(BACKUP_MARKER_KEY, None, SHORT_PATIENCE).await {
+            Ok(text) => serde_json::from_slice(&text).map_err(|error| {
+                Failure::new(
+                    ErrorCode::Integrity,
+                    format!("{}/{BACKUP_MARKER_KEY} is damaged", self.spec.place),
+                )
+                .because(error)
+                .hint("delete it: a restore does not need it, and `backup create` writes it again")
+            }),
+            Err(StoreError::Missing) => {
+                let header = self.find(BACKUP_HEADER_KEY).await?;
+                let is_plain =
+                    header.is_some_and(|text| serde_json::from_slice::<IgnoredAny>(&text).is_ok());
+                Ok(is_plain.then_some(BackupMarker { format: FORMAT, key_id: None }))
+            }
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    pub async fn put_backup_marker(&self, key_id: Option<String>) -> Result<(), StoreError> {
+        let text = format!("{}\n", serde_json::json!(BackupMarker { format: FORMAT, key_id }));
+        retry(SHORT_PATIENCE, || put_checked(self, BACKUP_MARKER_KEY, text.clone().into())).await
+    }
+}

@@ -1,0 +1,123 @@
+//! The keys of a store, from a file in AWS's form or from its variables. No error quotes them.
+
+use std::{collections::BTreeMap, env, fmt, path::Path};
+
+use serde::{Deserialize, Serialize};
+use vs_core::error::{ErrorCode, Failure};
+
+use crate::cli::secret_file::read_short_text;
+
+pub const KEY_ID_VARIABLE: &str = "AWS_ACCESS_KEY_ID";
+pub const SECRET_VARIABLE: &str = "AWS_SECRET_ACCESS_KEY";
+pub const TOKEN_VARIABLE: &str = "AWS_SESSION_TOKEN";
+const DEFAULT_PROFILE: &str = "default";
+const VALUE_BYTES_MAX: usize = 8_192;
+
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Credentials {
+    pub key_id: String,
+    pub secret: String,
+    pub token: Option<String>,
+}
+
+impl fmt::Debug for Credentials {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Credentials").finish_non_exhaustive()
+    }
+}
+
+impl Credentials {
+    /// `whose` says for an error whose environment this is.
+    ///
+    /// # Errors
+    /// When a variable is missing.
+    pub fn from_environment(whose: &str) -> Result<Self, Failure> {
+        Self::from_values(|name| env::var(name).ok()).map_err(|missing| {
+            Failure::new(ErrorCode::Config, "there are no keys for the store")
+                .because(format!("{missing} is not set for {whose}"))
+                .hint("add `--credentials-file FILE`")
+        })
+    }
+
+    /// Reads the profile of `AWS_PROFILE`, or `default`, or the only one.
+    ///
+    /// # Errors
+    /// When the file cannot be read, or has no such keys.
+    pub fn from_file(path: &Path) -> Result<Self, Failure> {
+        Self::parse(&read_short_text(path)?, env::var("AWS_PROFILE").ok().as_deref()).map_err(|why| {
+            Failure::new(ErrorCode::Config, format!("cannot use the credentials in {}", path.display()))
+                .because(why)
+                .hint("it needs the lines `[default]`, `aws_access_key_id = …` and `aws_secret_access_key = …`")
+        })
+    }
+
+    /// Keys go into headers, which take only printable ASCII.
+    pub(super) fn check(&self) -> Result<(), Failure> {
+        let is_valid = |value: &String| {
+            (1..=VALUE_BYTES_MAX).contains(&value.len())
+                && value.bytes().all(|byte| (b' '..=b'~').contains(&byte))
+        };
+        if [&self.key_id, &self.secret].into_iter().chain(&self.token).all(is_valid) {
+            return Ok(());
+        }
+        Err(Failure::new(ErrorCode::Config, "the keys of the store are not valid")
+            .because(format!("each has 1 to {VALUE_BYTES_MAX} printable ASCII characters"))
+            .hint("copy them again"))
+    }
+
+    /// # Errors
+    /// What the text is missing.
+    pub fn parse(text: &str, wanted_profile: Option<&str>) -> Result<Self, String> {
+        let mut profiles: BTreeMap<&str, BTreeMap<String, &str>> = BTreeMap::new();
+        let mut profile = DEFAULT_PROFILE;
+        for line in
+            text.split(['\n', '\r']).map(str::trim).filter(|line| !line.starts_with(['#', ';']))
+        {
+            if let Some((name, _)) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
+                profile = name.trim().trim_start_matches("profile ");
+            } else if let Some((name, value)) = line.split_once('=') {
+                let value =
+                    value.split(" #").next().unwrap_or_default().trim().trim_matches(['"', '\'']);
+                profiles
+                    .entry(profile)
+                    .or_default()
+                    .insert(name.trim().to_ascii_uppercase(), value);
+            }
+        }
+
+        let name = wanted_profile.unwrap_or(DEFAULT_PROFILE);
+        let only = profiles.values().next().filter(|_| profiles.len() == 1);
+        let values = profiles.get(name).or(only).ok_or(format!("it has no profile `{name}`"))?;
+        Self::from_values(|name| values.get(name).map(|value| (*value).to_owned()))
+            .map_err(|missing| format!("it has no {}", missing.to_ascii_lowercase()))
+    }
+
+    /// The error is the name that has no value.
+    fn from_values(value_of: impl Fn(&str) -> Option<String>) -> Result<Self, &'static str> {
+        let value = |name| value_of(name).filter(|value| !value.is_empty()).ok_or(name);
+        Ok(Self {
+            key_id: value(KEY_ID_VARIABLE)?,
+            secret: value(SECRET_VARIABLE)?,
+            token: value(TOKEN_VARIABLE).ok(),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_chosen_profile_is_read_and_no_cut_of_the_file_is_quoted() {
+        let text = "[work]\r\naws_access_key_id=W\r\naws_secret_access_key = \"wö=rk\"\r\n; old\r\n\
+                    [default] # home\r\nAWS_ACCESS_KEY_ID = H\r\naws_secret_access_key = hush#/ # new";
+        let secret = |profile| Credentials::parse(text, profile).map(|keys| keys.secret);
+        assert_eq!(secret(None).as_deref(), Ok("hush#/"));
+        assert_eq!(secret(Some("work")).as_deref(), Ok("wö=rk"));
+        assert_eq!(secret(Some("play")), Err("it has no profile `play`".to_owned()));
+
+        for cut in text.char_indices().flat_map(|(at, _)| [&text[..at], &text[at..]]) {
+            assert!(!format!("{:?}", Credentials::parse(cut, None)).contains("hush"));
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Tells from the error that a store has answered with what is wrong, and what to do about it.
+
+use std::time::Duration;
+
+use hyper::{StatusCode, header, http::response::Parts};
+use jiff::{Timestamp, fmt::rfc2822::DateTimeParser};
+use roxmltree::{Document, Node};
+use vs_core::{
+    bucket::StoreError,
+    error::{ErrorCode, Failure},
+    text::sanitize,
+    unit::human_duration,
+};
+
+/// Stores refuse a signature whose time is further from their own.
+const CLOCK_SKEW_MAX: Duration = Duration::from_secs(15 * 60);
+const QUOTED_CHARS_MAX: usize = 200;
+
+pub(super) fn explain(answer: &Parts, body: &[u8]) -> StoreError {
+    let text = String::from_utf8_lossy(body);
+    let document = Document::parse(&text).ok();
+    let field = |name| document.as_ref().and_then(|all| child_text(all.root_element(), name));
+    let code = field("Code").unwrap_or_default();
+    let status = answer.status;
+
+    let said = format!("it answered {status} {code} {}", field("Message").unwrap_or_default());
+    let said: String = sanitize(said.trim()).chars().take(QUOTED_CHARS_MAX).collect();
+    let passing =
+        |what: &str| StoreError::Passing(Failure::new(ErrorCode::OtherServer, what).because(&said));
+    let lasting = |what: &str, hint: &str| {
+        StoreError::Lasting(Failure::new(ErrorCode::Config, what).because(&said).hint(hint))
+    };
+    let skew = clock_skew(answer).filter(|skew| *skew > CLOCK_SKEW_MAX);
+
+    match code {
+        "NoSuchKey" | "NoSuchUpload" => StoreError::Missing,
+        "InvalidRange" => StoreError::Changed,
+        "NoSuchBucket" | "InvalidBucketName" => {
+            lasting("the store has no such bucket", "create the bucket first, or correct its name")
+        }
+        "SlowDown"
+        | "RequestTimeout"
+        | "IncompleteBody"
+        | "BadDigest"
+        | "InvalidDigest"
+        | "XAmzContentSHA256Mismatch" => passing("the store has not taken a request"),
+        _ if status == StatusCode::NOT_IMPLEMENTED => lasting(
+            "the store does not support a request",
+            "if you have asked for `--sse`, leave that out",
+        ),
+        _ if status.is_server_error() || matches!(status.as_u16(), 408 | 429) => {
+            passing("the store is failing, full or busy")
+        }
+        _ if code == "RequestTimeTooSkewed" || skew.is_some() => lasting(
+            &format!(
+                "the clock of this machine differs from the store's by {}",
+                skew.map_or("too much".to_owned(), human_duration)
+            ),
+            "set the clocks: `timedatectl set-ntp true`",
+        ),
+        "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "ExpiredToken" | "InvalidToken" => {
+            lasting(
+                "the store does not accept the keys",
+                "check the access key and the secret key in the credentials",
+            )
+        }
+        "PermanentRedirect" | "AuthorizationHeaderMalformed" | "InvalidRegion" => {
+            lasting("the bucket is in another region", "name it with `--region`")
+        }
+        _ if status == StatusCode::FORBIDDEN => lasting(
+            "the store denies access with these keys",
+            "check the credentials; they must allow to list, read, write and delete under the prefix",
+        ),
+        "" => lasting(
+            "the address does not answer as S3 does",
+            "check `--url`: it takes the API, not the web console",
+        ),
+        _ => lasting("the store has refused a request", "check `--url`, `--region` and `--sse`"),
+    }
+}
+
+pub(super) fn child_text<'a>(parent: Node<'a, '_>, name: &str) -> Option<&'a str> {
+    parent.children().find(|child| child.tag_name().name() == name)?.text()
+}
+
+fn clock_skew(answer: &Parts) -> Option<Duration> {
+    let theirs = DateTimeParser::new().parse_timestamp(answer.headers.get(header::DATE)?).ok()?;
+    Some(Timestamp::now().duration_since(theirs).unsigned_abs())
+}

@@ -1,0 +1,101 @@
+//! What `tier add` refuses, and whose a prefix is.
+
+use std::fs;
+
+use nix::sys::signal::Signal;
+use vs_tests::{
+    Node,
+    line::{must, vsctl},
+    program::vsd,
+    s3::{Mode, S3, S3Proxy, move_to},
+};
+
+use super::support::{await_object_count, await_status, store};
+
+#[test]
+fn adding_a_tier_says_what_is_wrong_and_takes_no_prefix_that_is_in_use() {
+    let Some(s3) = S3::start() else { return };
+    let proxy = S3Proxy::to(s3.port());
+    let mut node = Node::start(&[]);
+    let tools = &node.tools().clone();
+    let add =
+        |place: &str, flags: &str| vsctl(tools, &format!("tier add new {place} {flags} --encrypt"));
+    let url = format!("--url http://127.0.0.1:{}", s3.port());
+
+    add("s3://films/a", &url).says(&["AWS_ACCESS_KEY_ID is not set", "--credentials-file"]);
+    add("s3://flims/a", &s3.flags()).says(&["no such bucket"]);
+    add("s3://films/a", &s3.flags().replace(&url, &format!("{url}/films"))).says(&["--url"]);
+    fs::write(tools.home().join("wrong"), s3.variables().join("\n") + "0").expect("it is written");
+    add("s3://films/a", &format!("{url} --credentials-file wrong")).says(&["keys", "credentials"]);
+    proxy.set(Mode::WrongClock);
+    add("s3://films/a", &s3.flags_through(proxy.port)).says(&["clock"]);
+    proxy.set(Mode::Away);
+    add("s3://films/a", &s3.flags_through(proxy.port)).fails(7, "VS-E0706").says(&["--url"]);
+    assert!(s3.keys("").is_empty() && !tools.home().join("new.key").exists());
+
+    s3.add_tier(tools);
+    must(tools, &format!("backup create s3://films/backups/ours {}", s3.flags()));
+    for place in
+        ["s3://films", "s3://films/tier/in", "s3://films/backups", "s3://films/backups/ours/in"]
+    {
+        add(place, &s3.flags()).fails(6, "VS-E0601").says(&["overlaps"]);
+        vsctl(tools, &format!("backup create {place} {}", s3.flags())).fails(6, "VS-E0601");
+    }
+    let other = Node::start(&[]);
+    vsctl(other.tools(), &format!("tier add cold s3://films/tier {}", s3.flags()))
+        .fails(6, "VS-E0601")
+        .says(&["another library"]);
+
+    node.stop(Signal::SIGTERM);
+    let variables = s3.variables();
+    node.run_by(&["env", &variables[0], &variables[1]]);
+    node.restart();
+    let _ = add("s3://films/tier2", &url).ok();
+}
+
+#[test]
+fn a_recovered_library_deletes_nothing_until_it_claims_the_tier_and_then_the_old_one_does_not() {
+    let Some(s3) = S3::start() else { return };
+    let mut node = Node::start(&[]);
+    let tools = &node.tools().clone();
+    s3.add_tier(tools);
+    let known = store(&node, 1);
+    move_to(tools, &known, "cold");
+    let moved_later = store(&node, 3);
+    must(tools, "cluster snapshot --save snapshot");
+    move_to(tools, &moved_later, "cold");
+    move_to(tools, &store(&node, 2), "cold");
+    node.kill();
+
+    let mut loaded = Node::at(node.work_dir().join("loaded"), node.addr());
+    let snapshot = tools.home().join("snapshot");
+    let _ = vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &loaded.data_dir()).ok();
+    loaded.restart();
+    tools.await_available();
+    must(tools, &format!("tier set cold {}", s3.flags()));
+    known.assert_reads(tools);
+    await_status(tools, "vsctl tier claim cold");
+    assert_deletes_nothing(&loaded, &s3, 9);
+
+    vsctl(tools, "tier claim cold").fails(12, "VS-E1201").says(&["3 objects"]);
+    must(tools, "tier claim cold --yes");
+    await_object_count(&s3, 6);
+
+    // The snapshot has this video on the old node. It is found in the tier, and comes back from there.
+    must(tools, "node rm n1 --lost --accept-loss --yes");
+    await_object_count(&s3, 3);
+    moved_later.assert_reads(tools);
+    must(tools, "tier check --deep");
+    loaded.kill();
+
+    node.restart();
+    await_status(tools, "another library has claimed it");
+    must(tools, &format!("purge {} --yes", known.id));
+    assert_deletes_nothing(&node, &s3, 3);
+}
+
+/// Nothing tells that something will not happen, so this waits for several times `drop.delay`.
+fn assert_deletes_nothing(node: &Node, s3: &S3, objects: usize) {
+    std::thread::sleep(std::time::Duration::from_secs(4));
+    assert_eq!(s3.keys("tier/objects/").len(), objects, "{}", node.log());
+}

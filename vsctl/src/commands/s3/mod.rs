@@ -1,0 +1,7 @@
+//! Tiers, and the options that they share with backups in a bucket.
+
+pub(super) mod key_file;
+pub(super) mod options;
+pub(super) mod policy;
+pub(super) mod scrub;
+pub(crate) mod tier;

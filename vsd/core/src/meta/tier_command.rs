@@ -1,0 +1,89 @@
+//! The commands about tiers and the nightly backup. All of them need command version 12.
+
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    id::{AssetId, Epoch, TierId, Version},
+    manifest::ObjectId,
+};
+
+use super::table::{
+    LeaderTerm,
+    tiers::{BackupSchedule, BucketAccess, Trouble},
+};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TierCommand {
+    /// The first tier becomes the default in any case.
+    Add {
+        name: String,
+        access: BucketAccess,
+        claim: u64,
+        is_default: bool,
+    },
+    /// Changes how a tier is reached. Its place and its key stay the same.
+    Set {
+        tier: TierId,
+        access: BucketAccess,
+        becomes_default: bool,
+    },
+    /// The marker in the bucket has this number now.
+    Claim {
+        tier: TierId,
+        claim: u64,
+    },
+    Remove {
+        tier: TierId,
+    },
+    /// What keeps the leader from using the tier, or `None` if it works.
+    Trouble {
+        tier: TierId,
+        trouble: Option<Trouble>,
+        term: LeaderTerm,
+    },
+
+    /// The policy sends these assets to a tier, or with `None` brings them back.
+    Assign {
+        assets: Vec<AssetId>,
+        tier: Option<TierId>,
+        term: LeaderTerm,
+    },
+    /// Opens a pending version whose tracks are in this tier.
+    VersionBegin {
+        asset: AssetId,
+        tier: TierId,
+        epoch: Epoch,
+        term: LeaderTerm,
+    },
+    /// An object of this version is missing or changed, or with `None` all were read intact.
+    ObjectsChecked {
+        asset: AssetId,
+        version: Version,
+        lost: Option<ObjectId>,
+    },
+
+    ScrubBegin {
+        tier: TierId,
+    },
+    ScrubStop {
+        tier: TierId,
+    },
+    ScrubPause {
+        tier: TierId,
+        is_paused: bool,
+    },
+    /// `None` ends the pass.
+    ScrubProgressed {
+        tier: TierId,
+        pass: u64,
+        done_until: Option<AssetId>,
+    },
+
+    /// `None` turns the nightly backup off.
+    BackupSchedule {
+        schedule: Option<BackupSchedule>,
+    },
+    BackupEnded {
+        failure: Option<String>,
+        term: LeaderTerm,
+    },
+}
