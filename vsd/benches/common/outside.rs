@@ -14,6 +14,9 @@ use super::{
     tools::{output_of, wait_until},
 };
 
+/// How many ports in a row a server may take.
+const PORTS: usize = 8;
+
 /// Runs the script to its end.
 pub(crate) fn run_script(args: &[&str]) -> BenchResult<()> {
     output_of("servers.sh", script(args).output()?).map(drop)
@@ -30,14 +33,18 @@ fn script(args: &[&str]) -> Command {
 pub(crate) struct OutsideServer {
     pub(crate) addr: SocketAddr,
     server: Server,
-    _data: TempDir,
+    data: TempDir,
 }
 
 impl OutsideServer {
-    /// Installs `rabbitmq`, `kafka` or `opensearch` if need be, and waits until it listens.
+    /// Installs the server of this name if need be, and waits until it listens.
     pub(crate) fn start(name: &str) -> BenchResult<Self> {
         // It also takes the ports after its own.
-        let [mut addr, ..] = [free_addr()?, free_addr()?, free_addr()?];
+        let mut addr = free_addr()?;
+        for _ in 1..PORTS {
+            free_addr()?;
+        }
+
         let data = TempDir::with_prefix("vs-server-")?;
         let mut command = script(&[name]);
         command.arg(data.path()).arg(addr.port().to_string()).process_group(0);
@@ -56,7 +63,11 @@ impl OutsideServer {
             }
             Ok(std::net::TcpStream::connect(addr).is_ok())
         })?;
-        Ok(Self { addr, server, _data: data })
+        Ok(Self { addr, server, data })
+    }
+
+    pub(crate) fn data_dir(&self) -> &Path {
+        self.data.path()
     }
 
     pub(crate) fn pid(&self) -> u32 {

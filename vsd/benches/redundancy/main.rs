@@ -1,5 +1,5 @@
 //! Benchmarks redundancy: erasure coding, space overhead, uploads, balance, repair during playback,
-//! rebalancing and space reclamation.
+//! rebalancing, space reclamation and tiers.
 //!
 //! As in `benches/store`, ours and the peer alternate, and the result is the median ratio. It uses
 //! real videos and the real `vsd serve`, `vsctl` and `vsplay`.
@@ -9,6 +9,7 @@ mod common;
 
 mod balance;
 mod coding;
+mod distance;
 mod isal;
 mod media;
 mod moves;
@@ -19,6 +20,7 @@ mod repair;
 mod seaweedfs;
 mod security;
 mod space;
+mod tier;
 mod upload;
 
 use std::{path::Path, process::ExitCode};
@@ -86,7 +88,7 @@ struct BenchContext<'a> {
 
 type Part = fn(&mut BenchContext<'_>) -> BenchResult<()>;
 
-const PARTS: [(&str, Part); 8] = [
+const PARTS: [(&str, Part); 9] = [
     ("coding", coding::measure),
     ("balance", balance::measure),
     ("space", space::measure),
@@ -95,6 +97,7 @@ const PARTS: [(&str, Part); 8] = [
     ("repair", repair::measure),
     ("moves", moves::measure),
     ("security", security::measure),
+    ("tier", tier::measure),
 ];
 
 fn main() -> ExitCode {

@@ -48,6 +48,19 @@ impl BenchCluster {
         self.servers.iter().map(|node| crate::common::server::resident_mb(node.pid())).sum()
     }
 
+    /// The most that each node has had resident since its start, summed.
+    pub(crate) fn peak_mb(&self) -> BenchResult<f64> {
+        self.servers.iter().map(|node| crate::common::server::peak_mb(node.pid())).sum()
+    }
+
+    pub(crate) fn restart(&mut self) -> BenchResult<()> {
+        for server in &mut self.servers {
+            server.signal(Signal::SIGTERM)?;
+            server.start()?;
+        }
+        self.servers.iter_mut().try_for_each(Server::await_ready)
+    }
+
     /// Starts a cluster in the named folder, and waits until its nodes vote and store.
     pub(crate) fn start(lab: &BenchContext<'_>, name: &str, count: usize) -> BenchResult<Self> {
         Self::start_with(lab, name, count, &[])
