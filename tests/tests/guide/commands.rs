@@ -13,6 +13,7 @@ use vs_tests::{
     claim::free_port,
     media::{Clip, numbered},
     program, repo,
+    s3::S3,
     secured::PASSWORD,
 };
 
@@ -35,6 +36,8 @@ enum End {
 }
 
 const UPLOAD: &str = "vsctl upload bunny.mp4";
+/// Without this option, an example with a bucket would go to AWS.
+const STORE: &str = "--url https://s3.example.org";
 const STOPPED: &str = "tar xzf $FIXTURE && mv n1 stopped";
 const SNAPSHOT: &str =
     "tar xzf $FIXTURE && mv n1 stopped && vsd snapshot save v.snapshot && rm -r stopped";
@@ -106,6 +109,8 @@ const CASES: &[(&str, &str, End)] = &[
     ),
     ("vsctl share --folder", "vsctl mv $ID Family", End::Succeeds),
     ("vsplay bunny tales", "vsctl rename $ID 'Bunny Tales'", End::Draws),
+    ("vsctl tier give-up", "", End::Refused(6)),
+    ("vsctl tier rm", "vsctl purge $ID", End::Succeeds),
     ("vsctl top", "", End::Draws),
     ("vsctl logs", "", End::RunsOn),
     ("vsctl sink test", "", End::Refused(7)),
@@ -136,6 +141,7 @@ const NAMES: &[(&str, &str)] = &[
     ("/etc/", ""),
     ("--user vsd", "--user $(id -un)"),
     ("vsd dev", "vsd dev --port $PORT"),
+    (STORE, "--url $(cat ~/store.url)"),
     ("hooks.example.org", "127.0.0.1:$PORT"),
     ("broker.example.org", "127.0.0.1:$PORT"),
     ("0.0.0.0:7400", "0.0.0.0:$PORT"),
@@ -218,6 +224,7 @@ fn local(command: &str) -> String {
 struct Scene {
     cluster: Cluster,
     context: String,
+    store: Option<S3>,
 }
 
 impl Scene {
@@ -255,7 +262,16 @@ impl Scene {
         Self {
             context: fs::read_to_string(tools.context_file()).expect("there is a context"),
             cluster,
+            store: None,
         }
+    }
+
+    fn add_store(&mut self, store: S3) {
+        let home = self.cluster.tools(0).home();
+        let url = format!("http://127.0.0.1:{}", store.port());
+        fs::write(home.join("store.url"), url).expect("it is written");
+        fs::copy(store.credentials_file(), home.join("credentials")).expect("it is copied");
+        self.store = Some(store);
     }
 
     /// Returns what went wrong.
@@ -331,7 +347,14 @@ fn assert_commands_run(page: &str) {
     let commands = commands(&repo::text(page).expect("the page exists"));
     assert!(!commands.is_empty(), "{page} has no commands");
 
-    let scene = Scene::new(&commands);
+    let with_bucket: Vec<_> = commands.iter().filter(|command| command.contains("s3://")).collect();
+    assert!(with_bucket.iter().all(|command| command.contains(STORE)), "{page} must say {STORE}");
+
+    let mut scene = Scene::new(&commands);
+    if !with_bucket.is_empty() {
+        let Some(store) = S3::start() else { return };
+        scene.add_store(store);
+    }
     let failures: Vec<_> = commands.iter().filter_map(|command| scene.run(command)).collect();
     assert!(failures.is_empty(), "{page}:\n{}", failures.join("\n"));
 }
@@ -371,6 +394,7 @@ test_pages! {
     performance: "man/guide/performance.md",
     player: "man/guide/player.md",
     remote: "man/guide/remote.md",
+    s3: "man/guide/s3.md",
     search: "man/guide/search.md",
     security: "man/guide/security.md",
     space: "man/guide/space.md",
