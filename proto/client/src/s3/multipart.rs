@@ -39,6 +39,11 @@ pub struct SentPart {
     etag: String,
 }
 
+struct Page<T> {
+    items: Vec<T>,
+    is_last: bool,
+}
+
 impl Bucket {
     pub async fn begin_upload(&self, key: &str) -> Result<Upload, StoreError> {
         let id = self.s3.create_multipart(&self.path(key)?).await.map_err(unwrapped)?;
@@ -92,6 +97,7 @@ impl Bucket {
             })
         })
         .await
+        .map(|page| page.items)
     }
 
     /// The parts that have arrived, by their numbers from 0.
@@ -113,8 +119,11 @@ impl Bucket {
             let known = parts.len();
             let after = parts.last_key_value().map_or(0, |(nth, _)| nth + 1);
             let target = format!("{path}?part-number-marker={after}&uploadId={id}");
-            parts.extend(self.list_elements(&target, "Part", part_of).await?);
-            if parts.len() == known || parts.len() as u64 >= PARTS_MAX {
+            let page = self.list_elements(&target, "Part", part_of).await?;
+            parts.extend(page.items);
+
+            // MinIO crashes when it is asked for a page after the last.
+            if page.is_last || parts.len() == known || parts.len() as u64 >= PARTS_MAX {
                 return Ok(parts);
             }
         }
@@ -126,7 +135,7 @@ impl Bucket {
         target: &str,
         name: &str,
         read: impl Fn(Node<'_, '_>) -> Option<T>,
-    ) -> Result<Vec<T>, StoreError> {
+    ) -> Result<Page<T>, StoreError> {
         let keys = self.s3.credentials().get_credential().await.map_err(unwrapped)?;
         let mut request = Request::get(format!("{}/{target}", self.endpoint))
             .body(HttpRequestBody::empty())
@@ -138,11 +147,11 @@ impl Bucket {
         let answer = self.transport.exchange(request).await?;
         let text = String::from_utf8_lossy(answer.body());
         let document = Document::parse(&text).map_err(broken)?;
-        Ok(document
-            .root_element()
-            .children()
-            .filter(|child| child.tag_name().name() == name)
-            .filter_map(read)
-            .collect())
+        let root = document.root_element();
+        let elements = root.children().filter(|child| child.tag_name().name() == name);
+        Ok(Page {
+            items: elements.filter_map(read).collect(),
+            is_last: child_text(root, "IsTruncated") != Some("true"),
+        })
     }
 }
