@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds vsd and vsctl of an earlier commit, and prints the folder that holds them: .dev/old-build.sh COMMIT
+# Builds the programs of an earlier commit, and prints the folder that holds them: .dev/old-build.sh COMMIT
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # Earlier builds do not choose a codec, and would compress their tables if RocksDB had one. Releases never did.
@@ -7,13 +7,14 @@ export VS_ROCKSDB=source
 . .dev/env.sh
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 old="$target/old-$1"
-if [ ! -x "$old/vsctl" ]; then
+if [ ! -x "$old/vsplay" ]; then
   mkdir -p "$old/src"
   git archive "$1" | tar -x -C "$old/src"
   # today's dev profile compiles much faster
   sed -i '/^\[profile/,$d' "$old/src/Cargo.toml"
   sed -n '/^\[profile/,${/^\[profile.test\]/q;p}' Cargo.toml >> "$old/src/Cargo.toml"
-  cargo build --manifest-path "$old/src/Cargo.toml" --target-dir "$old/target" --package vsd --package vsctl --bins >&2
-  cp "$old/target/debug/vsd" "$old/target/debug/vsctl" "$old"
+  cargo build --manifest-path "$old/src/Cargo.toml" --target-dir "$old/target" \
+    --package vsd --package vsctl --package vsplay --bins >&2
+  cp "$old"/target/debug/{vsd,vsctl,vsplay} "$old"
 fi
 echo "$old"
