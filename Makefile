@@ -13,6 +13,7 @@
 #   make opensearch             search against OpenSearch, which it installs
 #   make s3                     tiers and backups against MinIO, SeaweedFS and Garage, which it installs
 #   make speech                 a transcript by whisper.cpp, which it installs with a model; needs espeak-ng
+#   make encoders               streams in HEVC and AV1 and by WHIP, from a recent ffmpeg, which it installs
 #   make mixed                  a cluster of this build and that of the fixtures
 #   make check-config           config/deploy and config/monitoring, each with its own linter
 #   make packages               the ways to install, in a fresh Debian root under systemd; needs root
@@ -22,12 +23,12 @@
 #   make coverage [SEEDS=0..200] lines of the cores that the simulator goes through
 #   make fuzz [MINUTES=10]      so many minutes of hostile bytes for each decoder
 #   make nightly [MINUTES=60]   simulator, model, histories and fuzzers for so long each, and one summary of it
-#   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway and player are, beside peers measured in the same run
-#   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one of the five, some of its parts, or only whether it runs
+#   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway, player and streams are, beside peers measured in the same run
+#   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one of the six, some of its parts, or only whether it runs
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed brokers opensearch s3 speech test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb packages check-config release help demo install mixed brokers opensearch s3 speech encoders test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -138,6 +139,10 @@ speech: test-build
 	@.dev/servers.sh install whisper.cpp && .dev/servers.sh install whisper-model
 	@$(CARGO) $(BLACK_BOX) --ignored search::speech::
 
+encoders: test-build
+	@.dev/servers.sh install ffmpeg
+	@$(CARGO) $(BLACK_BOX) --ignored live::encoders::
+
 model: need
 	@$(CARGO) model -- --minutes $(or $(MINUTES),10)
 
@@ -157,9 +162,9 @@ fuzz: need
 	@VS_FUZZ_MINUTES=$(or $(MINUTES),10) && export VS_FUZZ_MINUTES && $(CARGO) $(BLACK_BOX) --nocapture formats::fuzz::
 
 # all but the store are measured with the programs that people use
-bench: need
-	@$(if $(filter cluster redundancy gateway player,$(or $(BENCH),redundancy)),$(RELEASE_CARGO) build --release --package vsctl --package vsplay --bins)
-	@for bench in $(or $(BENCH),store cluster redundancy gateway player); do \
+bench: need $(if $(filter live,$(or $(BENCH),live)),need-tests)
+	@$(if $(filter cluster redundancy gateway player live,$(or $(BENCH),redundancy)),$(RELEASE_CARGO) build --release --package vsctl --package vsplay --bins)
+	@for bench in $(or $(BENCH),store cluster redundancy gateway player live); do \
 	  $(RELEASE_CARGO) bench --package vsd --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
 	    $(if $(JSON),--json "$(abspath $(basename $(JSON)))-$$bench$(suffix $(JSON))") || exit 1; \
 	done

@@ -43,7 +43,7 @@ complete -c vsd -n "__fish_vsd_needs_command" -f -a "help" -d 'Print this messag
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l join -d 'Join the cluster of these nodes instead of beginning a library' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l user -d 'Give the directories to this user, whom the service runs as' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l config -d 'Configuration file' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand init" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
+complete -c vsd -n "__fish_vsd_using_subcommand init" -l role -d 'Of metadata, storage, uploader, gateway, worker, live' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l data-dir -d 'Where metadata and chunks are stored' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l advertise -d 'Address that other nodes use for this one' -r
@@ -54,7 +54,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand init" -l new -d 'Begin a library
 complete -c vsd -n "__fish_vsd_using_subcommand init" -l insecure -d 'Listen off loopback without TLS and accounts'
 complete -c vsd -n "__fish_vsd_using_subcommand init" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l config -d 'Configuration file' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand serve" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
+complete -c vsd -n "__fish_vsd_using_subcommand serve" -l role -d 'Of metadata, storage, uploader, gateway, worker, live' -r
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l data-dir -d 'Where metadata and chunks are stored' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand serve" -l advertise -d 'Address that other nodes use for this one' -r
@@ -75,7 +75,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand dev" -s h -l help -d 'Print help
 complete -c vsd -n "__fish_vsd_using_subcommand check-config" -l print-effective -d 'Print every key with its value'
 complete -c vsd -n "__fish_vsd_using_subcommand check-config" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l config -d 'Configuration file' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
+complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l role -d 'Of metadata, storage, uploader, gateway, worker, live' -r
 complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l data-dir -d 'Where metadata and chunks are stored' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l advertise -d 'Address that other nodes use for this one' -r
@@ -85,7 +85,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l set -d 'Set any 
 complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -l insecure -d 'Listen off loopback without TLS and accounts'
 complete -c vsd -n "__fish_vsd_using_subcommand healthcheck" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l config -d 'Configuration file' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
+complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l role -d 'Of metadata, storage, uploader, gateway, worker, live' -r
 complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l data-dir -d 'Where metadata and chunks are stored' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l advertise -d 'Address that other nodes use for this one' -r
@@ -96,7 +96,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -l insecure -d 'Lis
 complete -c vsd -n "__fish_vsd_using_subcommand admin-token" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand new-key" -s h -l help -d 'Print help'
 complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l config -d 'Configuration file' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
+complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l role -d 'Of metadata, storage, uploader, gateway, worker, live' -r
 complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l data-dir -d 'Where metadata and chunks are stored' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand lost-key" -l advertise -d 'Address that other nodes use for this one' -r
@@ -148,7 +148,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcom
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "info" -d 'Read a whole file, check it, and say what is in it'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l config -d 'Configuration file' -r -F
-complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l role -d 'Of metadata, storage, uploader, gateway, worker' -r
+complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l role -d 'Of metadata, storage, uploader, gateway, worker, live' -r
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l data-dir -d 'Where metadata and chunks are stored' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l listen -d 'Address and port to listen on' -r
 complete -c vsd -n "__fish_vsd_using_subcommand rejoin" -l advertise -d 'Address that other nodes use for this one' -r

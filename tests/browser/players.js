@@ -6,13 +6,17 @@ import { test } from 'node:test';
 import { chromium } from 'playwright-core';
 import { PATIENCE_MS, inRepo, killNodes, run, words } from './nodes.js';
 
+// A name of the nodes that Chromium does not take for its own machine.
+export const OTHER_MACHINE = 'library.test';
 export const PLAYERS = ['hls.js', 'dash.js'];
 const paths = ['chromium', 'chromium-browser'].flatMap((name) => process.env.PATH.split(':').map((dir) => join(dir, name)));
 let browser;
 
 export const launch = () => chromium.launch({
   executablePath: paths.find(existsSync) ?? assert.fail('chromium is not on PATH'),
-  args: ['--disable-gpu', '--disable-quic', '--disable-audio-output', '--autoplay-policy=no-user-gesture-required'],
+  args: ['--disable-gpu', '--disable-quic', '--disable-audio-output', '--autoplay-policy=no-user-gesture-required',
+    '--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream', '--allow-loopback-in-peer-connection',
+    `--host-resolver-rules=MAP ${OTHER_MACHINE} 127.0.0.2`],
 });
 
 // A test with a browser. Its nodes are killed at its end.

@@ -12,7 +12,7 @@ use crate::{
         access::{audit, login, share, token, user},
         backup, chunk, cluster, config, context, doctor, download,
         events::{sink, stream},
-        folder, job, layout, logs, ls, maintenance, node, rebalance, redundancy, repair,
+        folder, job, layout, live, logs, ls, maintenance, node, rebalance, redundancy, repair,
         s3::tier,
         search, series, settings, shortcuts, show, space, status, top, track,
         upload::{self, session},
@@ -77,6 +77,10 @@ pub(crate) enum Commands {
     Folder(folder::FolderCommand),
     #[command(subcommand)]
     Series(series::SeriesCommand),
+    #[command(subcommand)]
+    Live(live::stream::LiveCommand),
+    #[command(subcommand, alias = "comment")]
+    Chat(live::chat::ChatCommand),
     #[command(flatten)]
     Short(shortcuts::Shortcut),
     Download(download::DownloadArgs),
@@ -215,6 +219,8 @@ impl Commands {
             Self::Mv(args) => folder::mv(args, app).await,
             Self::Folder(command) => folder::run(command, app).await,
             Self::Series(command) => series::run(command, app).await,
+            Self::Live(command) => live::stream::run(command, app).await,
+            Self::Chat(command) => live::chat::run(command, app).await,
             Self::Download(args) => download::run(args, app).await,
             Self::Status(status::StatusArgs {}) => status::run(app).await,
             Self::Top(args) => top::run(args, app).await,

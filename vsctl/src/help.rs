@@ -9,8 +9,8 @@ const GROUPS: &[(&str, &[&str])] = &[
     (
         "Library",
         &[
-            "upload", "ls", "search", "show", "download", "rename", "tag", "mv", "folder", "rm",
-            "trash", "restore", "purge",
+            "upload", "live", "ls", "search", "show", "download", "rename", "tag", "mv", "folder",
+            "rm", "trash", "restore",
         ],
     ),
     ("Accounts", &["login", "user", "share"]),
@@ -19,10 +19,11 @@ const GROUPS: &[(&str, &[&str])] = &[
 /// Commands that the overview only names, by line.
 const MORE: &[&[&str]] = &[
     &[
-        "edit", "video", "series", "track", "session", "logout", "token", "audit", "logs",
-        "events", "settings",
+        "purge", "chat", "edit", "video", "series", "track", "session", "logout", "token", "audit",
+        "logs",
     ],
     &[
+        "events",
         "repair",
         "redundancy",
         "scrub",
@@ -31,14 +32,15 @@ const MORE: &[&[&str]] = &[
         "chunk",
         "layout",
         "tier",
-        "bench",
         "lab",
     ],
-    &["find", "search-index", "sink", "context", "config", "completions", "man", "version", "help"],
+    &["settings", "find", "search-index", "sink", "context", "config", "bench"],
+    &["completions", "man", "version", "help"],
 ];
 /// Words of other tools, and what does the same here.
 const SYNONYMS: &[(&[&str], &str)] = &[
-    (&["play", "watch", "open", "view", "stream"], "vsplay ID"),
+    (&["play", "watch", "open", "view"], "vsplay ID"),
+    (&["stream", "broadcast"], "vsctl live create TITLE"),
     (&["add", "put", "import", "push", "cp", "copy", "send", "sync"], "vsctl upload FILE"),
     (&["export", "fetch", "pull", "save", "cat"], "vsctl download ID"),
     (&["title"], "vsctl rename ID TITLE"),

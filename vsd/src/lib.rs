@@ -8,6 +8,7 @@
 
 mod access;
 mod admin;
+mod at_once;
 mod call;
 pub mod cli;
 mod cluster;
@@ -24,6 +25,7 @@ mod grpc;
 mod http;
 mod join;
 mod library;
+mod live;
 mod logging;
 mod maintenance;
 mod meta;

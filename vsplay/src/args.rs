@@ -9,7 +9,7 @@ use clap::{
 use vs_client::cli::flags::{self, CommonArgs, Program};
 use vs_core::{
     error::{ErrorCode, Failure},
-    unit::{human_bytes, parse_bytes, parse_duration},
+    unit::{human_bytes, parse_bytes, parse_position, parse_seconds},
 };
 use vsplay_core::{
     lab::network::{NODES, Profile, Scenario},
@@ -65,10 +65,10 @@ pub(crate) struct Args {
     #[arg(short = 'Q', long, value_name = "NAME", default_value = "auto")]
     quality: String,
     /// Start position, as in 90s or 1:30
-    #[arg(long, value_name = "TIME", value_parser = position)]
+    #[arg(long, value_name = "TIME", value_parser = parse_position)]
     start: Option<Duration>,
     /// End position
-    #[arg(long, value_name = "TIME", value_parser = position)]
+    #[arg(long, value_name = "TIME", value_parser = parse_position)]
     end: Option<Duration>,
     /// From 0.25 to 4
     #[arg(long, value_name = "X", default_value = "1", value_parser = speed)]
@@ -131,15 +131,15 @@ pub(crate) struct Args {
     #[arg(help_heading = BUFFER)]
     concurrency: usize,
     /// Seconds to fetch ahead
-    #[arg(long, value_name = "TIME", default_value = "30", value_parser = seconds)]
+    #[arg(long, value_name = "TIME", default_value = "30", value_parser = parse_seconds)]
     #[arg(help_heading = BUFFER)]
     target_buffer: Duration,
     /// Leave slow nodes sooner below this [default: 15]
-    #[arg(long, value_name = "TIME", value_parser = seconds)]
+    #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     #[arg(help_heading = BUFFER)]
     low_water: Option<Duration>,
     /// Buffer that always starts playback [default: 10]
-    #[arg(long, value_name = "TIME", value_parser = seconds)]
+    #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     #[arg(help_heading = BUFFER)]
     start_buffer: Option<Duration>,
     /// Memory for chunks; up to 2 GiB more go to TMPDIR or /var/tmp
@@ -248,6 +248,7 @@ impl Args {
             folder: self.folder,
             mode: self.video,
             player,
+            has_start: self.start.is_some(),
             resumes: saves_position && !self.no_resume && self.start.is_none(),
             saves_position,
             is_interactive,
@@ -352,47 +353,8 @@ impl Args {
     }
 }
 
-/// Parses `90s`, `1:30` or `01:02:03.5`.
-fn position(text: &str) -> Result<Duration, String> {
-    if !text.contains(':') {
-        return seconds(text);
-    }
-
-    let malformed = || format!("`{text}` is not a time; write it like `90s` or `1:30`");
-    let fields: Vec<_> = text.split(':').collect();
-    let (last, whole) = fields.split_last().ok_or_else(malformed)?;
-    if whole.len() > 2
-        || fields.iter().any(|field| !field.starts_with(|c: char| c.is_ascii_digit()))
-    {
-        return Err(malformed());
-    }
-
-    let mut minutes = 0u64;
-    for field in whole {
-        let field: u64 = field.parse().map_err(|_| malformed())?;
-        minutes = minutes
-            .checked_mul(60)
-            .and_then(|minutes| minutes.checked_add(field))
-            .ok_or_else(malformed)?;
-    }
-
-    let whole_minutes = minutes.checked_mul(60).map(Duration::from_secs).ok_or_else(malformed)?;
-    let rest = parse_duration(&format!("{last}s")).map_err(|_| malformed())?;
-    whole_minutes.checked_add(rest).ok_or_else(malformed)
-}
-
-/// Parses a duration. A bare number means seconds, as in `--target-buffer 30`.
-fn seconds(text: &str) -> Result<Duration, String> {
-    let with_unit = if text.ends_with(|c: char| c.is_ascii_digit()) {
-        format!("{text}s")
-    } else {
-        text.to_owned()
-    };
-    parse_duration(&with_unit).map_err(|error| error.to_string())
-}
-
 fn interval(text: &str) -> Result<Duration, String> {
-    let interval = seconds(text)?;
+    let interval = parse_seconds(text)?;
     if interval < PING_INTERVAL_MIN {
         Err("must be 100ms or more".to_owned())
     } else {
@@ -529,10 +491,10 @@ mod tests {
             ("01:02:03.5", 3_723_500),
             ("2min", 120_000),
         ] {
-            assert_eq!(position(text), Ok(Duration::from_millis(ms)), "{text}");
+            assert_eq!(parse_position(text), Ok(Duration::from_millis(ms)), "{text}");
         }
         for bad in ["", ":", "1:", ":1", "1:2:3:4", "-1", "1:-2", "x", "99999999999999999999:0"] {
-            assert!(position(bad).is_err(), "{bad}");
+            assert!(parse_position(bad).is_err(), "{bad}");
         }
     }
 }

@@ -65,6 +65,8 @@ pub(crate) struct Options {
     pub(crate) player: PlayerKind,
     /// Start at the saved position, if there is one.
     pub(crate) resumes: bool,
+    /// Without `--start`, a live stream begins at its present.
+    pub(crate) has_start: bool,
     pub(crate) saves_position: bool,
     /// Words are searched for, and the next episode follows.
     pub(crate) is_interactive: bool,

@@ -48,6 +48,12 @@ event_types! {
     TrackAdded = "track.added", "a finished video got subtitles, a poster or a rendition";
     TrackChanged = "track.changed", "a track was replaced, or got other details";
     TrackRemoved = "track.removed", "a track was removed";
+    LiveStarted = "live.started", "the first seconds of a live stream are recorded";
+    LiveInterrupted = "live.interrupted", "its publisher has gone, and may come back";
+    LiveResumed = "live.resumed", "it has come back";
+    LiveEnded = "live.ended", "the stream has ended";
+    MessagePosted = "message.posted", "a video or a stream has new messages";
+    MessageDeleted = "message.deleted", "one of its messages was deleted";
     FolderChanged = "folder.changed", "the viewers of a folder have changed";
 
     NodeJoined = "node.joined", "a node has joined the cluster";

@@ -25,6 +25,7 @@ pub mod natural;
 pub mod placement;
 pub mod random;
 pub mod read;
+pub mod running_hash;
 pub mod score;
 pub mod state;
 pub mod stripe;

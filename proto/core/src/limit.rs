@@ -61,6 +61,10 @@ pub const LIBRARY_VERSION: u32 = 10;
 pub const EVENTS_VERSION: u32 = 11;
 /// The command version that has tiers and nightly backups.
 pub const TIERS_VERSION: u32 = 12;
+/// The command version that has live streams and messages.
+pub const LIVE_VERSION: u32 = 13;
+/// Longest message beside a video, in characters.
+pub const MESSAGE_CHARS_MAX: usize = 500;
 
 /// Most chapters of a video. Further ones are left out.
 pub const CHAPTERS_MAX: usize = 500;

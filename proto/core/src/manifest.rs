@@ -193,6 +193,20 @@ pub struct Part {
 }
 
 impl Part {
+    /// A part of this track that has no segments yet.
+    pub fn empty(track: &Track, index: u32, first_segment: u32) -> Self {
+        Self {
+            track: track.name.clone(),
+            index,
+            first_segment,
+            segments: Vec::new(),
+            parity: Vec::new(),
+            misplaced: Vec::new(),
+            recipes: None,
+            tiered: None,
+        }
+    }
+
     /// Its data chunks in play order.
     pub fn chunks(&self) -> impl Iterator<Item = &ChunkRef> {
         self.segments.iter().flat_map(|segment| &segment.chunks)

@@ -148,6 +148,45 @@ pub fn human_ago(ago: Duration) -> String {
     }
 }
 
+/// Parses `90s`, `1:30` or `01:02:03.5`.
+pub fn parse_position(text: &str) -> Result<Duration, String> {
+    if !text.contains(':') {
+        return parse_seconds(text);
+    }
+
+    let malformed = || format!("`{text}` is not a time; write it like `90s` or `1:30`");
+    let fields: Vec<_> = text.split(':').collect();
+    let (last, whole) = fields.split_last().ok_or_else(malformed)?;
+    if whole.len() > 2
+        || fields.iter().any(|field| !field.starts_with(|c: char| c.is_ascii_digit()))
+    {
+        return Err(malformed());
+    }
+
+    let mut minutes = 0u64;
+    for field in whole {
+        let field: u64 = field.parse().map_err(|_| malformed())?;
+        minutes = minutes
+            .checked_mul(60)
+            .and_then(|minutes| minutes.checked_add(field))
+            .ok_or_else(malformed)?;
+    }
+
+    let whole_minutes = minutes.checked_mul(60).map(Duration::from_secs).ok_or_else(malformed)?;
+    let rest = parse_duration(&format!("{last}s")).map_err(|_| malformed())?;
+    whole_minutes.checked_add(rest).ok_or_else(malformed)
+}
+
+/// Parses a duration. A bare number means seconds, as in `--target-buffer 30`.
+pub fn parse_seconds(text: &str) -> Result<Duration, String> {
+    let with_unit = if text.ends_with(|c: char| c.is_ascii_digit()) {
+        format!("{text}s")
+    } else {
+        text.to_owned()
+    };
+    parse_duration(&with_unit).map_err(|error| error.to_string())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

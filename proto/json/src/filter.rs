@@ -135,8 +135,13 @@ impl Filter {
 
         let is_wanted = |status: &VideoStatus| match status {
             VideoStatus::Trashed => asks_for_trash && allows(status.name()),
-            // To the server a damaged video is a ready one.
+            // To the server a damaged video is a ready one, and a stream is being processed.
             VideoStatus::Ready => allows(status.name()) || allows(v1::Video::DAMAGED),
+            VideoStatus::Processing => {
+                [status.name(), v1::StreamState::Scheduled.name(), v1::StreamState::Live.name()]
+                    .into_iter()
+                    .any(allows)
+            }
             _ => allows(status.name()),
         };
         STATUSES.into_iter().filter(is_wanted).map(Into::into).collect()

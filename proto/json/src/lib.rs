@@ -5,6 +5,7 @@ pub mod cell;
 pub mod cluster;
 pub mod filter;
 pub mod library;
+pub mod live;
 pub mod query;
 pub mod search;
 pub mod values;

@@ -26,7 +26,7 @@ row! {
     pub struct MomentRow(moment: &v1::Moment) {
         start_ms: u64 = moment.start_ms,
         excerpt: String = moment.excerpt.clone(),
-        /// The subtitle track; null for a chapter.
+        /// The subtitle track, or `chat` for a message; null for a chapter.
         track: Option<String> = non_empty(&moment.track),
     }
 }

@@ -15,7 +15,8 @@ use crate::values::tier_label;
 
 /// Every status that a video is shown with.
 pub fn status_names() -> impl Iterator<Item = &'static str> {
-    STATUSES.into_iter().map(VideoStatus::name).chain([v1::Video::DAMAGED])
+    let of_streams = [v1::StreamState::Scheduled, v1::StreamState::Live].map(v1::StreamState::name);
+    STATUSES.into_iter().map(VideoStatus::name).chain([v1::Video::DAMAGED]).chain(of_streams)
 }
 
 /// The statuses that the server knows. `damaged` is a ready video with chunks that are lost.

@@ -309,6 +309,8 @@ impl v1::Video {
     pub fn status_name(&self) -> &'static str {
         if self.damaged && self.status() == v1::VideoStatus::Ready {
             Self::DAMAGED
+        } else if self.stream().is_open() {
+            self.stream().name()
         } else {
             self.status().name()
         }

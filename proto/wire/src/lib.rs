@@ -22,6 +22,7 @@ pub mod v1 {
 
 mod convert;
 mod library;
+mod live;
 mod session;
 mod states;
 mod status;

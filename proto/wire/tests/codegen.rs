@@ -15,6 +15,7 @@ fn generated_code_is_current() {
         "tiers",
         "fault",
         "library",
+        "live",
         "meta",
         "operations",
         "peer",

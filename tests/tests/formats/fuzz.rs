@@ -1,4 +1,4 @@
-//! Fuzzes the decoders of superblocks, manifests, recipes and subtitles with mutations of valid
+//! Fuzzes the decoders of superblocks, manifests, recipes, subtitles and RTMP with mutations of valid
 //! input.
 //!
 //! Each decoder has a corpus in `tests/fuzz/corpus/`, to which golden files belong too. Every run
@@ -33,6 +33,8 @@ use vs_core::{
 };
 use vs_tests::{mutate::mutate, random::Rng, repo};
 use vsd_core::testing::fuzz::Decoder;
+
+use super::publisher;
 
 /// Accepted mutations that are mutated again.
 const POOL_MAX: usize = 256;
@@ -133,6 +135,12 @@ fn credentials() {
     };
     let sample = "; é\r\n[profile a]\r\naws_access_key_id=A\naws_secret_access_key = 'hush' # b\n";
     manifest("credentials", vec![sample.into()], |_| false, accepts).run();
+}
+
+/// Its corpus is what ffmpeg has sent after its handshake, in each of the three codecs.
+#[test]
+fn rtmp_connections() {
+    manifest("rtmp", Vec::new(), |_| false, publisher::accepts).run();
 }
 
 /// No text of a cue may end the cue, begin another, or be a tag that we did not write.

@@ -1,3 +1,4 @@
 //! Decoders of stored bytes. These tests start no node.
 
 mod fuzz;
+mod publisher;

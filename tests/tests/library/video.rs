@@ -470,7 +470,7 @@ fn nodes_status_and_versions_are_shown() {
     assert_eq!(keys(item), NODE_KEYS);
     assert_eq!(
         item["roles"],
-        serde_json::json!(["metadata", "storage", "uploader", "gateway", "worker"])
+        serde_json::json!(["metadata", "storage", "uploader", "gateway", "worker", "live"])
     );
     let row =
         ["id", "addr", "zone", "state"].map(|key| item[key].as_str().expect("the value is text"));

@@ -179,6 +179,7 @@ fn try_route(library: &Library, route: &str, token: Option<&str>) -> Verdict {
 
     let answer = library.ask(method, &path, &headers, &form);
     match answer.status {
+        401 if body(&answer).contains("the stream key is wrong") => Verdict::Served,
         401 => Verdict::NeedsLogin,
         403 => Verdict::Denied,
         404 | 405
@@ -266,7 +267,11 @@ fn assert_promises(served: &[(&str, String)]) {
         "POST /welcome/{secret}",
         "/vs.v1.Access/Login",
     ];
-    assert_eq!(of("nobody").collect::<BTreeSet<_>>(), probes.into_iter().chain(login).collect());
+    let with_own_secret = ["POST /whip", "POST /whip/{key}", "DELETE /webrtc/{id}"];
+    assert_eq!(
+        of("nobody").collect::<BTreeSet<_>>(),
+        probes.into_iter().chain(login).chain(with_own_secret).collect()
+    );
 
     let changes = of("viewer")
         .filter(|route| !["/", "GET ", "HEAD "].iter().any(|start| route.starts_with(start)));
@@ -280,9 +285,13 @@ fn assert_promises(served: &[(&str, String)]) {
             "POST /videos/{id}/views",
             "PUT /videos/{id}/position",
             "PATCH /languages",
-            "POST /selection"
+            "POST /selection",
+            "POST /videos/{id}/whep",
+            "POST /videos/{id}/messages",
         ]
-        .into()
+        .into_iter()
+        .chain(with_own_secret)
+        .collect()
     );
 
     for (route, lowest) in [

@@ -16,6 +16,7 @@ pub(crate) mod folder;
 mod fragments;
 pub(crate) mod job;
 pub(crate) mod layout;
+pub(crate) mod live;
 pub(crate) mod logs;
 pub(crate) mod ls;
 pub(crate) mod maintenance;

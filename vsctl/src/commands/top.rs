@@ -29,7 +29,9 @@ use vs_json::{
 };
 use vs_wire::v1;
 
-use super::{logs::LineRow, node::find::rows_with_latency, status::show_quorum};
+use super::{
+    live::stream::fetch_streams, logs::LineRow, node::find::rows_with_latency, status::show_quorum,
+};
 use crate::{
     app::{App, now_ms},
     output::{self, human, style::Style},
@@ -211,7 +213,8 @@ async fn fetch(app: &App) -> Result<Screen, Failure> {
     let jobs = v1::ListJobsRequest { consistency, limit, ..Default::default() };
     let videos =
         v1::ListVideosRequest { consistency, limit, newest_first: true, ..Default::default() };
-    let (mut status, jobs, videos, events) = tokio::try_join!(
+    let (streams, mut status, jobs, videos, events) = tokio::try_join!(
+        fetch_streams(app),
         app.stale_status(),
         app.query("ListJobs", jobs, rpc!(admin.list_jobs)),
         app.query("ListVideos", videos, rpc!(meta.list_videos)),
@@ -257,11 +260,27 @@ async fn fetch(app: &App) -> Result<Screen, Failure> {
         events.items.into_iter().rev().map(|line| LineRow::new(line, None).text(style)).collect(),
     ];
     Ok(Screen {
-        header: [summary, show_quorum(&cluster)].into_iter().chain(notes).collect(),
+        header: [summary, show_quorum(&cluster)]
+            .into_iter()
+            .chain(live_line(&streams))
+            .chain(notes)
+            .collect(),
         panes,
         failure: None,
         video_ids: videos.items.into_iter().map(|video| video.id).collect(),
     })
+}
+
+/// `None` while no stream is live.
+fn live_line(streams: &[v1::Stream]) -> Option<String> {
+    let describe = |stream: &v1::Stream| {
+        let place = stream.node.map_or("reconnecting".to_owned(), |node| format!("at n{node}"));
+        format!("{} ({place}, {})", sanitize(&stream.title), counted(stream.viewers, "viewer"))
+    };
+    let live = Vec::from_iter(
+        streams.iter().filter(|stream| stream.state() == v1::StreamState::Live).map(describe),
+    );
+    (!live.is_empty()).then(|| format!("live      {}", live.join(" · ")))
 }
 
 impl Screen {

@@ -302,6 +302,7 @@ fn reclaim_line(video: &v1::Video, app: &App, word: impl Fn(String, String) -> S
     let tier = video.scheme.as_ref().map_or("", |scheme| &scheme.tier);
     match video.reclaim {
         None => String::new(),
+        Some(_) if video.stream() != v1::StreamState::None && video.tracks == 0 => String::new(),
         Some(v1::Reclaim { bytes: 0, .. }) if !tier.is_empty() => {
             format!("\n  it takes no disk space, since it is in tier {}", sanitize(tier))
         }

@@ -8,6 +8,7 @@ pub(crate) mod events;
 pub(crate) mod job;
 pub(crate) mod layout;
 pub(crate) mod library;
+pub(crate) mod live;
 pub(crate) mod maintenance;
 pub(crate) mod node;
 pub(crate) mod plan;

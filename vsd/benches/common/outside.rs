@@ -1,6 +1,12 @@
 //! The servers of `.dev/servers.sh`.
 
-use std::{fs, net::SocketAddr, os::unix::process::CommandExt, path::Path, process::Command};
+use std::{
+    fs,
+    net::SocketAddr,
+    os::unix::process::CommandExt,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
 use nix::{
     sys::signal::{Signal, killpg},
@@ -20,6 +26,12 @@ const PORTS: usize = 8;
 /// Runs the script to its end.
 pub(crate) fn run_script(args: &[&str]) -> BenchResult<()> {
     output_of("servers.sh", script(args).output()?).map(drop)
+}
+
+/// Returns the folder of the package.
+pub(crate) fn install(package: &str) -> BenchResult<PathBuf> {
+    let printed = output_of("servers.sh", script(&["install", package]).output()?)?;
+    Ok(String::from_utf8(printed)?.trim().into())
 }
 
 fn script(args: &[&str]) -> Command {

@@ -8,6 +8,7 @@ use vs_core::id::NodeId;
 use crate::{
     events::service::EventService,
     library::{reader::NodeReader, service::Library, unstored_chunks::UnstoredChunks},
+    live::service::LiveService,
     maintenance::service::MaintenanceService,
     meta::handle::Meta,
     repair::service::RepairService,
@@ -25,6 +26,7 @@ pub(crate) struct Services {
     pub(crate) events: EventService,
     pub(crate) tiers: TierService,
     pub(crate) search: Arc<SearchService>,
+    pub(crate) live: Arc<LiveService>,
     pub(crate) reader: Arc<NodeReader>,
     pub(crate) unstored_chunks: UnstoredChunks,
     pub(crate) thumbnails: Arc<Thumbnails>,

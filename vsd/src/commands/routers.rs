@@ -116,6 +116,7 @@ impl Scrape {
             services.reader.metrics(to);
             services.library.positions.metrics(to);
             services.thumbnails.metrics(to);
+            services.live.metrics(to);
             services.search.metrics(&index, to);
             counters.reserve.metrics(to);
             counters.gc.metrics(to);

@@ -16,7 +16,7 @@ use vs_wire::v1;
 use vsd_core::{
     encode::transcript::Transcriber,
     meta::{Command, table::Role},
-    storage::cipher::KeyRing,
+    storage::cipher::{KeyRing, StorageKey},
     timing::Timing,
 };
 
@@ -45,9 +45,8 @@ use crate::{
         marker::MarkerFile,
         request::{Seeds, join_cluster, rejoin_cluster, source_ip},
     },
-    library::{
-        positions::Positions, reader::NodeReader, service::Library, unstored_chunks::UnstoredChunks,
-    },
+    library::{reader::NodeReader, service::Library, unstored_chunks::UnstoredChunks},
+    live::{presence::Presence, service::LiveService},
     logging::init_logging,
     maintenance::{
         service::MaintenanceService,
@@ -245,7 +244,18 @@ struct RunningNode {
     /// Notified when the cluster knows of a fault in a directory that this node opened as healthy.
     restart_needed: Arc<Notify>,
     background: Vec<AbortOnDropHandle<()>>,
-    positions: Arc<Positions>,
+    services: Services,
+}
+
+fn thumbnails(
+    config: &Config,
+    meta: &Meta,
+    tools: &WorkerTools,
+    key: Option<StorageKey>,
+) -> Thumbnails {
+    let files = ThumbnailFiles::open(&config.node.data_dir, key);
+    let pictures = Pictures::new(tools.ffmpeg.clone(), small_cache_bytes(config));
+    Thumbnails::new(meta.clone(), tools.library.clone(), tools.reader.clone(), pictures, files)
 }
 
 impl RunningNode {
@@ -273,10 +283,10 @@ impl RunningNode {
             open_storage_dirs(config, data, meta, &keys, &open_disk).await?;
         switch::secure_if_exposed(config, meta).await?;
         let store = Arc::new(store);
-        meta.set_node_info_source(local_node_info(&store, reserve, config));
+        let presence = Arc::new(Presence::default());
+        meta.set_node_info_source(local_node_info(&store, reserve, presence.clone(), config));
 
         let key = keys.current().cloned();
-        let files = ThumbnailFiles::open(&config.node.data_dir, key.clone());
         let uploader =
             Uploader::start(uploader_options(config, data, &store, keys), meta.clone()).await?;
         let maintenance = MaintenanceService::start(
@@ -295,7 +305,7 @@ impl RunningNode {
         let gc = Arc::new(GarbageCollector::start(meta.clone(), store.clone(), node));
 
         let library = Library::start(meta.clone(), uploader.shared_host());
-        let tiers = TierReader::new(config, uploader.shared_host(), key);
+        let tiers = TierReader::new(config, uploader.shared_host(), key.clone());
         let reader =
             Arc::new(NodeReader::new(store.clone(), tiers, chunks, chunk_cache_bytes(config)));
         let worker_tools = WorkerTools {
@@ -304,9 +314,7 @@ impl RunningNode {
             library: library.clone(),
             reader: reader.clone(),
         };
-        let pictures = Pictures::new(worker_tools.ffmpeg.clone(), small_cache_bytes(config));
-        let thumbnails =
-            Thumbnails::new(meta.clone(), library.clone(), reader.clone(), pictures, files);
+        let thumbnails = thumbnails(config, meta, &worker_tools, key);
         let encoding = EncodeTasks::start(worker_tools, config);
 
         let services = Services {
@@ -317,6 +325,7 @@ impl RunningNode {
             unstored_chunks: UnstoredChunks::new(library.clone(), reader.clone()),
             thumbnails: Arc::new(thumbnails),
             search: Arc::new(SearchService::new(config, meta, &library, &reader)?),
+            live: LiveService::new(config, meta.clone(), uploader.shared_host(), presence),
             events: EventService { meta: meta.clone() },
             tiers: TierService { meta: meta.clone(), host: uploader.shared_host() },
             library,
@@ -335,10 +344,9 @@ impl RunningNode {
             repair_sender: sender,
             gate: Arc::downgrade(gate),
         };
-        let positions = services.library.positions.clone();
         let background = spawn_background(&config, &services, upgrade.clone());
         let routers =
-            routers(&config, services, gate.passwords.clone(), upgrade, counters, faults)?;
+            routers(&config, services.clone(), gate.passwords.clone(), upgrade, counters, faults)?;
 
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
@@ -361,7 +369,7 @@ impl RunningNode {
             fault_reporter: tokio::spawn(reporting),
             send_last_report,
             restart_needed,
-            positions,
+            services,
             background,
         };
         Ok((running, routers))
@@ -370,7 +378,10 @@ impl RunningNode {
     /// Stops the roles, then the ports, the disks and the metadata.
     async fn stop(self, meta: &Meta, server: JoinHandle<Vec<()>>, closing: &watch::Sender<bool>) {
         drop(self.background);
-        self.positions.commit_before_stop().await;
+        tokio::join!(
+            self.services.live.stop(),
+            self.services.library.positions.commit_before_stop()
+        );
         self.gc.stop();
         self.repairer_stop.cancel();
         if let Err(error) = self.repairer_task.await {
@@ -422,6 +433,7 @@ fn spawn_background(
         tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
         tokio::spawn(upgrade.run()),
         tokio::spawn(services.search.clone().run()),
+        tokio::spawn(services.live.clone().run()),
         tokio::spawn(alarms::keep_watching(meta.clone(), services.repair.repairer.clone())),
         tokio::spawn(supervisor::keep_delivering(meta.clone())),
         tokio::spawn(supervisor::keep_sealing_keys(meta.clone())),
@@ -466,6 +478,7 @@ async fn wait_for_log(meta: &Meta) -> Result<(), Failure> {
 fn local_node_info(
     store: &Arc<ChunkStore>,
     reserve: &Arc<MetaReserve>,
+    presence: Arc<Presence>,
     config: &Config,
 ) -> NodeInfoSource {
     let roles: Vec<_> = config.node.roles.iter().map(Role::to_string).collect();
@@ -491,6 +504,8 @@ fn local_node_info(
             gateway_url: gateway_url.clone(),
             filling_percent: store.filling_percent(),
             transcribes: is_worker && whisper.is_installed(),
+            rtmp_server: presence.rtmp_server(),
+            viewers: presence.viewers(),
         };
         v1::NodeInfo {
             report: Some(report),

@@ -1,6 +1,10 @@
 //! Checks of values that their types cannot express.
 
-use std::{net::SocketAddr, path::PathBuf, time::Duration};
+use std::{
+    net::{IpAddr, SocketAddr},
+    path::PathBuf,
+    time::Duration,
+};
 
 use axum::http::Uri;
 use tracing_subscriber::{EnvFilter, filter::LevelFilter};
@@ -24,8 +28,19 @@ const LOG_TARGETS: &[&str] =
 
 /// Every key with a wrong value, and why it is wrong.
 pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
-    let Config { node, log, metadata, storage, upload, media, gateway, limits: _, search, speech } =
-        config;
+    let Config {
+        node,
+        log,
+        metadata,
+        storage,
+        upload,
+        media,
+        gateway,
+        limits: _,
+        search,
+        speech,
+        live,
+    } = config;
     let mut found = Findings::default();
     found.check_node(node);
     found.check_log_level(&log.level);
@@ -45,6 +60,10 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     found.check_storage(storage, &config.chunk_dirs());
     found.check_gateway(gateway);
     found.check_search(search);
+    let address = &live.public_address;
+    let is_name = address.chars().all(|c| c.is_ascii_alphanumeric() || "-.".contains(c));
+    let why = "is not like 203.0.113.7 or films.example.org, without a port";
+    found.require(is_name || address.parse::<IpAddr>().is_ok(), "live.public_address", why);
     found.require(speech.memory_max.0 >= 1 << 30, "speech.memory_max", "must be at least 1GiB");
 
     found.check_percent("upload.spool_full_percent", upload.spool_full_percent);

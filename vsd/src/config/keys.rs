@@ -29,6 +29,7 @@ pub struct Config {
     pub limits: LimitsConfig,
     pub search: SearchConfig,
     pub speech: SpeechConfig,
+    pub live: LiveConfig,
 }
 
 /// The section `[node]`: the node's data directory, roles and addresses.
@@ -170,6 +171,19 @@ impl Default for SearchConfig {
             refresh_interval: HumanDuration(Duration::from_secs(1)),
         }
     }
+}
+
+/// The section `[live]`: the ports of live streams, which are on the address of `node.listen`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct LiveConfig {
+    /// 0 means 1935, or another if that is taken.
+    pub rtmp_port: u16,
+    pub plain_rtmp: bool,
+    /// 0 means the number of the main port, or another if that is taken.
+    pub webrtc_port: u16,
+    /// Empty means none.
+    pub public_address: String,
 }
 
 /// The section `[speech]`: whisper.cpp, with which a worker makes transcripts.

@@ -15,7 +15,7 @@ use axum::{
 use tokio::sync::watch;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
-use vsd_core::access::caller::Caller;
+use vsd_core::access::{caller::Caller, routes::matches_route};
 
 use super::web::parts::errors::problem_page;
 use crate::{
@@ -110,8 +110,8 @@ impl AllowedNames {
             return Ok(Readers::ThisSite);
         }
 
-        let is_read_by_node = request.method() == Method::GET && self.is_node(site);
-        if is_read_by_node || contains(&self.cors_origins, origin) {
+        let is_player_of_node = is_of_player(request) && self.is_node(site);
+        if is_player_of_node || contains(&self.cors_origins, origin) {
             return Ok(Readers::Origin(request.headers()[header::ORIGIN].clone()));
         }
 
@@ -145,6 +145,14 @@ impl AllowedNames {
 fn reads_link(call: &Call, request: &Request) -> bool {
     let method = preflight_method(request).unwrap_or(request.method().as_str());
     call.link.is_some() && matches!(method, "GET" | "HEAD")
+}
+
+/// Whether it is something that a viewer does, and so may be sent by the page of another gateway.
+fn is_of_player(request: &Request) -> bool {
+    let is_posted_to =
+        |route| matches_route(route, request.method().as_str(), request.uri().path());
+    request.method() == Method::GET
+        || ["POST /videos/*/whep", "POST /videos/*/messages"].into_iter().any(is_posted_to)
 }
 
 fn preflight_method(request: &Request) -> Option<&str> {

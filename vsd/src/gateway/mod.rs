@@ -21,6 +21,7 @@ mod form;
 mod guard;
 mod json;
 mod lists;
+mod live;
 mod original;
 pub(crate) mod routes;
 mod search;

@@ -1,4 +1,4 @@
-//! `/videos/ID/stream`: the file as it was uploaded, whole or in ranges.
+//! `/videos/ID/stream`: the file as it was uploaded, or a recording, whole or in ranges.
 //!
 //! Invariant: the file may hold anything, so a browser must never show it as a page of this site.
 //! It is always an attachment, and its type is never one of text.
@@ -12,6 +12,7 @@ use axum::{
 };
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use vs_core::{
+    library::file_names::portable_name,
     manifest::{Track, TrackKind},
     text::sanitize,
 };
@@ -39,6 +40,12 @@ pub(super) async fn stream(
     headers: HeaderMap,
 ) -> Reply {
     let media = gateway.open(&call.caller, &name).await?;
+    if let Some(recording) = media.recording() {
+        let name = portable_name(&media.manifest().video.title) + ".mp4";
+        return send_file(&gateway, &media, &recording.as_original(), &name, &method, &headers)
+            .await;
+    }
+
     let track = media
         .first(TrackKind::Original)
         .ok_or_else(|| not_found("original").because("it was not kept"))?;
@@ -90,13 +97,15 @@ async fn send_range(
 ) -> Reply {
     let length = track.bytes;
     Ok(match requested_range(headers, track.sha256, usize::try_from(length).map_err(invalid)?) {
-        RequestedRange::All => gateway.send(media, length, media.read(track, 0..length)).await?,
+        RequestedRange::All => {
+            gateway.send(media, length, media.read_file(track, 0..length)).await?
+        }
         RequestedRange::Part(range) => {
             let start = range.start as u64;
             let end = range.end as u64;
             let content_range =
                 [(header::CONTENT_RANGE, format!("bytes {start}-{}/{length}", end - 1))];
-            let body = gateway.send(media, end - start, media.read(track, start..end)).await?;
+            let body = gateway.send(media, end - start, media.read_file(track, start..end)).await?;
             (StatusCode::PARTIAL_CONTENT, content_range, body).into_response()
         }
         RequestedRange::Unsatisfiable => {

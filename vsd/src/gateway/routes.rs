@@ -26,9 +26,9 @@ use super::{
     cluster, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
-    lists, original, search, sidecars,
+    lists, live, original, search, sidecars,
     state::Gateway,
-    streams::{self, DASH, HLS},
+    streams::{self, DASH},
     thumbnails, tus, uploads, videos, watching,
     web::{self, parts::errors::problems_as_pages},
 };
@@ -37,7 +37,7 @@ use crate::{
         openapi,
         problem::{Problem, invalid, not_found},
         request::limit_idle_time,
-        response::{JSON, typed},
+        response::{HLS, JSON, typed},
         route::{Header, Route, RouteSpec, router_of},
     },
     operations::probes,
@@ -169,6 +169,7 @@ fn playback_routes() -> Routes {
             .gives("text/vtt"),
         Route::new("GET /videos/{id}/master.m3u8", Need::Play, streams::hls_for_browsers)
             .summary("HLS of what browsers play, with all renditions")
+            .query::<live::media::Watching>()
             .gives(HLS),
         Route::new("GET /videos/{id}/source.m3u8", Need::Play, streams::hls_of_source)
             .summary("HLS of the tracks of the file")
@@ -266,6 +267,7 @@ fn routes() -> Routes {
         video_routes(),
         library_routes(),
         playback_routes(),
+        live::routes::all(),
         upload_routes(),
         cluster_routes(),
     ];

@@ -47,6 +47,9 @@ const EVENT_STREAMS_MAX: usize = 64;
 const FOLLOWERS_MAX: usize = 256;
 const CHECKED_BODIES_MAX: usize = 4;
 
+/// It also has the number of tracks, and the size of an unfinished video. Both grow within one version.
+type MediaKey = (VideoId, AssetId, Version, usize, Option<u64>);
+
 /// The gateway, as a handler takes it.
 pub(super) type Shared = State<Arc<Gateway>>;
 
@@ -58,8 +61,7 @@ pub(crate) struct Gateway {
     pub(super) operations: OperationsService,
 
     pub(super) node_checks: Cache<(), Vec<v1::Check>>,
-    /// The key also counts the tracks, since a video that is processed gains some in one version.
-    media: Cache<(VideoId, AssetId, Version, usize), Arc<Media>>,
+    media: Cache<MediaKey, Arc<Media>>,
     /// Since this node has started.
     pub(super) served_bytes: Cache<VideoId, Arc<AtomicU64>>,
     pub(super) all_served_bytes: Arc<AtomicU64>,
@@ -125,7 +127,13 @@ impl Gateway {
         let id = found.video.id;
         let asset = &found.asset;
 
-        let key = (id, asset.id, asset.version, asset.tracks.len());
+        let key = (
+            id,
+            asset.id,
+            asset.version,
+            asset.tracks.len(),
+            (!asset.is_finished()).then(|| asset.track_bytes()),
+        );
         let load = async {
             tokio::task::block_in_place(|| {
                 Media::open(self.library(), &self.services.reader, &found)

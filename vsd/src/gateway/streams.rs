@@ -22,19 +22,21 @@ use vsd_core::{
     },
 };
 
-use super::state::{Gateway, Shared};
+use super::{
+    live::{self, media::Watching},
+    state::{Gateway, Shared},
+};
 use crate::{
     call::Call,
     http::{
         problem::{Reply, not_found},
-        request::InPath,
-        response::typed,
+        request::{InPath, Params},
+        response::{HLS, typed},
     },
     library::media::Media,
     storage::http::CACHE_FOR_EVER,
 };
 
-pub(super) const HLS: &str = "application/vnd.apple.mpegurl";
 pub(super) const DASH: &str = "application/dash+xml";
 const VTT: &str = "text/vtt; charset=utf-8";
 
@@ -44,9 +46,9 @@ pub(super) async fn hls_for_browsers(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
+    Params(watching): Params<Watching>,
 ) -> Reply {
-    let media = gateway.open(&call.caller, &name).await?;
-    Ok(typed(HLS, hls::master_playlist(media.playable()?, Audience::Browsers)))
+    master_playlist(&gateway, &call, &name, Audience::Browsers, watching).await
 }
 
 /// `source.m3u8`: the tracks of the uploaded file, for players that decode any codec. The audience
@@ -55,9 +57,24 @@ pub(super) async fn hls_of_source(
     State(gateway): Shared,
     call: Call,
     InPath(name): InPath,
+    Params(watching): Params<Watching>,
 ) -> Reply {
-    let media = gateway.open(&call.caller, &name).await?;
-    Ok(typed(HLS, hls::master_playlist(media.playable()?, Audience::Source)))
+    master_playlist(&gateway, &call, &name, Audience::Source, watching).await
+}
+
+/// A stream has the address that its recording will have.
+async fn master_playlist(
+    gateway: &Gateway,
+    call: &Call,
+    name: &str,
+    audience: Audience,
+    watching: Watching,
+) -> Reply {
+    let media = gateway.open(&call.caller, name).await?;
+    if media.manifest().video.stream().is_open() {
+        return live::media::multivariant(gateway, call, name, watching).await;
+    }
+    Ok(typed(HLS, hls::master_playlist(media.playable()?, audience)))
 }
 
 /// `manifest.mpd`.

@@ -8,6 +8,7 @@ mod admin;
 mod backup;
 mod events;
 mod library;
+mod live;
 mod meta;
 mod operations;
 pub(crate) mod router;

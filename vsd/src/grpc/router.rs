@@ -10,7 +10,7 @@ use vs_wire::{
     v1::{
         access_server::AccessServer, admin_server::AdminServer, backup_server::BackupServer,
         cluster_server::ClusterServer, events_server::EventsServer, fault_server::FaultServer,
-        library_server::LibraryServer, meta_server::MetaServer,
+        library_server::LibraryServer, live_server::LiveServer, meta_server::MetaServer,
         operations_server::OperationsServer, search_server::SearchServer,
         tiers_server::TiersServer, upload_server::UploadServer,
     },
@@ -64,6 +64,7 @@ pub(crate) fn router(
         .add_service(EventsServer::new(services.events.clone()))
         .add_service(TiersServer::new(services.tiers.clone()))
         .add_service(SearchServer::new(services.clone()))
+        .add_service(LiveServer::new(services.clone()))
         .add_service(access)
         .add_service(BackupServer::new(BackupService { meta: services.meta.clone() }))
         .add_service(AdminServer::new(services.clone()))

@@ -10,7 +10,7 @@ use super::{
 };
 
 /// What the variable parts of paths mean.
-const PATH_VARIABLES: [(&str, &str); 8] = [
+const PATH_VARIABLES: [(&str, &str); 11] = [
     ("name", "Its name."),
     ("list", "The name of a list."),
     ("secret", "The secret of an invitation."),
@@ -19,6 +19,9 @@ const PATH_VARIABLES: [(&str, &str); 8] = [
     ("track", "The name of a track."),
     ("version", "As a playlist or a page names it."),
     ("file", "The name of the file."),
+    ("key", "The key of a stream."),
+    ("quality", "`source` or `low`."),
+    ("number", "The number of a message."),
 ];
 
 const ABOUT: &str = "Keys, units and error codes are those of `vsctl -o json`. `x-permission` is \

@@ -7,6 +7,7 @@ use axum::{
 use serde::Serialize;
 
 pub(crate) const JSON: &str = "application/json";
+pub(crate) const HLS: &str = "application/vnd.apple.mpegurl";
 
 /// `body` with this `Content-Type`.
 pub(crate) fn typed(content_type: &'static str, body: impl IntoResponse) -> Response {

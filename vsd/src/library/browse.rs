@@ -15,7 +15,10 @@ use vsd_core::{
         SeriesSummary,
         shelves::{Entry, FolderSummary, History, Shelf, Shelves},
     },
-    meta::{View, table::Grant},
+    meta::{
+        View,
+        table::{Grant, streams::StreamState},
+    },
 };
 
 use super::{
@@ -35,9 +38,9 @@ impl Library {
     ) -> Result<v1::BrowseResponse, Failure> {
         let start = usize::try_from(request.offset).unwrap_or(usize::MAX);
         let wanted = start..start.saturating_add(check_limit(request.limit)?);
-        let mut shelf = shelf_of(&request)?;
 
-        let (_, age_ms) = self.meta.read_with(request.consistency()).await?;
+        let (state, age_ms) = self.meta.read_with(request.consistency()).await?;
+        let mut shelf = shelf_of(&state.view(), &request)?;
         let history = match caller.viewer().filter(|_| shelf.needs_history()) {
             Some(viewer) => block_in_place(|| self.positions.history(viewer))?,
             None => History::new(),
@@ -202,7 +205,7 @@ impl Library {
     }
 }
 
-fn shelf_of(request: &v1::BrowseRequest) -> Result<Shelf, Failure> {
+fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Shelf, Failure> {
     let name = request.name.clone();
     if name.chars().nth(TITLE_CHARS_MAX).is_some() {
         let what = format!("a name or a search has at most {TITLE_CHARS_MAX} characters");
@@ -212,6 +215,13 @@ fn shelf_of(request: &v1::BrowseRequest) -> Result<Shelf, Failure> {
     Ok(match request.shelf() {
         v1::Shelf::RecentlyAdded => Shelf::RecentlyAdded,
         v1::Shelf::Continue => Shelf::Continue,
+        v1::Shelf::Live => {
+            let live = view
+                .open_streams()?
+                .into_iter()
+                .filter(|stream| stream.state() == StreamState::Live);
+            Shelf::Live(live.map(|stream| stream.video).collect())
+        }
         v1::Shelf::NextEpisodes => Shelf::NextEpisodes,
         v1::Shelf::Recorded => Shelf::Recorded,
         v1::Shelf::Folder => Shelf::Folder(FolderPath::of_tag(&name)),

@@ -20,6 +20,8 @@ use vsd_core::{
         table::{
             AssetRecord, FolderRules, IngestStatus, Progress, SettingName, SourceInfo,
             SourceStream, VideoRecord,
+            chats::ChatRecord,
+            streams::{StreamRecord, StreamState},
         },
     },
     recorded::RecordingDates,
@@ -115,7 +117,9 @@ impl Library {
         context: &DescribeContext<'_>,
     ) -> Result<(v1::Video, AssetRecord), Failure> {
         let asset = asset_of(view, record)?;
+        let stream = view.stream(record.id)?.as_ref().map_or(v1::StreamState::None, stream_state);
         let note = match &asset.status {
+            _ if stream.is_open() => format!("it is a stream, and is {}", stream.name()),
             IngestStatus::Uploading | IngestStatus::Processing => String::new(),
             IngestStatus::Ready if asset.damaged => damage_note(&asset),
             IngestStatus::Ready => Self::deferral_reason(view, &asset, &context.policy)?,
@@ -196,6 +200,8 @@ impl Library {
             settings,
             best_moment: None,
             further_moments: Vec::new(),
+            stream: stream.into(),
+            has_chat: view.chat(record.id)? != ChatRecord::default(),
         };
         Ok((video, asset))
     }
@@ -233,6 +239,14 @@ pub(crate) fn video_status(status: &IngestStatus) -> VideoStatus {
         IngestStatus::Processing => VideoStatus::Processing,
         IngestStatus::Ready => VideoStatus::Ready,
         IngestStatus::Failed { .. } => VideoStatus::Failed,
+    }
+}
+
+pub(crate) fn stream_state(stream: &StreamRecord) -> v1::StreamState {
+    match stream.state() {
+        StreamState::Scheduled => v1::StreamState::Scheduled,
+        StreamState::Live => v1::StreamState::Live,
+        StreamState::Ended => v1::StreamState::Ended,
     }
 }
 

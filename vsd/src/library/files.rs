@@ -21,6 +21,7 @@ use vs_core::{
 use vsd_core::{
     access::caller::Caller,
     catalog::shelves::{FolderContents, History, Shelves},
+    live::joined::JoinedFile,
     meta::View,
 };
 
@@ -97,7 +98,7 @@ fn unique_stems(contents: &FolderContents<'_>) -> Vec<(VideoId, String)> {
     stems
 }
 
-/// A video without an original has no files.
+/// A video without an original has no files, unless it is a recording.
 fn files_of(
     view: &View<'_>,
     id: VideoId,
@@ -106,7 +107,10 @@ fn files_of(
 ) -> Result<Vec<LibraryFile>, Failure> {
     let Some(video) = view.video(id)? else { return Ok(Vec::new()) };
     let asset = asset_of(view, &video)?;
-    let Some(original) = asset.original() else { return Ok(Vec::new()) };
+    let recording = JoinedFile::of(&asset.tracks)
+        .filter(|_| asset.is_finished())
+        .map(|file| file.as_original());
+    let Some(original) = asset.original().or(recording.as_ref()) else { return Ok(Vec::new()) };
 
     let file = |name: String, track: &Track| LibraryFile {
         name,
@@ -118,7 +122,11 @@ fn files_of(
     };
 
     // A file without an extension may have the name of a folder.
-    let (_, extension) = split_name(&video.file_name, original);
+    let extension = if recording.is_some() {
+        ".mp4".to_owned()
+    } else {
+        split_name(&video.file_name, original).1
+    };
     let mut name = format!("{stem}{extension}");
     if !taken.insert(name.clone()) {
         name = format!("{stem} ({}){extension}", id.short());

@@ -58,12 +58,27 @@ impl Library {
         let hidden = asset.tracks.iter().filter(|track| track.kind == TrackKind::Hidden);
         let poster = asset.tracks.iter().find(|track| track.kind == TrackKind::Poster);
 
+        let (growing, tracks): (Vec<_>, Vec<_>) = tracks.partition(|_| asset.is_open_stream());
+        let mut last_parts = Vec::new();
+        for track in &growing {
+            let last = u32::try_from(track.parts.len().saturating_sub(1)).unwrap_or(0);
+            last_parts.extend(view.part(
+                asset.id,
+                asset.version,
+                track.ballot,
+                &track.name,
+                last,
+            )?);
+        }
+
         Ok(v1::Manifest {
             asset: asset.id.0,
             version: asset.version.0,
             scheme: Some(scheme_to_wire(asset.scheme)),
             since: asset.placement_epoch.0,
-            tracks: tracks.map(Into::into).collect(),
+            tracks: tracks.into_iter().map(Into::into).collect(),
+            growing: growing.into_iter().map(Into::into).collect(),
+            last_parts,
             poster: poster.map(Into::into),
             hidden: hidden.map(Into::into).collect(),
             chapters: asset.chapters().iter().map(Into::into).collect(),

@@ -13,7 +13,10 @@ use vs_core::{
     manifest::{Track, TrackKind},
     media::details::Chapter,
 };
-use vsd_core::stream::{presentation::Presentation, retime::Retimer};
+use vsd_core::{
+    live::joined::JoinedFile,
+    stream::{presentation::Presentation, retime::Retimer},
+};
 
 use super::{
     lookup::PlayableVideo,
@@ -65,6 +68,11 @@ impl Media {
 
     /// What playlists are made of, or why the video cannot be played.
     pub(crate) fn playable(&self) -> Result<&Presentation, Failure> {
+        if self.manifest().video.stream().is_open() {
+            let failure =
+                Failure::new(ErrorCode::Conflict, "a stream has this only once it has ended");
+            return Err(failure.hint("until then it plays as master.m3u8"));
+        }
         let presentation = self.presentation.as_ref().ok_or_else(not_indexed)?;
         if presentation.streams.is_empty() {
             let hint = format!("see why: `vsctl show {}`", self.manifest().id);
@@ -89,6 +97,24 @@ impl Media {
             async move { Ok(media.reader.chunk(&media.video, &listed).await?.slice(slice)) }
         };
         stream::iter(positions).then(read).boxed()
+    }
+
+    /// What stands in for the original of a stream that has ended.
+    pub(crate) fn recording(&self) -> Option<JoinedFile<'_>> {
+        JoinedFile::of(&self.tracks).filter(|_| !self.manifest().video.stream().is_open())
+    }
+
+    /// The same as [`Self::read`], also for that stand-in.
+    pub(crate) fn read_file(self: &Arc<Self>, track: &Track, range: Range<u64>) -> ByteStream {
+        let Some(recording) = self.recording().filter(|_| track.kind == TrackKind::Original) else {
+            return self.read(track, range);
+        };
+
+        let excerpt = recording.excerpt(&self.video.lists, &range);
+        let header = Some(excerpt.header).filter(|header| !header.is_empty());
+        let runs: Vec<_> =
+            excerpt.runs.into_iter().map(|(track, run)| self.read(track, run)).collect();
+        stream::iter(header.map(Ok)).chain(stream::iter(runs).flatten()).boxed()
     }
 
     /// Whole fragments, with the times that go with the patched init segment.

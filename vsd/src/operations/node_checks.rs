@@ -57,6 +57,10 @@ pub(super) async fn run(
     checks.extend(machine(services));
     checks.extend(media(config).await);
     checks.extend(search_checks::run(config, services).await);
+    for failure in services.live.port_failures() {
+        checks
+            .push(Check::new("live", failure.what).warn_if(true, failure.hint.unwrap_or_default()));
+    }
     checks.extend(security(config, services, call, fix).await);
     checks.push(election_timing(config, services).await);
     checks

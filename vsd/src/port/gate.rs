@@ -26,7 +26,6 @@ use vsd_core::access::limits::address_group;
 use super::{
     audit_entry::PendingEntry,
     identify::Connection,
-    limits::{AtOnce, Counted},
     linger::lingering,
     metered::metered,
     pass::{Pass, Rules},
@@ -34,6 +33,7 @@ use super::{
 };
 use crate::{
     access::passwords::Passwords,
+    at_once::{AtOnce, Counted},
     call::Call,
     config::{Config, parse_network},
     gateway::{dav, tus},

@@ -1,8 +1,7 @@
 //! The limits of `[limits]`, for one kind of caller: tokens or addresses.
 
 use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex},
+    sync::Mutex,
     time::{Duration, Instant},
 };
 
@@ -12,7 +11,10 @@ use vs_core::{
 };
 use vsd_core::access::limits::RateLimit;
 
-use crate::config::ByteRate;
+use crate::{
+    at_once::{AtOnce, Counted},
+    config::ByteRate,
+};
 
 /// Limits on requests, bandwidth and uploads, counted for each key.
 #[derive(Debug)]
@@ -59,46 +61,5 @@ impl<K: Ord + Copy> Limits<K> {
     fn exceeded(&self, what: &str, key: &str) -> Failure {
         Failure::new(ErrorCode::Limited, format!("too many {what} from this {}", self.kind))
             .hint(format!("wait, or raise limits.{}_{key} on the server", self.kind))
-    }
-}
-
-/// A limit on what a caller has at the same time.
-#[derive(Debug)]
-pub(super) struct AtOnce<K> {
-    /// 0 means no limit.
-    limit: usize,
-    counts: Arc<Mutex<BTreeMap<K, usize>>>,
-}
-
-/// Counts against an [`AtOnce`] until it is dropped.
-#[derive(Debug)]
-pub(super) struct Counted<K: Ord> {
-    key: K,
-    counts: Arc<Mutex<BTreeMap<K, usize>>>,
-}
-
-impl<K: Ord + Copy> AtOnce<K> {
-    pub(super) fn new(limit: usize) -> Self {
-        Self { limit, counts: Arc::default() }
-    }
-
-    /// Counts one more for `key`. None if that would exceed the limit.
-    pub(super) fn count(&self, key: K) -> Option<Counted<K>> {
-        let count = *lock(&self.counts).entry(key).and_modify(|count| *count += 1).or_insert(1);
-
-        // Over the limit, dropping this takes the count back.
-        let counted = Counted { key, counts: self.counts.clone() };
-        let is_allowed = self.limit == 0 || count <= self.limit;
-        is_allowed.then_some(counted)
-    }
-}
-
-impl<K: Ord> Drop for Counted<K> {
-    fn drop(&mut self) {
-        let mut counts = lock(&self.counts);
-        match counts.get_mut(&self.key) {
-            Some(count) if *count > 1 => *count -= 1,
-            _ => drop(counts.remove(&self.key)),
-        }
     }
 }

@@ -26,7 +26,7 @@ use vs_client::connect::connection::NodeStream;
 use super::{gate::Gate, identify::Connection};
 use crate::{
     meta::{PREFACE, TLS_PREFACE},
-    tls::node::Transport,
+    tls::node::{TLS_HANDSHAKE, Transport},
 };
 
 /// Connections served at once; more wait to be accepted.
@@ -52,9 +52,6 @@ const _: () =
     assert!(2 * vs_client::connect::chunk::IDLE_TIMEOUT.as_secs() <= HEADER_TIMEOUT.as_secs());
 /// How long calls in flight may take to end once the daemon stops.
 const DRAIN: Duration = Duration::from_secs(5);
-
-/// The first byte of a TLS handshake.
-const TLS_HANDSHAKE: u8 = 0x16;
 
 enum Protocol {
     Peer,

@@ -23,12 +23,13 @@ use vsd_core::{
 
 use super::{
     identify::{Connection, check_not_proxied},
-    limits::{Counted, Limits},
+    limits::Limits,
     metered::Meter,
-    permissions::{DAV, PROBES, ROUTES_OF_REMOVED_NODES, UPLOADS, permission_for},
+    permissions::{DAV, PROBES, ROUTES_OF_REMOVED_NODES, UPLOADS, WEBRTC, permission_for},
 };
 use crate::{
     access::{basic::BasicLogins, credential::Credential, passwords::Passwords},
+    at_once::Counted,
     call::Call,
     config::Config,
     library::find::may_read_asset,
@@ -241,7 +242,7 @@ impl Pass {
     ) -> Result<Option<Credential>, Failure> {
         let meta = &self.rules.meta;
         // A library without an authority has no tokens, and ignores those of others.
-        if meta.tls().authority().is_none() {
+        if meta.tls().authority().is_none() || WEBRTC.contains(&self.route) {
             return Ok(None);
         }
 

@@ -26,6 +26,9 @@ pub(super) const UPLOADS: [&str; 5] = [
 ];
 /// All methods and paths of WebDAV. Only here is a password taken with each request.
 pub(super) const DAV: &str = "WebDAV";
+/// Their secret is a stream key or the id of a connection. OBS sends the key as a bearer token.
+pub(super) const WEBRTC: [&str; 3] = ["POST /whip", "POST /whip/*", "DELETE /webrtc/*"];
+
 /// The audit log names the account that these try to log in to.
 pub(super) const LOGIN_ROUTES: [&str; 2] = ["/vs.v1.Access/Login", "POST /login"];
 
@@ -55,7 +58,9 @@ mod tests {
     /// A route that is renamed must not lose its limit or its exception in silence.
     #[test]
     fn the_lists_name_routes_that_exist() {
-        for name in [&PROBES[..], &ROUTES_OF_REMOVED_NODES, &UPLOADS, &LOGIN_ROUTES].concat() {
+        for name in
+            [&PROBES[..], &ROUTES_OF_REMOVED_NODES, &UPLOADS, &LOGIN_ROUTES, &WEBRTC].concat()
+        {
             let found = match name.split_once(' ') {
                 Some((method, path)) => permission_for(Some(method), path),
                 None => permission_for(None, name),

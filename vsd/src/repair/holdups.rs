@@ -64,6 +64,20 @@ pub(crate) fn jobs_keeping_epochs(
     Ok(found)
 }
 
+/// A line for each live stream that an earlier epoch places.
+pub(crate) fn describe_streams(view: &View<'_>, current: Epoch) -> Result<Vec<String>, Failure> {
+    let mut lines = Vec::new();
+    for stream in view.open_streams()? {
+        if view.asset(stream.asset)?.is_some_and(|asset| asset.placement_epoch < current) {
+            lines.push(format!(
+                "a stream moves once it has ended; see `vsctl live show {}`",
+                stream.video.short()
+            ));
+        }
+    }
+    Ok(lines)
+}
+
 /// A line for each of the first ones.
 pub(crate) fn describe_jobs(jobs: &[JobRecord]) -> impl Iterator<Item = String> {
     jobs.iter().take(NAMED_MAX).map(|JobRecord { id, .. }| {

@@ -20,7 +20,10 @@ use vsd_core::{
 
 use super::{
     executor::RepairerHandle,
-    holdups::{describe_holdups, describe_jobs, jobs_keeping_epochs, uploads_keeping_epochs},
+    holdups::{
+        describe_holdups, describe_jobs, describe_streams, jobs_keeping_epochs,
+        uploads_keeping_epochs,
+    },
 };
 use crate::{
     meta::{MetaError, handle::Meta},
@@ -193,9 +196,11 @@ impl RepairService {
             _ if is_stopped && assets_behind > 0 => WorkStatus::Stopped.as_str(),
             WorkState::Idle if assets_behind > 0 => {
                 let jobs = jobs_keeping_epochs(&view, epoch)?;
-                waiting.extend(describe_jobs(&jobs));
+                let streams = describe_streams(&view, epoch)?;
+                let explained = uploads.len() + jobs.len() + streams.len();
+                waiting.extend(describe_jobs(&jobs).chain(streams));
 
-                let others = assets_behind.saturating_sub((uploads.len() + jobs.len()) as u64);
+                let others = assets_behind.saturating_sub(explained as u64);
                 if others > 0 {
                     let videos = counted(others, "video");
                     waiting.push(format!(

@@ -25,6 +25,7 @@ use vs_core::{
 use vsd_core::{
     meta::table::{
         AssetRecord,
+        chats::{ChatMode, MESSAGES_MAX},
         journal::{About, Changed, JournalEntry, Report},
     },
     search::{document::Document, query::Field},
@@ -250,6 +251,16 @@ impl Indexer {
         {
             tracing::debug!(video = %id, %failure, "cannot index subtitles; will retry");
             document.is_complete = false;
+        }
+
+        // Whoever sees a video finds its messages, so they are left out while they are hidden.
+        let state = self.meta.local();
+        let chat = state.view().chat(id)?;
+        if chat.posted > 0 && chat.mode != ChatMode::Off {
+            let messages = block_in_place(|| state.view().messages(id, 0, MESSAGES_MAX))?;
+            block_in_place(|| {
+                messages.iter().for_each(|(_, message)| document.add_message(message))
+            });
         }
         Ok(Some(document))
     }

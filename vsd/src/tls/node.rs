@@ -44,6 +44,8 @@ use crate::{
     system::wall_ms,
 };
 
+/// The first byte of a TLS handshake.
+pub(crate) const TLS_HANDSHAKE: u8 = 0x16;
 pub(crate) const TLS_FILE: &str = "tls.toml";
 /// For `curl --cacert` and Prometheus.
 const AUTHORITY_FILE: &str = "authority.pem";

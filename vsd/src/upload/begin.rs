@@ -104,7 +104,7 @@ pub(super) fn amendment_of(
 }
 
 /// Whose the upload is.
-pub(super) fn access_of(
+pub(crate) fn access_of(
     view: &View<'_>,
     caller: &Caller,
     request: &v1::BeginRequest,

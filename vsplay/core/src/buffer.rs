@@ -10,7 +10,10 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use vs_core::id::NodeId;
+use vs_core::{
+    id::NodeId,
+    manifest::{Part, Track},
+};
 
 use crate::{
     event::FetchId,
@@ -111,6 +114,27 @@ impl TrackBuffer {
             SegmentLookup::Past => self.timeline.track().segments,
         };
         self.open_at(segment, Duration::ZERO);
+    }
+
+    /// Takes in a longer track. A cursor at the old end steps back if the last segment has more chunks now.
+    pub(crate) fn grow(&mut self, track: Track, changed: Vec<Part>, has_ended: bool) {
+        let old_end = Cursor { segment: self.timeline.track().segments, chunk: 0 };
+        let last_chunk = old_end
+            .segment
+            .checked_sub(1)
+            .filter(|last| *last >= self.first_segment)
+            .and_then(|segment| {
+                let chunks = u32::try_from(self.timeline.segment(segment)?.0.chunks.len()).ok()?;
+                Some(Cursor { segment, chunk: chunks - 1 })
+            });
+        self.timeline.grow(track, changed, has_ended);
+
+        let Some(last_chunk) = last_chunk else { return };
+        for cursor in [&mut self.requested, &mut self.feed, &mut self.consumed] {
+            if *cursor == old_end {
+                *cursor = self.timeline.next(last_chunk);
+            }
+        }
     }
 
     /// Plays nothing from this segment on.

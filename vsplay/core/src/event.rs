@@ -24,6 +24,13 @@ pub struct MediaSource {
     pub connect: Duration,
 }
 
+/// A track of a live stream as it is now, with the parts that have changed.
+#[derive(Clone, Debug, PartialEq)]
+pub struct GrownTrack {
+    pub track: Track,
+    pub parts: Vec<Part>,
+}
+
 /// Position of a chunk in the video. They sort in play order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ChunkIndex {
@@ -146,6 +153,11 @@ pub enum Event {
     },
     PingFailed {
         node: NodeId,
+    },
+    /// More of a live stream was recorded.
+    Grown {
+        tracks: Vec<GrownTrack>,
+        has_ended: bool,
     },
     /// The placement was refreshed.
     Placement(Placement),

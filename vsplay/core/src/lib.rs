@@ -19,6 +19,7 @@ pub mod event;
 mod fetch;
 mod hedge;
 pub mod lab;
+pub mod live;
 pub mod node;
 mod parts;
 pub mod picker;

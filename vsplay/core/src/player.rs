@@ -87,6 +87,7 @@ impl Player {
                     effects.push(Effect::Log(LogMessage::Excluded { node }));
                 }
             }
+            Event::Grown { tracks, has_ended } => self.grow(tracks, has_ended),
             Event::Placement(placement) => self.set_placement(placement),
             Event::PlacementReloaded(placement) => {
                 self.placement_reloaded(now, placement.map(|placement| *placement))
@@ -188,7 +189,7 @@ impl Player {
     }
 
     fn seek(&mut self, now: Duration, to: Duration, effects: &mut Vec<Effect>) {
-        self.clock.seek(to.min(self.end()));
+        self.clock.seek(to.min(self.last_start()));
         self.last_progress = now;
         self.restart(effects);
         self.set_positions(effects);

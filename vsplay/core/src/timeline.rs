@@ -43,6 +43,8 @@ pub struct TrackTimeline {
     end: Option<Duration>,
     /// This segment and those after it are not played either, because another track takes over.
     pub(crate) stop_segment: u32,
+    /// It is of a live stream.
+    pub(crate) is_growing: bool,
 }
 
 impl TrackTimeline {
@@ -51,7 +53,14 @@ impl TrackTimeline {
     #[must_use]
     pub fn new(track: Track, end: Option<Duration>) -> Self {
         let parts = vec![None; track.parts.len()];
-        Self { stop_segment: track.segments, track, parts, outdated: BTreeSet::new(), end }
+        Self {
+            stop_segment: track.segments,
+            track,
+            parts,
+            outdated: BTreeSet::new(),
+            end,
+            is_growing: false,
+        }
     }
 
     #[must_use]
@@ -85,6 +94,23 @@ impl TrackTimeline {
             self.parts[no] = Some(part);
         }
         matches
+    }
+
+    /// Replaces the track by a longer one. Once that reaches `--end`, nothing more is waited for.
+    pub(crate) fn grow(&mut self, track: Track, changed: Vec<Part>, has_ended: bool) {
+        if self.stop_segment == self.track.segments {
+            self.stop_segment = track.segments;
+        }
+        self.is_growing =
+            !has_ended && self.end.is_none_or(|end| Duration::from_micros(track.duration_us) < end);
+        self.parts.resize(track.parts.len(), None);
+        self.track = track;
+
+        for part in changed {
+            if let Some(known) = self.parts.get_mut(part.index as usize) {
+                *known = Some(part);
+            }
+        }
     }
 
     /// The asset has a new version: all loaded parts are to be fetched again.
@@ -163,7 +189,8 @@ impl TrackTimeline {
     /// Whether nothing of the track is played from `at` on.
     #[must_use]
     pub fn is_past_end(&self, at: Cursor) -> bool {
-        at.segment >= self.stop_segment
+        let goes_on = self.is_growing && self.stop_segment == self.track.segments;
+        (at.segment >= self.stop_segment && !goes_on)
             || self.segment(at.segment).is_some_and(|(segment, _)| self.starts_after_end(segment))
     }
 

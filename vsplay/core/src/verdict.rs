@@ -8,6 +8,7 @@ use crate::{
     buffer::{BufferSlot, TrackBuffer},
     clock::Phase,
     event::{ChunkIndex, Effect, EndReason, LogMessage},
+    live::LIVE_DELAY,
     placement::Placement,
     player::Player,
     state::PlacementReload,
@@ -48,7 +49,7 @@ impl Player {
 
     /// Ends the playback when nothing useful has happened for too long.
     fn check_progress_timeout(&mut self, now: Duration, effects: &mut Vec<Effect>) {
-        if self.waits_for_outputs() {
+        if self.waits_for_outputs() || self.waits_for_publisher() {
             self.last_progress = now;
         }
         if self.is_paused()
@@ -122,12 +123,13 @@ impl Player {
         let is_full = self.is_memory_full && self.fetches.is_empty();
         // Nothing more can be fetched before the buffer is played.
         let is_blocked = ahead > Duration::ZERO && (is_full || self.permanent_failure().is_some());
+        let is_too_near_live = self.is_live() && self.position() + LIVE_DELAY > self.end();
         let has_any = !self.settings.real_time && self.counters.first_chunk.is_some();
         has_any
             || is_complete
             || is_blocked
             || ahead >= self.settings.start_buffer
-            || self.can_play_through()
+            || (!is_too_near_live && self.can_play_through())
     }
 
     /// Whether everything up to the horizon would arrive in time at the recent rate.

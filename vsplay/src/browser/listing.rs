@@ -123,6 +123,7 @@ impl Listing {
 pub(super) fn shelf_title(shelf: Shelf) -> &'static str {
     match shelf {
         Shelf::Continue => "Continue watching",
+        Shelf::Live => "Live now",
         Shelf::NextEpisodes => "Next episodes",
         Shelf::AllSeries | Shelf::Series => "Series",
         Shelf::Folder | Shelf::Subfolders => "Folders",

@@ -12,7 +12,8 @@ use super::listing::{Place, Row, Rows};
 use crate::playback::open::Library;
 
 /// The lists whose first entries the first screen shows.
-const HOME_SHELVES: [Shelf; 5] = [
+const HOME_SHELVES: [Shelf; 6] = [
+    Shelf::Live,
     Shelf::Continue,
     Shelf::NextEpisodes,
     Shelf::AllSeries,
@@ -60,6 +61,11 @@ async fn home(library: &Library) -> Result<Rows, Failure> {
     for (shelf, listed) in
         HOME_SHELVES.into_iter().zip(lists).filter(|(_, listed)| listed.total > 0)
     {
+        // An earlier release answers a list that it does not know with its newest videos.
+        if shelf == Shelf::Live && !listed.videos().any(|video| video.stream().is_open()) {
+            continue;
+        }
+
         // The whole list of folders also has the videos that are in none.
         let whole = if shelf == Shelf::Subfolders { Shelf::Folder } else { shelf };
         rows.push(Row::Heading(whole, Some(listed.total)));

@@ -46,6 +46,7 @@ use vsplay_core::{
 };
 
 use super::{
+    live::Conversation,
     outputs::Outputs,
     presenter::Presenter,
     transfer::{self, ChunkFetch, EngineEvent, EventSender, WriteError},
@@ -74,6 +75,8 @@ pub(crate) struct Engine {
     pub(crate) cluster: FailoverClient,
     outputs: Outputs,
     pub(crate) presenter: Option<Presenter>,
+    /// A headless playback of a finished video has none.
+    pub(crate) conversation: Option<Conversation>,
     /// The user has chosen no subtitles, so the forced ones of the audio are shown.
     pub(crate) subtitles_follow_audio: bool,
     /// Messages that the user has not seen yet.
@@ -127,7 +130,7 @@ impl Engine {
         settings.memory_bytes_max =
             memory_bytes_max.saturating_add(if spills { SPILL_BYTES_MAX } else { 0 });
 
-        let player = Player::new(
+        let mut player = Player::new(
             settings,
             MediaSource {
                 asset: manifest.asset,
@@ -138,6 +141,12 @@ impl Engine {
             },
         );
 
+        if manifest.video.stream().is_open() {
+            player.expect_growth();
+        }
+        let conversation = (player.is_live() || !options.headless)
+            .then(|| Conversation::follow(cluster.clone(), manifest.clone(), events.clone()));
+
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let timeout = options.settings.progress_timeout;
@@ -146,6 +155,7 @@ impl Engine {
 
         Ok(Self {
             player,
+            conversation,
             nodes: manifest.nodes.clone(),
             manifest,
             reader,
@@ -241,6 +251,14 @@ impl Engine {
     /// Keeps the bytes or the error that a task reports, then tells the core what happened.
     fn handle(&mut self, event: EngineEvent) {
         match event {
+            EngineEvent::Event(grown @ Event::Grown { .. }) => {
+                self.dispatch(grown);
+                self.presenter.iter_mut().for_each(|presenter| presenter.flush_ended(&self.player));
+            }
+            EngineEvent::Notice(text) => self.notify(&text),
+            EngineEvent::StreamLost(failure) => {
+                self.handle(EngineEvent::OutputFailed(WriteError::Failed(failure)))
+            }
             EngineEvent::Event(event) => self.dispatch(event),
             EngineEvent::Chunk { fetch, bytes } => {
                 self.transfers.remove(&fetch);

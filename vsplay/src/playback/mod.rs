@@ -3,6 +3,7 @@
 
 pub(crate) mod control;
 pub(crate) mod engine;
+mod live;
 pub(crate) mod monitor;
 mod netem;
 pub(crate) mod open;

@@ -17,12 +17,14 @@ use vs_core::{
     unit,
 };
 use vs_wire::v1::{self, VideoStatus};
+use vsplay_core::live::LIVE_DELAY;
 
 use super::{engine::Engine, netem, positions};
 use crate::{options::Options, tracks};
 
 /// How long somebody at the keyboard waits for a list or a change.
 pub(crate) const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
+const FIRST_SLICE_POLL: Duration = Duration::from_millis(300);
 
 /// A cluster that has answered, and the options with which its videos are opened.
 #[derive(Clone, Debug)]
@@ -75,6 +77,36 @@ impl Library {
         }
     }
 
+    /// For a stream that has just begun, this waits until its first seconds are recorded.
+    async fn load_manifest(&self, id: &str) -> Result<VideoManifest, Failure> {
+        let timeout = self.options.settings.progress_timeout;
+        let began = Instant::now();
+
+        loop {
+            let manifest = VideoManifest::load_from(&self.cluster, id, self.stale, timeout).await?;
+            let stream = manifest.video.stream();
+            if let Some(program) = self.options.player.program().filter(|_| stream.is_open()) {
+                let failure = Failure::new(
+                    ErrorCode::NotSupported,
+                    format!("{program} plays a live stream by itself"),
+                );
+                return Err(failure.hint(format!(
+                    "give it the HLS address of `vsctl live show {}`",
+                    manifest.id.short()
+                )));
+            }
+
+            if !stream.is_open() || !manifest.tracks.is_empty() {
+                return Ok(manifest);
+            }
+            if stream == v1::StreamState::Scheduled || began.elapsed() > timeout {
+                return Err(Failure::new(ErrorCode::Conflict, "the stream has not begun")
+                    .hint("`vsctl live ls` shows when it is live"));
+            }
+            tokio::time::sleep(FIRST_SLICE_POLL).await;
+        }
+    }
+
     /// Loads the manifest of a video and prepares its playback. The times of the report count from
     /// `began`.
     pub(crate) async fn open(&self, video: &str, began: Instant) -> Result<Engine, Failure> {
@@ -83,7 +115,8 @@ impl Library {
         let timeout = options.settings.progress_timeout;
 
         let id = cli::resolve_video(&cluster, video, stale, timeout).await?;
-        let manifest = VideoManifest::load_from(&cluster, &id, stale, timeout).await?;
+        let manifest = self.load_manifest(&id).await?;
+        let is_live = manifest.video.stream().is_open();
         cluster.add_endpoints(manifest.nodes.values().map(|node| node.addr.clone()));
         if let Some(age) = manifest.age.filter(|_| stale && options.headless) {
             eprintln!("note: stale read, {} old", unit::human_duration(age));
@@ -116,8 +149,10 @@ impl Library {
         }
 
         let end = options.settings.end.unwrap_or(end);
+        let present = (is_live && !options.has_start && options.settings.end.is_none())
+            .then(|| end.saturating_sub(LIVE_DELAY));
         // Subtitles may go on after the end of their video.
-        let moment = moment.filter(|moment| *moment < end);
+        let moment = moment.filter(|moment| *moment < end).or(present);
         let resumed = if options.resumes && moment.is_none() {
             positions::load(manifest.id, &manifest.video).filter(|position| *position < end)
         } else {

@@ -91,6 +91,12 @@ impl Presenter {
         }
     }
 
+    /// A stream may end after its last chunk was fed. ffmpeg then has to give out what it holds back.
+    pub(super) fn flush_ended(&mut self, player: &Player) {
+        let decoders = self.video.latest_first().chain(&mut self.audio);
+        decoders.filter(|decoder| player.is_fed(decoder.index)).for_each(Decoder::flush);
+    }
+
     /// The frame for this position, if it is a new one.
     pub(crate) fn next_frame(
         &mut self,

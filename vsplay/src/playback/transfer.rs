@@ -34,6 +34,9 @@ use vsplay_core::{
 #[derive(Debug)]
 pub(crate) enum EngineEvent {
     Event(Event),
+    Notice(String),
+    /// A live stream was deleted, or may no longer be watched.
+    StreamLost(Failure),
     /// A chunk has arrived and is verified.
     Chunk {
         fetch: FetchId,

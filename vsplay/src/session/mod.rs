@@ -381,7 +381,8 @@ impl Session {
     }
 
     fn save_position(&mut self, engine: &mut Engine) {
-        if self.options.saves_position {
+        // Near the end of what is recorded so far, a stream would count as watched.
+        if self.options.saves_position && !engine.player.is_live() {
             self.memory.save(engine);
         }
     }

@@ -22,6 +22,7 @@ const SIDE_COLUMNS_MAX: u16 = 64;
 const THROUGHPUT_ROWS_MAX: u16 = 9;
 const LOG_ROWS_MIN: u16 = 5;
 const SUBTITLE_ROWS: u16 = 2;
+const CHAT_COLUMNS_MAX: u16 = 40;
 
 /// The areas of one screen; a pane without an area is not shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -34,6 +35,7 @@ pub(crate) struct Areas {
     pub(crate) downloads: Option<Rect>,
     pub(crate) consensus: Option<Rect>,
     pub(crate) log: Option<Rect>,
+    pub(crate) chat: Option<Rect>,
     pub(crate) footer: Rect,
     /// Downloads have no pane and are shown with the nodes.
     pub(crate) downloads_in_nodes: bool,
@@ -60,7 +62,14 @@ pub(crate) fn layout_panes(screen: Rect, view: View, nodes: usize) -> Areas {
     let [header, body, footer] =
         Layout::vertical([Constraint::Length(1), Constraint::Fill(1), Constraint::Length(1)])
             .areas(screen);
-    let areas = Areas { header, footer, ..Areas::default() };
+
+    // The other panes are arranged as on a screen without the chat's columns.
+    let chat_columns =
+        if view.has_chat { (screen.width / 10 * 3).min(CHAT_COLUMNS_MAX) } else { 0 };
+    let [body, chat] =
+        Layout::horizontal([Constraint::Fill(1), Constraint::Length(chat_columns)]).areas(body);
+    let screen = Rect { width: body.width, ..screen };
+    let areas = Areas { header, footer, chat: view.has_chat.then_some(chat), ..Areas::default() };
     match view.zoom {
         Some(pane) => single_pane(areas, body, pane),
         None if view.is_picture_alone => single_pane(areas, body, Pane::Video),

@@ -25,6 +25,7 @@ use vsplay_core::{
 use super::{
     arrange::{has_room_for_all_panes, layout_panes, split_video},
     chapters::{ChapterStep, Chapters},
+    chat::{ChatScene, edit_draft},
     keys::{self, Command},
     painter::{Content, Painter},
     picture::{CELL_PIXELS, PictureArea, mode_name},
@@ -96,6 +97,8 @@ pub(crate) struct Dashboard {
     has_frame: bool,
     subtitles: Option<Vec<String>>,
     message: Option<(Instant, String)>,
+    /// The message for the chat that is being typed. It takes all keys.
+    draft: Option<String>,
     /// When the last scene was drawn. None after an input, which makes the next scene urgent.
     drawn: Option<Instant>,
 }
@@ -134,6 +137,7 @@ impl Dashboard {
             has_frame: false,
             subtitles: None,
             message: None,
+            draft: None,
             drawn: None,
         })
     }
@@ -142,6 +146,8 @@ impl Dashboard {
     /// screen.
     pub(crate) fn begin(&mut self, engine: &mut Engine, place: Option<String>) {
         self.place = place;
+        self.draft = None;
+        self.view.has_chat = engine.manifest.video.has_chat;
         self.message = None;
         self.has_frame = false;
         // The next scene is due at once, but is not urgent.
@@ -203,6 +209,10 @@ impl Dashboard {
         match input {
             Input::Gone => Some(Reaction::Control(Control::Quit)),
             Input::Resized => None,
+            Input::Key(key) if self.draft.is_some() => {
+                self.draft = edit_draft(self.draft.take()?, key, engine);
+                None
+            }
             Input::Key(key) => self.run_command(engine, keys::command(key, self.view)?),
         }
     }
@@ -247,6 +257,11 @@ impl Dashboard {
             Command::SetView(view) => {
                 self.is_view_chosen |= view.is_picture_alone != self.view.is_picture_alone;
                 self.view = view;
+                return None;
+            }
+            Command::WriteMessage => {
+                self.view.has_chat = true;
+                self.draft = Some(String::new());
                 return None;
             }
             Command::WriteReport => {
@@ -426,6 +441,7 @@ impl Dashboard {
             title: sanitize(&engine.manifest.video.title),
             id: self.place.clone().unwrap_or_else(|| engine.manifest.id.short()),
             quality: quality(engine),
+            chat: ChatScene::of(engine, self.draft.as_deref()),
             chapters: Chapters::of(&engine.manifest.chapters),
             context: sanitize(&self.context.clone().unwrap_or_else(|| engine.cluster.addr())),
             snapshot: engine.snapshot(),

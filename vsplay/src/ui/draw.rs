@@ -50,6 +50,9 @@ pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
             draw_pane(cells, area, scene, theme);
         }
     }
+    if let Some(area) = areas.chat {
+        scene.chat.draw(cells, area, theme);
+    }
     if let Some(area) = areas.nodes {
         panes::draw_nodes(cells, area, scene, theme, areas.downloads_in_nodes);
     }
@@ -62,8 +65,13 @@ pub(crate) fn draw(cells: &mut Buffer, scene: &Scene) {
 
 fn state(scene: &Scene, theme: Theme) -> Span<'static> {
     let state = scene.snapshot.state;
+    let stream = scene.chat.stream.as_ref();
     let text = state.as_str().to_uppercase();
     match state {
+        _ if stream.is_some_and(|stream| stream.reconnecting) => {
+            Span::styled("RECONNECTING", theme.warn())
+        }
+        PlaybackState::Playing if stream.is_some() => Span::styled("LIVE", theme.good()),
         PlaybackState::Playing => {
             Span::styled(format!("{text} {:.2}x", scene.snapshot.speed), theme.good())
         }

@@ -26,6 +26,7 @@ pub(crate) enum Command {
     ToggleNode,
     SetView(View),
     WriteReport,
+    WriteMessage,
     Quit,
     Interrupt,
 }
@@ -46,6 +47,7 @@ pub(crate) const HELP: &[(&str, &str)] = &[
     ("", "downloads, consensus, log"),
     ("n c l", "nodes, consensus or log full screen"),
     ("↑ ↓ x", "in the nodes: mark one, exclude or include it"),
+    ("t b", "write a message; show or hide the chat"),
     ("w", "write the report now"),
     ("?", "this help"),
     ("esc", "close the help or the pane, otherwise quit"),
@@ -73,7 +75,7 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         }
         KeyCode::Char(digit @ '0'..='9') => Command::SeekPercent((digit as u8 - b'0') * 10),
         KeyCode::Tab if view.is_picture_alone && view.zoom.is_none() => {
-            Command::SetView(View::default())
+            Command::SetView(View { has_chat: view.has_chat, ..View::default() })
         }
         KeyCode::Tab => zoom_to(view, next_pane(view.zoom)),
         KeyCode::BackTab => zoom_to(view, previous_pane(view.zoom)),
@@ -92,6 +94,8 @@ pub(crate) fn command(key: KeyEvent, view: View) -> Option<Command> {
         KeyCode::Up if shows_nodes => Command::MarkNode(-1),
         KeyCode::Down if shows_nodes => Command::MarkNode(1),
         KeyCode::Char('x') if shows_nodes => Command::ToggleNode,
+        KeyCode::Char('t') => Command::WriteMessage,
+        KeyCode::Char('b') => Command::SetView(View { has_chat: !view.has_chat, ..view }),
         KeyCode::Char('w') => Command::WriteReport,
         KeyCode::Char('?') => Command::SetView(View { help: !view.help, ..view }),
         KeyCode::Esc if view.help => Command::SetView(View { help: false, ..view }),

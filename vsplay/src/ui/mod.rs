@@ -3,6 +3,7 @@
 
 pub(crate) mod arrange;
 mod chapters;
+mod chat;
 pub(crate) mod dashboard;
 pub(crate) mod draw;
 pub(crate) mod keys;

@@ -6,7 +6,7 @@ use ratatui::layout::Rect;
 use vs_core::id::NodeId;
 use vsplay_core::{picture::Palette, snapshot::PlaybackSnapshot};
 
-use super::{chapters::Chapters, picture::PictureArea};
+use super::{chapters::Chapters, chat::ChatScene, picture::PictureArea};
 use crate::playback::monitor::{Consensus, NodeFacts};
 
 /// A pane that can fill the screen.
@@ -34,6 +34,7 @@ pub(crate) struct View {
     pub(crate) help: bool,
     /// Without a `zoom`, the picture has the screen instead of all panes.
     pub(crate) is_picture_alone: bool,
+    pub(crate) has_chat: bool,
 }
 
 /// What the video pane shows.
@@ -55,6 +56,7 @@ pub(crate) struct Scene {
     /// What is played, as in `720p auto`.
     pub(crate) quality: String,
     pub(crate) chapters: Chapters,
+    pub(crate) chat: ChatScene,
     pub(crate) context: String,
     pub(crate) snapshot: PlaybackSnapshot,
     pub(crate) spilled_bytes: u64,

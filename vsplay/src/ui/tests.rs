@@ -128,6 +128,7 @@ fn scene() -> Scene {
     };
 
     Scene {
+        chat: Default::default(),
         screen: Rect::ZERO,
         spilled_bytes: 0,
         may_step_down: false,

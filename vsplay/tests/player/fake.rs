@@ -360,6 +360,8 @@ fn manifest(
     };
 
     v1::Manifest {
+        growing: Vec::new(),
+        last_parts: Default::default(),
         languages: Default::default(),
         chapters: Vec::new(),
         video: Some(v1::Video {

@@ -20,7 +20,7 @@ use vs_wire::{
     v1::{
         access_client::AccessClient, admin_client::AdminClient, backup_client::BackupClient,
         cluster_client::ClusterClient, events_client::EventsClient, fault_client::FaultClient,
-        library_client::LibraryClient, meta_client::MetaClient,
+        library_client::LibraryClient, live_client::LiveClient, meta_client::MetaClient,
         operations_client::OperationsClient, search_client::SearchClient,
         supervisor_client::SupervisorClient, tiers_client::TiersClient,
         upload_client::UploadClient,
@@ -207,6 +207,12 @@ impl Client {
     #[must_use]
     pub fn operations(&self) -> OperationsClient<SessionChannel> {
         OperationsClient::with_interceptor(self.channel.clone(), self.call_id)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
+    }
+
+    #[must_use]
+    pub fn live(&self) -> LiveClient<SessionChannel> {
+        LiveClient::with_interceptor(self.channel.clone(), self.call_id)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 

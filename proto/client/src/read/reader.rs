@@ -156,6 +156,11 @@ impl VideoReader {
         name: &str,
         no: u32,
     ) -> Result<Part, Failure> {
+        // A stream is read as it was when the reader was made.
+        let is_same_stream =
+            self.first.video.stream().is_open() && manifest.version == self.first.version;
+        let manifest = if is_same_stream { &self.first } else { manifest };
+
         let track = manifest
             .any_track(name)
             .ok_or_else(|| Failure::new(ErrorCode::NotFound, format!("no track `{name}`")))?;

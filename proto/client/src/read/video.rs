@@ -89,6 +89,8 @@ pub struct VideoManifest {
     pub nodes: HashMap<NodeId, v1::NodeInfo>,
     /// Of a stale read: how long ago the answering node was last in sync.
     pub age: Option<Duration>,
+    /// Those of a live stream come with the manifest, because they change.
+    last_parts: Vec<Vec<u8>>,
     source: Arc<dyn ManifestSource>,
     deadline: Duration,
     /// Nodes that did not answer for a chunk, and when.
@@ -176,7 +178,9 @@ impl VideoManifest {
         let parse_tracks = |tracks: Vec<v1::ManifestTrack>| {
             tracks.into_iter().map(Track::try_from).collect::<Result<_, _>>().map_err(invalid)
         };
-        let tracks = parse_tracks(manifest.tracks.into_iter().chain(manifest.poster).collect())?;
+        let tracks = parse_tracks(
+            manifest.tracks.into_iter().chain(manifest.growing).chain(manifest.poster).collect(),
+        )?;
         let hidden = parse_tracks(manifest.hidden)?;
         let layouts = manifest
             .layouts
@@ -200,6 +204,7 @@ impl VideoManifest {
             age: manifest.age_ms.map(Duration::from_millis),
             source,
             deadline,
+            last_parts: manifest.last_parts,
             unresponsive: Arc::default(),
             rebuilder: Arc::default(),
         })
@@ -244,7 +249,10 @@ impl VideoManifest {
             track: track.name.clone(),
             no,
         };
-        let bytes = self.source.load_part(request, self.deadline).await?;
+        let bytes = match self.last_parts.iter().find(|bytes| Hash::of(bytes) == hash) {
+            Some(bytes) => bytes.clone(),
+            None => self.source.load_part(request, self.deadline).await?,
+        };
 
         if Hash::of(&bytes) != hash {
             let why = format!(

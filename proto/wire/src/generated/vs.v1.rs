@@ -2793,6 +2793,12 @@ pub struct Video {
     pub best_moment: ::core::option::Option<::prost::alloc::boxed::Box<Moment>>,
     #[prost(message, repeated, tag = "38")]
     pub further_moments: ::prost::alloc::vec::Vec<Moment>,
+    /// A stream is `processing` until it has ended.
+    #[prost(enumeration = "StreamState", tag = "39")]
+    pub stream: i32,
+    /// Whether anything was ever written beside it, or its rules for that were changed.
+    #[prost(bool, tag = "40")]
+    pub has_chat: bool,
 }
 /// A cue or a chapter that a search has found.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3097,6 +3103,12 @@ pub struct Manifest {
     /// The caller's. Absent if the library remembers neither languages nor positions.
     #[prost(message, optional, tag = "13")]
     pub languages: ::core::option::Option<Languages>,
+    /// The tracks of a live stream, which earlier clients must not take for complete ones.
+    #[prost(message, repeated, tag = "14")]
+    pub growing: ::prost::alloc::vec::Vec<ManifestTrack>,
+    /// The last part of each of those, since it may have changed before it is asked for.
+    #[prost(bytes = "vec", repeated, tag = "15")]
+    pub last_parts: ::prost::alloc::vec::Vec<::prost::alloc::vec::Vec<u8>>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ManifestTrack {
@@ -3193,7 +3205,7 @@ pub struct LayoutNode {
     pub wish: ::prost::alloc::string::String,
 }
 /// A node's address and status.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NodeInfo {
     #[prost(uint64, tag = "1")]
     pub id: u64,
@@ -3257,7 +3269,7 @@ pub struct NodeInfo {
     pub report: ::core::option::Option<NodeReport>,
 }
 /// What a node says of itself that other nodes show or warn of.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NodeReport {
     /// Chunk directories of its configuration that it cannot use.
     #[prost(string, repeated, tag = "1")]
@@ -3280,6 +3292,12 @@ pub struct NodeReport {
     /// It is a worker, and has a model for speech.
     #[prost(bool, tag = "7")]
     pub transcribes: bool,
+    /// Where it takes live streams, while its port for that is open.
+    #[prost(string, tag = "8")]
+    pub rtmp_server: ::prost::alloc::string::String,
+    /// How many watch each live stream here, by the number of its asset.
+    #[prost(map = "uint64, uint64", tag = "9")]
+    pub viewers: ::std::collections::HashMap<u64, u64>,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -3315,6 +3333,39 @@ impl VideoStatus {
             "VIDEO_STATUS_READY" => Some(Self::Ready),
             "VIDEO_STATUS_FAILED" => Some(Self::Failed),
             "VIDEO_STATUS_TRASHED" => Some(Self::Trashed),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum StreamState {
+    /// It is not a stream.
+    None = 0,
+    Scheduled = 1,
+    Live = 2,
+    Ended = 3,
+}
+impl StreamState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::None => "STREAM_STATE_NONE",
+            Self::Scheduled => "STREAM_STATE_SCHEDULED",
+            Self::Live => "STREAM_STATE_LIVE",
+            Self::Ended => "STREAM_STATE_ENDED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "STREAM_STATE_NONE" => Some(Self::None),
+            "STREAM_STATE_SCHEDULED" => Some(Self::Scheduled),
+            "STREAM_STATE_LIVE" => Some(Self::Live),
+            "STREAM_STATE_ENDED" => Some(Self::Ended),
             _ => None,
         }
     }
@@ -6017,7 +6068,7 @@ pub struct SetNodeRequest {
     #[prost(bool, tag = "4")]
     pub dry_run: bool,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SetNodeResponse {
     #[prost(message, optional, tag = "1")]
     pub node: ::core::option::Option<NodeInfo>,
@@ -6069,7 +6120,7 @@ pub struct DrainNodeRequest {
     #[prost(bool, tag = "3")]
     pub dry_run: bool,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DrainNodeResponse {
     #[prost(message, optional, tag = "1")]
     pub node: ::core::option::Option<NodeInfo>,
@@ -12356,6 +12407,8 @@ pub enum Shelf {
     Series = 7,
     /// Series, and then videos, with all words of `name` in their titles or folders.
     Search = 8,
+    /// The streams that are live.
+    Live = 9,
 }
 impl Shelf {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -12373,6 +12426,7 @@ impl Shelf {
             Self::AllSeries => "SHELF_ALL_SERIES",
             Self::Series => "SHELF_SERIES",
             Self::Search => "SHELF_SEARCH",
+            Self::Live => "SHELF_LIVE",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -12387,6 +12441,7 @@ impl Shelf {
             "SHELF_ALL_SERIES" => Some(Self::AllSeries),
             "SHELF_SERIES" => Some(Self::Series),
             "SHELF_SEARCH" => Some(Self::Search),
+            "SHELF_LIVE" => Some(Self::Live),
             _ => None,
         }
     }
@@ -13192,6 +13247,1183 @@ pub mod library_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "vs.v1.Library";
     impl<T> tonic::server::NamedService for LibraryServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateStreamRequest {
+    #[prost(string, tag = "1")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub description: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub folder: ::prost::alloc::string::String,
+    #[prost(bool, tag = "4")]
+    pub private: bool,
+    /// The client draws the key, so that a repeated call has the same one.
+    #[prost(bytes = "vec", tag = "5")]
+    pub key_sha256: ::prost::alloc::vec::Vec<u8>,
+    #[prost(bool, tag = "6")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Stream {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(enumeration = "StreamState", tag = "3")]
+    pub state: i32,
+    /// It is live, and waits for its publisher.
+    #[prost(bool, tag = "4")]
+    pub reconnecting: bool,
+    #[prost(uint64, tag = "5")]
+    pub viewers: u64,
+    /// How much is recorded.
+    #[prost(uint64, tag = "6")]
+    pub duration_ms: u64,
+    #[prost(uint64, tag = "7")]
+    pub bytes: u64,
+    #[prost(uint32, tag = "8")]
+    pub width: u32,
+    #[prost(uint32, tag = "9")]
+    pub height: u32,
+    /// The node that receives it.
+    #[prost(uint64, optional, tag = "10")]
+    pub node: ::core::option::Option<u64>,
+    #[prost(uint64, tag = "11")]
+    pub created_at_ms: u64,
+    #[prost(uint64, tag = "12")]
+    pub started_at_ms: u64,
+    #[prost(uint64, tag = "13")]
+    pub ended_at_ms: u64,
+    /// Why the last publisher was disconnected. Only for those who may change the stream.
+    #[prost(string, tag = "14")]
+    pub trouble: ::prost::alloc::string::String,
+    /// What its web addresses begin with.
+    #[prost(string, tag = "15")]
+    pub base_url: ::prost::alloc::string::String,
+    /// Where it can be sent, without the key. The answering node is first.
+    #[prost(string, repeated, tag = "16")]
+    pub rtmp_servers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// What is in the way of sending it.
+    #[prost(string, repeated, tag = "17")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// How often a publisher has begun to send.
+    #[prost(uint64, tag = "18")]
+    pub takes: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListStreamsRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Streams {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Stream>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetStreamRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ControlStreamRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(enumeration = "StreamAction", tag = "2")]
+    pub action: i32,
+    #[prost(bytes = "vec", tag = "3")]
+    pub key_sha256: ::prost::alloc::vec::Vec<u8>,
+    #[prost(bool, tag = "4")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChatMessage {
+    #[prost(uint64, tag = "1")]
+    pub number: u64,
+    #[prost(string, tag = "2")]
+    pub author: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub text: ::prost::alloc::string::String,
+    /// Its time in the video.
+    #[prost(uint64, tag = "4")]
+    pub position_ms: u64,
+    #[prost(uint64, tag = "5")]
+    pub posted_at_ms: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReadChatRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    /// The number of the last message that the caller has.
+    #[prost(uint64, tag = "2")]
+    pub after: u64,
+    /// A random number of a player. It counts as a viewer, and is answered from the node's own state.
+    #[prost(uint32, optional, tag = "3")]
+    pub viewer: ::core::option::Option<u32>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Chat {
+    /// The oldest first.
+    #[prost(message, repeated, tag = "1")]
+    pub messages: ::prost::alloc::vec::Vec<ChatMessage>,
+    #[prost(bool, tag = "2")]
+    pub has_more: bool,
+    /// How many were ever deleted. When this changes, a player reads the messages again.
+    #[prost(uint64, tag = "3")]
+    pub deleted: u64,
+    #[prost(enumeration = "ChatMode", tag = "4")]
+    pub mode: i32,
+    #[prost(bool, tag = "5")]
+    pub may_write: bool,
+    #[prost(bool, tag = "6")]
+    pub may_moderate: bool,
+    /// Only for those who may moderate.
+    #[prost(string, repeated, tag = "7")]
+    pub muted: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Without its addresses. Absent for an uploaded video.
+    #[prost(message, optional, tag = "8")]
+    pub stream: ::core::option::Option<Stream>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PostMessageRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub text: ::prost::alloc::string::String,
+    /// What a caller without an account is called.
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+    /// By default, the present moment of a stream, or the start of another video.
+    #[prost(uint64, optional, tag = "4")]
+    pub position_ms: ::core::option::Option<u64>,
+    #[prost(bool, tag = "5")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ModerateChatRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(bool, tag = "6")]
+    pub dry_run: bool,
+    #[prost(oneof = "moderate_chat_request::Action", tags = "2, 3, 4, 5")]
+    pub action: ::core::option::Option<moderate_chat_request::Action>,
+}
+/// Nested message and enum types in `ModerateChatRequest`.
+pub mod moderate_chat_request {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Action {
+        #[prost(uint64, tag = "2")]
+        Delete(u64),
+        #[prost(enumeration = "super::ChatMode", tag = "3")]
+        Mode(i32),
+        #[prost(string, tag = "4")]
+        Mute(::prost::alloc::string::String),
+        #[prost(string, tag = "5")]
+        Unmute(::prost::alloc::string::String),
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RestoreMessagesRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    /// How many were restored before these.
+    #[prost(uint64, tag = "2")]
+    pub after: u64,
+    #[prost(message, repeated, tag = "3")]
+    pub messages: ::prost::alloc::vec::Vec<ChatMessage>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RelayRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub ballot: u64,
+    #[prost(bool, tag = "3")]
+    pub low_quality: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Relayed {
+    /// By `vs_core::codec`: an Opening first, and then one Item each.
+    #[prost(bytes = "vec", tag = "1")]
+    pub encoded: ::prost::alloc::vec::Vec<u8>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReleaseRequest {
+    #[prost(string, tag = "1")]
+    pub video: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub ballot: u64,
+    /// Also a publisher that is sending, and not only one that has fallen silent.
+    #[prost(bool, tag = "3")]
+    pub force: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReleaseResponse {
+    #[prost(bool, tag = "1")]
+    pub released: bool,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum StreamAction {
+    Unspecified = 0,
+    End = 1,
+    Remove = 2,
+    SetKey = 3,
+}
+impl StreamAction {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "STREAM_ACTION_UNSPECIFIED",
+            Self::End => "STREAM_ACTION_END",
+            Self::Remove => "STREAM_ACTION_REMOVE",
+            Self::SetKey => "STREAM_ACTION_SET_KEY",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "STREAM_ACTION_UNSPECIFIED" => Some(Self::Unspecified),
+            "STREAM_ACTION_END" => Some(Self::End),
+            "STREAM_ACTION_REMOVE" => Some(Self::Remove),
+            "STREAM_ACTION_SET_KEY" => Some(Self::SetKey),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ChatMode {
+    Accounts = 0,
+    /// Also guests who have a link.
+    Everyone = 1,
+    Off = 2,
+}
+impl ChatMode {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Accounts => "CHAT_MODE_ACCOUNTS",
+            Self::Everyone => "CHAT_MODE_EVERYONE",
+            Self::Off => "CHAT_MODE_OFF",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "CHAT_MODE_ACCOUNTS" => Some(Self::Accounts),
+            "CHAT_MODE_EVERYONE" => Some(Self::Everyone),
+            "CHAT_MODE_OFF" => Some(Self::Off),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod live_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct LiveClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl LiveClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> LiveClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> LiveClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            LiveClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        pub async fn create_stream(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateStreamRequest>,
+        ) -> std::result::Result<tonic::Response<super::Stream>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/CreateStream");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "CreateStream"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Those that the caller sees: live ones, scheduled ones, and then the latest that have ended.
+        pub async fn list_streams(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListStreamsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Streams>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ListStreams");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ListStreams"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn get_stream(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetStreamRequest>,
+        ) -> std::result::Result<tonic::Response<super::Stream>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/GetStream");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "GetStream"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn control_stream(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ControlStreamRequest>,
+        ) -> std::result::Result<tonic::Response<super::Stream>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ControlStream");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ControlStream"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn read_chat(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReadChatRequest>,
+        ) -> std::result::Result<tonic::Response<super::Chat>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ReadChat");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ReadChat"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn post_message(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PostMessageRequest>,
+        ) -> std::result::Result<tonic::Response<super::ChatMessage>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/PostMessage");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "PostMessage"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn moderate_chat(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ModerateChatRequest>,
+        ) -> std::result::Result<tonic::Response<super::Chat>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/ModerateChat");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "ModerateChat"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Adds messages of a backup to a video that has no others.
+        pub async fn restore_messages(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RestoreMessagesRequest>,
+        ) -> std::result::Result<tonic::Response<super::Chat>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Live/RestoreMessages",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("vs.v1.Live", "RestoreMessages"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Between nodes: the frames of a take, from its last keyframe but one.
+        pub async fn relay(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RelayRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::Relayed>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/Relay");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "Relay"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+        /// Between nodes: disconnects a publisher, and returns once what it has sent is recorded.
+        pub async fn release(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReleaseRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReleaseResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Live/Release");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Live", "Release"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod live_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with LiveServer.
+    #[async_trait]
+    pub trait Live: std::marker::Send + std::marker::Sync + 'static {
+        async fn create_stream(
+            &self,
+            request: tonic::Request<super::CreateStreamRequest>,
+        ) -> std::result::Result<tonic::Response<super::Stream>, tonic::Status>;
+        /// Those that the caller sees: live ones, scheduled ones, and then the latest that have ended.
+        async fn list_streams(
+            &self,
+            request: tonic::Request<super::ListStreamsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Streams>, tonic::Status>;
+        async fn get_stream(
+            &self,
+            request: tonic::Request<super::GetStreamRequest>,
+        ) -> std::result::Result<tonic::Response<super::Stream>, tonic::Status>;
+        async fn control_stream(
+            &self,
+            request: tonic::Request<super::ControlStreamRequest>,
+        ) -> std::result::Result<tonic::Response<super::Stream>, tonic::Status>;
+        async fn read_chat(
+            &self,
+            request: tonic::Request<super::ReadChatRequest>,
+        ) -> std::result::Result<tonic::Response<super::Chat>, tonic::Status>;
+        async fn post_message(
+            &self,
+            request: tonic::Request<super::PostMessageRequest>,
+        ) -> std::result::Result<tonic::Response<super::ChatMessage>, tonic::Status>;
+        async fn moderate_chat(
+            &self,
+            request: tonic::Request<super::ModerateChatRequest>,
+        ) -> std::result::Result<tonic::Response<super::Chat>, tonic::Status>;
+        /// Adds messages of a backup to a video that has no others.
+        async fn restore_messages(
+            &self,
+            request: tonic::Request<super::RestoreMessagesRequest>,
+        ) -> std::result::Result<tonic::Response<super::Chat>, tonic::Status>;
+        /// Server streaming response type for the Relay method.
+        type RelayStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::Relayed, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Between nodes: the frames of a take, from its last keyframe but one.
+        async fn relay(
+            &self,
+            request: tonic::Request<super::RelayRequest>,
+        ) -> std::result::Result<tonic::Response<Self::RelayStream>, tonic::Status>;
+        /// Between nodes: disconnects a publisher, and returns once what it has sent is recorded.
+        async fn release(
+            &self,
+            request: tonic::Request<super::ReleaseRequest>,
+        ) -> std::result::Result<tonic::Response<super::ReleaseResponse>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct LiveServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> LiveServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for LiveServer<T>
+    where
+        T: Live,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/vs.v1.Live/CreateStream" => {
+                    #[allow(non_camel_case_types)]
+                    struct CreateStreamSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::CreateStreamRequest>
+                    for CreateStreamSvc<T> {
+                        type Response = super::Stream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CreateStreamRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::create_stream(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CreateStreamSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/ListStreams" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListStreamsSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::ListStreamsRequest>
+                    for ListStreamsSvc<T> {
+                        type Response = super::Streams;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListStreamsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::list_streams(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListStreamsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/GetStream" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetStreamSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::GetStreamRequest>
+                    for GetStreamSvc<T> {
+                        type Response = super::Stream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetStreamRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::get_stream(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetStreamSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/ControlStream" => {
+                    #[allow(non_camel_case_types)]
+                    struct ControlStreamSvc<T: Live>(pub Arc<T>);
+                    impl<
+                        T: Live,
+                    > tonic::server::UnaryService<super::ControlStreamRequest>
+                    for ControlStreamSvc<T> {
+                        type Response = super::Stream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ControlStreamRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::control_stream(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ControlStreamSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/ReadChat" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReadChatSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::ReadChatRequest>
+                    for ReadChatSvc<T> {
+                        type Response = super::Chat;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReadChatRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::read_chat(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReadChatSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/PostMessage" => {
+                    #[allow(non_camel_case_types)]
+                    struct PostMessageSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::PostMessageRequest>
+                    for PostMessageSvc<T> {
+                        type Response = super::ChatMessage;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::PostMessageRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::post_message(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PostMessageSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/ModerateChat" => {
+                    #[allow(non_camel_case_types)]
+                    struct ModerateChatSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::ModerateChatRequest>
+                    for ModerateChatSvc<T> {
+                        type Response = super::Chat;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ModerateChatRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::moderate_chat(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ModerateChatSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/RestoreMessages" => {
+                    #[allow(non_camel_case_types)]
+                    struct RestoreMessagesSvc<T: Live>(pub Arc<T>);
+                    impl<
+                        T: Live,
+                    > tonic::server::UnaryService<super::RestoreMessagesRequest>
+                    for RestoreMessagesSvc<T> {
+                        type Response = super::Chat;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RestoreMessagesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::restore_messages(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RestoreMessagesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/Relay" => {
+                    #[allow(non_camel_case_types)]
+                    struct RelaySvc<T: Live>(pub Arc<T>);
+                    impl<
+                        T: Live,
+                    > tonic::server::ServerStreamingService<super::RelayRequest>
+                    for RelaySvc<T> {
+                        type Response = super::Relayed;
+                        type ResponseStream = T::RelayStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RelayRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::relay(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RelaySvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Live/Release" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReleaseSvc<T: Live>(pub Arc<T>);
+                    impl<T: Live> tonic::server::UnaryService<super::ReleaseRequest>
+                    for ReleaseSvc<T> {
+                        type Response = super::ReleaseResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReleaseRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Live>::release(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReleaseSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for LiveServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "vs.v1.Live";
+    impl<T> tonic::server::NamedService for LiveServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -14221,7 +15453,7 @@ pub struct ReadIndexResponse {
     #[prost(uint64, tag = "1")]
     pub index: u64,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HeartbeatRequest {
     #[prost(message, optional, tag = "1")]
     pub member: ::core::option::Option<Member>,

@@ -66,8 +66,7 @@ pub(crate) async fn run(args: ShareArgs, app: &App) -> anyhow::Result<Exit> {
             // Without a subcommand or a folder, clap requires the id.
             let video = app.resolve_video(&args.id.unwrap_or_default()).await?;
             let grant = Grant::Link(v1::LinkGrant { video, download: args.download });
-            let usage =
-                "open it in a browser; for mpv, VLC or a TV add /source.mpd or /source.m3u8";
+            let usage = "open it in a browser; for mpv, VLC or a TV add /source.m3u8";
             token::create(grant, args.expires, args.label, usage, app).await
         }
     }

@@ -26,6 +26,7 @@ use vs_core::{
 use vs_wire::v1;
 
 use super::{
+    chat::SavedChat,
     last_run::{AccessOutcome, LastRun},
     medium::{
         files::{Medium, damaged_or_missing},
@@ -103,6 +104,8 @@ pub(super) struct Record {
     /// Only for a video without an original.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) source: Option<SavedSource>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) chat: Option<SavedChat>,
     #[serde(flatten)]
     pub(super) own: OwnSettings,
 }

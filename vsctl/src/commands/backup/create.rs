@@ -18,13 +18,14 @@ use vs_core::{
     library::{file_names::paths_beside, folder::FOLDER_TAG},
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
     media::rendition::Rendition,
-    text::counted,
+    text::{counted, sanitize},
 };
 use vs_wire::v1;
 
 use super::{
     access,
     added_tracks::AddedTracks,
+    chat::SavedChat,
     contents::{Backup, OwnSettings, Record, SavedSource, TrackFile},
     last_run::{AccessOutcome, LastRun, MissingVideo},
     medium::{
@@ -344,7 +345,19 @@ impl<'a> Copier<'a> {
     ) -> Result<(), Failure> {
         let mut wanted = Vec::new();
         for video in videos.iter().rev() {
-            if video.status() == v1::VideoStatus::Uploading {
+            if video.stream() == v1::StreamState::Live {
+                let title = sanitize(&video.title);
+                self.app.print_message(&format!(
+                    "! {title} is live; a backup after its end will have it"
+                ));
+            }
+
+            // A stream is copied once it has ended, if anything was sent.
+            let is_empty_stream = video.stream() == v1::StreamState::Ended && video.tracks == 0;
+            if video.status() == v1::VideoStatus::Uploading
+                || video.stream().is_open()
+                || is_empty_stream
+            {
                 continue;
             }
             let id = video
@@ -536,6 +549,7 @@ impl<'a> Copier<'a> {
         let video = manifest.video.clone();
         Ok(Record {
             id: manifest.id,
+            chat: SavedChat::of(&manifest.video, self.app).await?,
             own: OwnSettings::of(&manifest.video),
             is_unplayable: manifest.video.status() == v1::VideoStatus::Failed,
             title: video.title,

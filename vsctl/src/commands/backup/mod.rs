@@ -9,6 +9,7 @@
 
 mod access;
 mod added_tracks;
+mod chat;
 mod contents;
 mod create;
 mod last_run;

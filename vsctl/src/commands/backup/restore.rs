@@ -518,7 +518,7 @@ impl Restorer<'_> {
             restored: RestoredVideo {
                 id: if is_new { record.id.to_string() } else { String::new() },
                 owner,
-                file_name: record.file_name.clone(),
+                file_name: Some(record.file_name.clone()),
                 sidecars,
             },
         })
@@ -528,6 +528,9 @@ impl Restorer<'_> {
     /// missing.
     async fn complete(&self, record: &Record) -> Result<bool, Failure> {
         let has_added = self.add_missing_tracks(record).await?;
+        if let Some(chat) = &record.chat {
+            chat.restore(record.id, self.app).await?;
+        }
 
         // The details come last: once it has its date, the video counts as restored.
         if self.takes_details {

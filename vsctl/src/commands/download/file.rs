@@ -145,7 +145,7 @@ pub(crate) async fn to_file(
 }
 
 /// Renames the finished file, without `force` only if DEST still does not exist.
-fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure> {
+pub(super) fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), Failure> {
     if !force {
         // Unlike a rename, a link fails if DEST exists.
         match fs::hard_link(part, dest) {

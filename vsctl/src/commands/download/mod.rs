@@ -2,6 +2,8 @@
 
 pub(crate) mod file;
 pub(crate) mod names;
+mod recording;
+mod source;
 
 use std::{
     collections::{HashMap, HashSet},
@@ -11,6 +13,7 @@ use std::{
     sync::Arc,
 };
 
+use self::source::{Source, with_file_name};
 use clap::Args;
 use clap_complete::{ArgValueCompleter, PathCompleter};
 use vs_client::{
@@ -118,6 +121,7 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
             .await?
             .into_iter()
             .rev()
+            .filter(|video| !recording::has_no_file(video))
             .map(|video| video.id)
             .collect();
     }
@@ -200,9 +204,10 @@ async fn download_one(
 
     let reader = open_video(id, app).await?;
     let manifest = reader.manifest();
-    let track = find_track(&manifest, &args.track)?;
+    let source = Source::open(&reader, &args.track, &scratch_folder(dest), app).await?;
+    let track = source.track();
     if to_stdout && !app.dry_run {
-        file::to_stdout(&reader, track, &app.progress_reporter().task("stdout")).await?;
+        source.to_stdout(&reader, app).await?;
         return Ok(Exit::Ok);
     }
 
@@ -219,7 +224,7 @@ async fn download_one(
         app.set_interrupt_message(Some(format!("interrupted; resume with: {again}")));
 
         let mode = WriteMode { resume: args.resume, force: args.force, part_suffix: ".part" };
-        write_file(&reader, track, &dest, mode, app).await?;
+        write_file(&reader, &source, &dest, mode, app).await?;
     }
 
     if !app.dry_run {
@@ -229,13 +234,23 @@ async fn download_one(
     Ok(Exit::Ok)
 }
 
+/// For temporary files. It is on the disk of `dest`, so that one can be renamed to that.
+fn scratch_folder(dest: Option<&Path>) -> PathBuf {
+    match dest {
+        Some(dest) if is_stdout(dest) => std::env::temp_dir(),
+        Some(dest) if dest.is_dir() => dest.to_owned(),
+        _ => Path::new(".").join(dest.and_then(Path::parent).unwrap_or(Path::new(""))),
+    }
+}
+
 /// The path to write one video to. The default name is that of the uploaded file.
 fn destination(
     dest: Option<&Path>,
     manifest: &VideoManifest,
     track: &Track,
 ) -> Result<PathBuf, Failure> {
-    let name = || names::file_name(&manifest.video.file_name, &manifest.id.to_string(), track);
+    let name =
+        || names::file_name(&with_file_name(manifest).file_name, &manifest.id.to_string(), track);
     match dest {
         Some(dest) if dest.is_dir() => Ok(dest.join(name())),
         Some(dest) if is_folder(dest) => Err(Failure::new(
@@ -315,16 +330,17 @@ async fn download_by_title(
 ) -> anyhow::Result<FileRow> {
     let reader = open_video(id, app).await?;
     let manifest = reader.manifest();
-    let track = find_track(&manifest, &args.track)?;
     let root = args.to.as_deref().unwrap_or(Path::new("."));
+    let source = Source::open(&reader, &args.track, root, app).await?;
+    let track = source.track();
 
     // A file that an earlier run has written keeps its name.
     let has_sidecars = manifest.tracks.iter().any(Track::may_be_added);
-    let paths = names::paths_by_title(root, &args.folder_tag, &manifest.video, track)
+    let paths = names::paths_by_title(root, &args.folder_tag, &with_file_name(&manifest), track)
         .filter(|path| path.exists() || !taken.would_share_sidecars(path, has_sidecars));
     let dest = free_name(track, paths, taken).await;
     taken.stems.insert(dest.with_extension(""), has_sidecars);
-    let is_complete = write_unless_there(&reader, track, &dest, taken, app).await?;
+    let is_complete = write_unless_there(&reader, &source, &dest, taken, app).await?;
 
     let mut row = FileRow::new(&dest, &manifest, track);
     if track.name == ORIGINAL_TRACK {
@@ -354,7 +370,7 @@ async fn download_sidecars(
     let mut written = Vec::new();
     for track in manifest.tracks.iter().filter(|track| track.may_be_added()) {
         let dest = free_name(track, paths_beside(video_file, track), taken).await;
-        write_unless_there(reader, track, &dest, taken, app).await?;
+        write_unless_there(reader, &Source::Stored(track.clone()), &dest, taken, app).await?;
         written.push(dest.display().to_string());
     }
     Ok(written)
@@ -379,7 +395,7 @@ async fn free_name(
 /// Writes a track, and notes that its path is taken. Returns whether the file was there.
 async fn write_unless_there(
     reader: &Arc<VideoReader>,
-    track: &Track,
+    source: &Source,
     dest: &Path,
     taken: &mut TakenNames,
     app: &App,
@@ -394,7 +410,7 @@ async fn write_unless_there(
         // A plain NAME.part may be the file of another program.
         let part_suffix = &format!(".{}.part", short_id(&reader.manifest().video.id));
         let mode = WriteMode { resume: true, force: false, part_suffix };
-        write_file(reader, track, dest, mode, app).await?;
+        write_file(reader, source, dest, mode, app).await?;
     }
     Ok(is_complete)
 }
@@ -402,13 +418,14 @@ async fn write_unless_there(
 /// Writes the file, or with `--dry-run` says that it would.
 async fn write_file(
     reader: &Arc<VideoReader>,
-    track: &Track,
+    source: &Source,
     dest: &Path,
     mode: WriteMode<'_>,
     app: &App,
 ) -> anyhow::Result<()> {
-    let path = dest.display().to_string();
     if app.dry_run {
+        let track = source.track();
+        let path = dest.display().to_string();
         let size = human::bytes(&app.style, track.bytes);
         app.print_plan(&format!(
             "plan: write {size} of track {} to {}",
@@ -417,31 +434,11 @@ async fn write_file(
         ));
         return Ok(());
     }
-    let reporter = app.progress_reporter();
-    file::to_file(reader, track, dest, mode, &reporter.task(&path)).await
+    source.to_file(reader, dest, mode, app).await
 }
 
 fn summary(manifest: &VideoManifest, row: &FileRow, outcome: &str, app: &App) -> String {
     let title = sanitize(&manifest.video.title);
     let size = human::bytes(&app.style, row.bytes);
     format!("✓ {title}  {size}  {}  {outcome}\n", sanitize(&row.path))
-}
-
-fn find_track<'a>(manifest: &'a VideoManifest, name: &str) -> Result<&'a Track, Failure> {
-    if let Some(track) = manifest.track(name) {
-        return Ok(track);
-    }
-    let mut failure = if name == ORIGINAL_TRACK {
-        Failure::new(ErrorCode::NotFound, "the original of this video was not kept")
-    } else {
-        Failure::new(ErrorCode::NotFound, format!("no track `{name}`"))
-    };
-    failure
-        .why
-        .extend(manifest.tracks.iter().map(|track| format!("{}  {}", track.name, track.codec)));
-
-    let id = short_id(&manifest.id.to_string());
-    let other = manifest.tracks.iter().find(|track| track.name == "v0").or(manifest.tracks.first());
-    let other = other.map_or("v0", |track| track.name.as_str());
-    Err(failure.hint(format!("get a track: `vsctl download {id} --track {other}`")))
 }

@@ -29,7 +29,7 @@ impl VideoOptions {
         let mut options = self.clone();
         let mut warnings = Vec::new();
         // A backup says all there is to say.
-        if !self.restored.file_name.is_empty() {
+        if self.restored.file_name.is_some() {
             return (options, warnings);
         }
 

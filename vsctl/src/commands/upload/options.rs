@@ -12,7 +12,6 @@ use vs_core::{
     },
     unit::parse_rate,
 };
-use vs_json::values::non_empty;
 use vs_wire::v1;
 
 /// What to do if the library has the same bytes already.
@@ -143,7 +142,8 @@ pub(crate) struct VideoOptions {
 pub(crate) struct RestoredVideo {
     pub(crate) id: String,
     pub(crate) owner: String,
-    pub(crate) file_name: String,
+    /// That of a recording is empty.
+    pub(crate) file_name: Option<String>,
     pub(crate) sidecars: Vec<v1::Sidecar>,
 }
 
@@ -199,7 +199,7 @@ impl VideoOptions {
             tus_metadata: String::new(),
             facts: (!self.facts.is_empty()).then(|| self.facts.clone().into()),
             upload,
-            file_name: non_empty(&self.restored.file_name).unwrap_or_else(|| file_name.to_owned()),
+            file_name: self.restored.file_name.clone().unwrap_or_else(|| file_name.to_owned()),
             private: self.private,
             owner: self.restored.owner.clone(),
             video: self.restored.id.clone(),

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use super::limits::RateLimit;
 use crate::meta::{
-    Command, LibraryCommand,
+    ChatCommand, Command, LibraryCommand, StreamCommand,
     table::{AuditEntry, AuditFacts},
 };
 
@@ -84,7 +84,31 @@ pub fn subject_of(command: &Command) -> Option<String> {
         Command::SettingReset { name } => format!("{name} = default"),
         Command::Upgrade { version } => format!("version {version}"),
         Command::BackupDone => "backup".to_owned(),
+        Command::Stream { video, command } => format!("{video} {}", stream_change(command)?),
+        Command::Chat { video, command } => format!("{video} {}", chat_change(command)?),
         _ => return None,
+    })
+}
+
+fn stream_change(command: &StreamCommand) -> Option<&'static str> {
+    match command {
+        StreamCommand::Create(_) => Some("create"),
+        StreamCommand::SetKey { .. } => Some("new key"),
+        StreamCommand::End => Some("end"),
+        StreamCommand::Remove => Some("remove"),
+        _ => None,
+    }
+}
+
+fn chat_change(command: &ChatCommand) -> Option<String> {
+    Some(match command {
+        // A message names its author itself, and would crowd the audit log.
+        ChatCommand::Post(_) => return None,
+        ChatCommand::Delete { number } => format!("delete {number}"),
+        ChatCommand::SetMode { mode } => format!("{mode:?}"),
+        ChatCommand::Mute { author, is_muted: true } => format!("mute {author}"),
+        ChatCommand::Mute { author, is_muted: false } => format!("unmute {author}"),
+        ChatCommand::Restore { .. } => "restore".to_owned(),
     })
 }
 

@@ -64,6 +64,10 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Library/Browse",
             "/vs.v1.Events/ReadEvents",
             "/vs.v1.Search/Find",
+            "/vs.v1.Live/ListStreams",
+            "/vs.v1.Live/GetStream",
+            "/vs.v1.Live/ReadChat",
+            "/vs.v1.Live/PostMessage",
             "/vs.v1.Library/GetNeighbours",
             "/vs.v1.Library/SetPosition",
             "/vs.v1.Library/SetLanguages",
@@ -95,6 +99,9 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Upload/Abort",
             "/vs.v1.Upload/ListSessions",
             "/vs.v1.Access/SetViewers",
+            "/vs.v1.Live/CreateStream",
+            "/vs.v1.Live/ControlStream",
+            "/vs.v1.Live/ModerateChat",
             "/vs.v1.Admin/GetJob",
         ],
     ),
@@ -142,6 +149,7 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Search/GetIndex",
             "/vs.v1.Search/RebuildIndex",
             "/vs.v1.Access/SetOwner",
+            "/vs.v1.Live/RestoreMessages",
             "/vs.v1.Backup/RestoreVideoDetails",
         ],
     ),
@@ -172,7 +180,15 @@ pub const ROUTES: &[(Need, &[&str])] = &[
             "/vs.v1.Tiers/SetBackupSchedule",
         ],
     ),
-    (Need::Node, &["PUT /chunk/*/*", "/vs.v1.Library/GetThumbnail"]),
+    (
+        Need::Node,
+        &[
+            "PUT /chunk/*/*",
+            "/vs.v1.Library/GetThumbnail",
+            "/vs.v1.Live/Relay",
+            "/vs.v1.Live/Release",
+        ],
+    ),
 ];
 
 /// The line of [`ROUTES`] for a request. An RPC has no method.

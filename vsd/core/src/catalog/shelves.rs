@@ -33,6 +33,8 @@ pub enum Shelf {
     Continue,
     /// For each series that is being watched, the episode that comes next.
     NextEpisodes,
+    /// These streams, which are live.
+    Live(Vec<VideoId>),
     RecentlyAdded,
     /// What is no episode, by date of recording, the latest first.
     Recorded,
@@ -207,6 +209,10 @@ impl<'a> Shelves<'a> {
                 let videos = self.videos().skip(pager.wanted.start).take(pager.wanted.len());
                 let entries = videos.map(|video| Entry::Video(video.id)).collect();
                 return ShelfPage { entries, total: self.videos().count() };
+            }
+            Shelf::Live(ids) if ids.is_empty() => {}
+            Shelf::Live(ids) => {
+                pager.add_by_name(self.videos().filter(|video| ids.contains(&video.id)).collect())
             }
             Shelf::Recorded => pager.add_by_time(self.recorded()),
             Shelf::Folder(path) | Shelf::Subfolders(path) => {

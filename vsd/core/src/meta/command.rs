@@ -26,6 +26,7 @@ use super::{
     access_command::AccessCommand,
     events_command::EventsCommand,
     library_command::LibraryCommand,
+    live_command::{ChatCommand, StreamCommand},
     restore_command::RestoreCommand,
     table::{
         accounts::VideoAccess,
@@ -401,6 +402,14 @@ pub enum Command {
     Library(Box<LibraryCommand>),
     Events(Box<EventsCommand>),
     Tier(Box<TierCommand>),
+    Stream {
+        video: VideoId,
+        command: Box<StreamCommand>,
+    },
+    Chat {
+        video: VideoId,
+        command: ChatCommand,
+    },
     /// Takes a removed node out of lists.
     NodeHide {
         node: NodeId,
@@ -418,6 +427,10 @@ pub enum Command {
 }
 
 impl Command {
+    pub fn stream(video: VideoId, command: StreamCommand) -> Self {
+        Self::Stream { video, command: Box::new(command) }
+    }
+
     /// The command version that a node needs to apply it (`formats.md#command-versions`).
     #[must_use]
     pub fn version(&self) -> u32 {
@@ -427,6 +440,7 @@ impl Command {
             Self::NodeRejoin { .. } => 4,
 
             Self::SettingSet { name, .. } | Self::SettingReset { name } => name.command_version(),
+            Self::Stream { .. } | Self::Chat { .. } => 13,
             // Other commands can name a tier only after one of these has added it.
             Self::Tier(_) => 12,
             Self::Events(_) => 11,

@@ -16,6 +16,7 @@ use super::{
         alarms::Alarms,
         assets::{AssetRecord, AssetState, Assets, Cleanup, Dedup},
         audit::Audit,
+        chats::{Chats, Messages},
         clients::Clients,
         clock::Clocks,
         cluster::{Cluster, EndedIncarnations},
@@ -32,6 +33,7 @@ use super::{
         security::Security,
         settings::Settings,
         sinks::Sinks,
+        streams::{OpenStreams, Streams},
         tiers::{NightlyBackup, Tiers},
         tokens::Tokens,
         upgrade::Upgrade,
@@ -63,7 +65,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 42] = [
+const TABLES: [(u8, CheckRecord); 46] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -106,6 +108,10 @@ const TABLES: [(u8, CheckRecord); 42] = [
     table_check::<Progresses>(),
     table_check::<ProgressByVideo>(),
     table_check::<ViewerLanguages>(),
+    table_check::<Streams>(),
+    table_check::<OpenStreams>(),
+    table_check::<Chats>(),
+    table_check::<Messages>(),
 ];
 
 /// Reads every record, passes problems to `on_issue` and the stored chunks of live assets to

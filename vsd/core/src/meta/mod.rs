@@ -15,7 +15,7 @@
 //! - A listed video's asset is live, and every part of every track of a live asset is in the
 //!   tables.
 //! - The content of a track does not change: a replacement version has the same segments of the
-//!   same chunks.
+//!   same chunks. The tracks of a live stream only grow.
 //! - The layouts that place an asset, and by which its pending version is written, are in the
 //!   tables.
 //! - A writer with an older ballot changes nothing, and neither does a leader of an older term.
@@ -71,6 +71,10 @@
 //! | `70` | [`table::watching`] | viewer, video | [`Progress`](table::Progress) |
 //! | `71` | [`table::watching`], by video | video, viewer | - |
 //! | `72` | [`table::watching`], languages | viewer | preferred languages |
+//! | `80` | [`table::streams`] | video | [`StreamRecord`](table::streams::StreamRecord) |
+//! | `81` | [`table::streams`], open ones | video | - |
+//! | `82` | [`table::chats`] | video | [`ChatRecord`](table::chats::ChatRecord) |
+//! | `83` | [`table::chats`], messages | video, number | [`MessageRecord`](table::chats::MessageRecord) |
 
 pub(crate) mod access_command;
 pub mod apply;
@@ -82,6 +86,7 @@ pub(crate) mod incarnation;
 pub(crate) mod kv;
 pub(crate) mod layout_cache;
 pub(crate) mod library_command;
+mod live_command;
 pub(crate) mod restore_command;
 pub mod table;
 pub(crate) mod table_def;
@@ -99,6 +104,7 @@ pub use incarnation::{begin_incarnation, global_log_index};
 pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use layout_cache::LayoutCache;
 pub use library_command::LibraryCommand;
+pub use live_command::{ChatCommand, NewStream, StoredSlice, StreamCommand, TrackSlice};
 pub use restore_command::{RestoreCommand, RestoredMedia, RestoredVideo};
 pub use tier_command::TierCommand;
 pub use view::{SettingValue, VideoMatch, View};

@@ -24,6 +24,7 @@ use super::{
         alarms::{Alarm, Alarms},
         assets::{AssetIdState, AssetRecord, AssetState, Assets, Dedup, dedup_key},
         audit::{Audit, AuditEntry},
+        chats::{ChatRecord, Chats, MessageRecord, Messages},
         clients::{ClientId, ClientRecord, Clients},
         clock::{Clock, Clocks, ClusterTime},
         cluster::{Cluster, ClusterRecord, EndedIncarnations, incarnation_of},
@@ -40,6 +41,7 @@ use super::{
         security::{Security, SecurityRecord},
         settings::{self, SettingName},
         sinks::{SINKS_MAX, SinkRecord, Sinks},
+        streams::{OPEN_STREAMS_MAX, OpenStreams, StreamRecord, Streams},
         tiers::{BackupSchedule, BucketAccess, NightlyBackup, TIERS_MAX, TierRecord, Tiers},
         tokens::{TOKENS_MAX, TokenRecord, Tokens},
         upgrade::{Upgrade, UpgradeRecord},
@@ -537,6 +539,39 @@ impl<'a> View<'a> {
     /// The oldest first.
     pub fn tiers(&self) -> Read<Vec<TierRecord>> {
         self.all::<Tiers>(TIERS_MAX)
+    }
+
+    pub fn stream(&self, video: VideoId) -> Read<Option<StreamRecord>> {
+        load::<Streams>(self.tables, &video)
+    }
+
+    /// A page of all streams, in the order of their videos' ids.
+    pub fn streams(&self, after: Option<VideoId>) -> Read<Vec<StreamRecord>> {
+        let rows =
+            page::<Streams>(self.tables, &[Streams::TAG], after.as_ref(), PAGE_ITEMS_MAX as usize)?;
+        Ok(rows.into_iter().map(|(_, stream)| stream).collect())
+    }
+
+    /// All that are scheduled or live.
+    pub fn open_streams(&self) -> Read<Vec<StreamRecord>> {
+        let rows = page::<OpenStreams>(self.tables, &[OpenStreams::TAG], None, OPEN_STREAMS_MAX)?;
+        rows.into_iter().filter_map(|(video, ())| self.stream(video).transpose()).collect()
+    }
+
+    pub fn chat(&self, video: VideoId) -> Read<ChatRecord> {
+        Ok(load::<Chats>(self.tables, &video)?.unwrap_or_default())
+    }
+
+    /// The messages of a video after this number, each with its own.
+    pub fn messages(
+        &self,
+        video: VideoId,
+        after: u64,
+        limit: usize,
+    ) -> Read<Vec<(u64, MessageRecord)>> {
+        let rows =
+            page::<Messages>(self.tables, &key::<Messages>(&video), Some(&(video, after)), limit)?;
+        Ok(rows.into_iter().map(|((_, number), message)| (number, message)).collect())
     }
 
     pub fn backup_schedule(&self) -> Read<Option<BackupSchedule>> {

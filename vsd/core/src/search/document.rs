@@ -7,7 +7,7 @@ use vs_core::{
 
 use super::query::Field;
 use crate::{
-    meta::table::{AssetRecord, VideoRecord},
+    meta::table::{AssetRecord, VideoRecord, chats::MessageRecord},
     stream::webvtt,
 };
 
@@ -56,6 +56,10 @@ impl Document {
         for (start_us, text) in webvtt::plain_cues(webvtt) {
             self.add(Passage { track, start_ms: start_us / 1_000, text: &text });
         }
+    }
+
+    pub fn add_message(&mut self, message: &MessageRecord) {
+        self.add(Passage { track: "chat", start_ms: message.position_ms, text: &message.text });
     }
 
     #[must_use]

@@ -46,7 +46,7 @@ impl FfmpegVersion {
     }
 
     /// The arguments that make ffmpeg keep the timestamps of frames.
-    pub(crate) fn keep_frame_times(self) -> &'static str {
+    pub fn keep_frame_times(self) -> &'static str {
         if self < Self::RELEASE_5_1 { "-vsync passthrough" } else { "-fps_mode passthrough" }
     }
 

@@ -160,7 +160,7 @@ async fn read_page(
 }
 
 /// The fragments of a segment that follows its init segment.
-fn index_segment(bytes: Vec<u8>) -> Vec<FragmentRef> {
+pub(crate) fn index_segment(bytes: Vec<u8>) -> Vec<FragmentRef> {
     let mut index = Vec::new();
     let mut offset = 0;
     // No error is expected here, because the upload has parsed the same bytes.

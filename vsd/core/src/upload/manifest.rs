@@ -124,7 +124,7 @@ impl TrackBuilder {
         let mut hasher = Hasher::default();
         hasher.update(&track.init);
         let bytes = track.init.len() as u64;
-        let part = empty_part(&track, 0, 0);
+        let part = Part::empty(&track, 0, 0);
         let counts = Track {
             segments: 0,
             chunks: 0,
@@ -267,7 +267,7 @@ impl TrackBuilder {
             return None;
         }
 
-        let next = empty_part(&self.track, self.part.index + 1, self.track.segments);
+        let next = Part::empty(&self.track, self.part.index + 1, self.track.segments);
         let part = std::mem::replace(&mut self.part, next);
         let (bytes, hash) = part.encode();
         let length = u32::try_from(bytes.len()).expect("a part is short");
@@ -279,19 +279,6 @@ impl TrackBuilder {
             segments,
         });
         Some(EncodedPart { bytes, hash })
-    }
-}
-
-fn empty_part(track: &Track, no: u32, first_segment: u32) -> Part {
-    Part {
-        track: track.name.clone(),
-        index: no,
-        first_segment,
-        segments: Vec::new(),
-        parity: Vec::new(),
-        misplaced: Vec::new(),
-        recipes: None,
-        tiered: None,
     }
 }
 

@@ -148,7 +148,8 @@ async fn download(
 ) -> Reply {
     let state = gateway.library().local();
     let media = gateway.open_in(state, &call.caller, &file.video.to_string()).await?;
-    let track = media.tracks.iter().find(|track| track.name == file.track);
+    let recording = media.recording().map(|recording| recording.as_original());
+    let track = media.tracks.iter().chain(&recording).find(|track| track.name == file.track);
     let track = track.ok_or_else(|| not_found("such file"))?;
 
     let response = send_file(gateway, &media, track, &file.name, method, headers).await?;

@@ -3,6 +3,7 @@
 
 mod account;
 mod browse;
+mod live;
 mod manage;
 pub(super) mod parts;
 pub(super) mod routes;

@@ -9,11 +9,15 @@ use vsd_core::{access::routes::Need, meta::table::Scope};
 use super::{
     account::{login, password, people},
     browse::{library, lists, shared},
+    live,
     manage::{edit, folder, selection, share},
     parts::assets,
     status, upload, watch,
 };
-use crate::{gateway::state::Gateway, http::route::Route};
+use crate::{
+    gateway::{live::streams::NewStream, state::Gateway},
+    http::route::Route,
+};
 
 const READ: Need = Need::Scope(Scope::Read);
 const UPLOAD: Need = Need::Scope(Scope::Upload);
@@ -26,7 +30,7 @@ const FORM: &str = "application/x-www-form-urlencoded";
 type Routes = Vec<Route<Arc<Gateway>>>;
 
 pub(crate) fn all() -> Routes {
-    [watching(), managing(), accounts()].into_iter().flatten().collect()
+    [watching(), managing(), streaming(), accounts()].into_iter().flatten().collect()
 }
 
 fn watching() -> Routes {
@@ -108,6 +112,26 @@ fn managing() -> Routes {
             .summary("End one")
             .takes::<share::EndedLink>(FORM)
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
+    ]
+}
+
+fn streaming() -> Routes {
+    vec![
+        Route::new("GET /live", READ, live::list)
+            .summary("The page of the live streams")
+            .gives(HTML),
+        Route::new("POST /live", UPLOAD, live::create)
+            .summary("Schedule one")
+            .takes::<NewStream>(FORM)
+            .gives(HTML),
+        Route::new("GET /live/{id}", UPLOAD, live::studio)
+            .summary("The page that sends camera or screen")
+            .gives(HTML),
+        Route::new("POST /live/{id}", UPLOAD, live::control)
+            .summary("Its forms: a new key, end or remove")
+            .takes::<live::StudioForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "To the recording, or to the list"),
     ]
 }
 

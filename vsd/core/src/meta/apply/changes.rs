@@ -18,11 +18,13 @@ use crate::meta::{
     table::{
         accounts::{AccountRecord, Accounts},
         assets::{AssetRecord, AssetState, Assets, IngestStatus},
+        chats::Chats,
         dirs::Dirs,
         folders::Folders,
         jobs::{JobNote, JobState, Jobs},
         journal::{About, Changed, Report},
         nodes::Nodes,
+        streams::{StreamRecord, Streams},
         videos::{VideoRecord, Videos},
     },
     table_def::{TableDef, id_of, load},
@@ -42,6 +44,8 @@ pub(super) fn reports_of(txn: &Txn<'_>) -> Result<Vec<Report>, TableError> {
             [Jobs::TAG, ..] => found.job(id_of::<Jobs>(key)?)?,
             [Accounts::TAG, ..] => found.account(id_of::<Accounts>(key)?)?,
             [Folders::TAG, ..] => found.folder_rules()?,
+            [Streams::TAG, ..] => found.stream(id_of::<Streams>(key)?)?,
+            [Chats::TAG, ..] => found.chat(id_of::<Chats>(key)?)?,
             _ => {}
         }
     }
@@ -161,6 +165,49 @@ impl Comparison<'_> {
                 self.report(EventType::TrackAdded, about(track));
             }
         }
+    }
+
+    fn stream(&mut self, id: VideoId) -> Result<(), TableError> {
+        let Some(old) = self.before.stream(id)?.filter(StreamRecord::is_open) else {
+            return Ok(());
+        };
+        let Some(video) = self.before.video(id)? else { return Ok(()) };
+        let Some(new) = self.after.stream(id)?.filter(StreamRecord::is_open) else {
+            self.report(EventType::LiveEnded, about(&video));
+            return Ok(());
+        };
+
+        // A publisher of which nothing was recorded has neither come nor gone.
+        let is_recording = |stream: &StreamRecord| {
+            stream.takes.last().is_some_and(|take| Some(take.ballot) == stream.ballot())
+        };
+        let kind = match (is_recording(&old), is_recording(&new)) {
+            (false, true) if old.takes.is_empty() => EventType::LiveStarted,
+            (false, true) => EventType::LiveResumed,
+            (true, false) => EventType::LiveInterrupted,
+            _ => return Ok(()),
+        };
+        self.report(kind, about(&video));
+        Ok(())
+    }
+
+    /// An event does not have the text, so that a deleted message is gone.
+    fn chat(&mut self, id: VideoId) -> Result<(), TableError> {
+        let Some(video) = self.after.video(id)? else { return Ok(()) };
+        let old = self.before.chat(id)?;
+        let new = self.after.chat(id)?;
+
+        if new.posted > old.posted {
+            self.report(EventType::MessagePosted, about(&video));
+        }
+        if new.deleted > old.deleted {
+            self.report(EventType::MessageDeleted, about(&video));
+        }
+
+        let has_other_rules = old.mode != new.mode || old.muted != new.muted;
+        let is_edit = has_other_rules && self.before.video(id)?.is_some();
+        self.report_differences(EventType::VideoEdited, about(&video), &[(Changed::Chat, is_edit)]);
+        Ok(())
     }
 
     fn node(&mut self, id: NodeId) -> Result<(), TableError> {

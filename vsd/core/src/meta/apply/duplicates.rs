@@ -226,13 +226,19 @@ impl ApplyContext<'_, '_> {
             access: upload.access.clone(),
             facts: upload.facts.clone(),
         };
-        videos::put(self.txn, &video)?;
+        self.add_video(&video)?;
+        Ok(video.id)
+    }
+
+    /// Stores a new video, which is the last upload from now on.
+    pub(super) fn add_video(&mut self, video: &VideoRecord) -> Result<(), ApplyError> {
+        videos::put(self.txn, video)?;
 
         if self.txn.load::<UploadedAgain>(&())?.is_some() {
             self.txn.delete::<UploadedAgain>(&());
         }
-        self.event(EventKind::VideoListed { video: video.id, asset })?;
-        Ok(video.id)
+        self.event(EventKind::VideoListed { video: video.id, asset: video.asset })?;
+        Ok(())
     }
 }
 

@@ -9,6 +9,7 @@ use vs_core::id::{AssetId, UploadId, VideoId};
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult},
     journal::expired_events,
+    stream_upkeep::next_chore,
 };
 use crate::meta::{
     kv::{KvStore, TableError},
@@ -24,6 +25,7 @@ use crate::meta::{
         parts::{IndexPages, MisplacedRows, PartId, Parts},
         rejection::Reason,
         response::Response,
+        streams::{StreamRecord, StreamState},
         uploads::{UploadEnd, UploadPhase, UploadRecord, Uploads},
     },
     table_def::{TableDef, key, page, range},
@@ -117,7 +119,8 @@ pub fn is_housekeeping_due(tables: &dyn KvStore) -> Result<bool, TableError> {
         }
     }
     Ok(first_cleanup(tables, AssetId::default())?.is_some()
-        || !expired_events(View::new(tables), 1)?.is_empty())
+        || !expired_events(View::new(tables), 1)?.is_empty()
+        || next_chore(View::new(tables))?.is_some())
 }
 
 /// Whether anything waits for cluster time to pass.
@@ -125,7 +128,8 @@ pub fn is_housekeeping_due(tables: &dyn KvStore) -> Result<bool, TableError> {
 /// # Errors
 /// When the tables cannot be read.
 pub fn has_pending_expiry(tables: &dyn KvStore) -> Result<bool, TableError> {
-    aging::has_entries(tables)
+    let is_live = |stream: &StreamRecord| stream.state() == StreamState::Live;
+    Ok(aging::has_entries(tables)? || View::new(tables).open_streams()?.iter().any(is_live))
 }
 
 /// The first asset that waits for cleanup, starting at `from`.
@@ -140,6 +144,11 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn housekeep(&mut self, limit: u32) -> ApplyResult {
         let limit = limit.clamp(1, STEP_RECORDS_MAX);
         let mut records = 0;
+        // Ending a long stream is a whole step's work, so there is one of these at a time.
+        if let Some((chore, stream)) = next_chore(self.view())? {
+            self.do_chore(chore, stream)?;
+            records += 1;
+        }
         while records < limit && self.expire_one()? {
             records += 1;
         }

@@ -11,6 +11,7 @@
 mod access;
 mod accounts;
 mod changes;
+mod chats;
 pub(crate) mod clients;
 pub(crate) mod cluster;
 pub(crate) mod context;
@@ -28,10 +29,13 @@ mod notes;
 pub(crate) mod parts;
 pub(crate) mod placed;
 pub(crate) mod publish;
+mod recording;
 pub(crate) mod rejoin;
 mod reprocess;
 mod restore;
 mod sinks;
+mod stream_upkeep;
+mod streams;
 mod tiers;
 mod tokens;
 pub(crate) mod tracks;
@@ -238,6 +242,8 @@ impl ApplyContext<'_, '_> {
             Library(command) => self.library(command),
             Events(command) => self.events_command(command),
             Tier(command) => self.tier_command(command),
+            Stream { video, command } => self.stream_command(*video, command),
+            Chat { video, command } => self.chat_command(*video, command),
             NodeHide { node } => self.node_hide(*node),
             BackupDone => self.backup_done(),
             SnapshotSaved { shrunk_ms } => self.snapshot_saved(*shrunk_ms),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use vs_core::{
     error::ErrorCode,
     hash::Hash,
-    id::{AssetId, Ballot, NodeId, UploadId, Version},
+    id::{AssetId, Ballot, Epoch, NodeId, UploadId, Version},
     layout::Scheme,
     library::naming::VideoFacts,
     limit::{DESCRIPTION_CHARS_MAX, SLOT_NODES_MAX, TAG_CHARS_MAX, TAGS_MAX, TITLE_CHARS_MAX},
@@ -120,19 +120,38 @@ impl ApplyContext<'_, '_> {
     /// Creates the open asset that the upload writes.
     fn create_asset(&mut self, upload: &UploadRecord) -> Result<(), ApplyError> {
         let asset = AssetRecord {
-            id: upload.asset,
-            state: AssetState::Open,
-            status: IngestStatus::Uploading,
-            damaged: false,
-            version: upload.version,
-            highest_version: upload.version,
-            pending: None,
-            placement_epoch: upload.since,
             scheme: self.initial_scheme(upload)?,
             redundancy: upload.redundancy,
             options: upload.options.clone(),
-            upload: upload.id,
-            ballot: upload.ballot,
+            ..self.empty_asset(upload.asset, upload.id, upload.since)?
+        };
+
+        layouts::add_epoch_ref(self.txn, upload.since)?;
+        self.txn.put::<Assets>(&asset.id, &asset);
+        Ok(())
+    }
+
+    /// The record of a new asset, with the default options.
+    pub(super) fn empty_asset(
+        &self,
+        id: AssetId,
+        upload: UploadId,
+        epoch: Epoch,
+    ) -> Result<AssetRecord, ApplyError> {
+        Ok(AssetRecord {
+            id,
+            state: AssetState::Open,
+            status: IngestStatus::Uploading,
+            damaged: false,
+            version: FIRST_VERSION,
+            highest_version: FIRST_VERSION,
+            pending: None,
+            placement_epoch: epoch,
+            scheme: Scheme::REPLICATED,
+            redundancy: Redundancy::Auto,
+            options: TrackOptions::default(),
+            upload,
+            ballot: FIRST_BALLOT,
             created_at: self.now,
             sha256: None,
             bytes: 0,
@@ -147,11 +166,7 @@ impl ApplyContext<'_, '_> {
             assignment: None,
             lost_object: None,
             wants_transcript: self.view().setting(SettingName::TranscriptsAuto)? == 1,
-        };
-
-        layouts::add_epoch_ref(self.txn, upload.since)?;
-        self.txn.put::<Assets>(&asset.id, &asset);
-        Ok(())
+        })
     }
 
     /// The scheme by which the upload's chunks are written.

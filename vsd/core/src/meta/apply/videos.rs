@@ -152,6 +152,8 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn purge(&mut self, video: VideoRecord) -> Result<(), ApplyError> {
         videos::remove(self.txn, video.id)?;
         self.forget_video(video.id)?;
+        self.forget_stream(video.id)?;
+        self.forget_chat(video.id)?;
         let bytes = self.view().asset(video.asset)?.map_or(0, |asset| asset.bytes);
         self.update_usage(&video.access, |owner| {
             owner.video_bytes = owner.video_bytes.saturating_sub(bytes)

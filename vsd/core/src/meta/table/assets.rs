@@ -60,7 +60,7 @@ pub enum AssetIdState {
 #[serde(rename_all = "snake_case")]
 pub enum IngestStatus {
     Uploading,
-    /// The original is stored, and tracks are being made.
+    /// The original is stored, and tracks are being made. Or they come from a stream that has not ended.
     Processing,
     Ready,
     /// The original is stored and there will be no tracks.
@@ -384,6 +384,11 @@ impl AssetRecord {
         let is_for_original =
             |track: &&Track| matches!(track.kind, TrackKind::Original | TrackKind::Hidden);
         self.stored_tracks().filter(is_for_original).map(|track| track.bytes).sum()
+    }
+
+    /// Whether it is the recording of a stream that has not ended. Those have no file.
+    pub fn is_open_stream(&self) -> bool {
+        self.status == IngestStatus::Processing && self.sha256.is_none()
     }
 
     /// Whether its current version is complete.

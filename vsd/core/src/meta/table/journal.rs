@@ -136,6 +136,8 @@ pub enum Changed {
     /// The video has moved to another asset.
     Content,
     Chapters,
+    /// Who may write messages.
+    Chat,
     Redundancy,
 
     Address,

@@ -27,11 +27,12 @@ pub enum Role {
     Uploader,
     Gateway,
     Worker,
+    Live,
 }
 
 impl Role {
-    pub const ALL: [Self; 5] =
-        [Self::Metadata, Self::Storage, Self::Uploader, Self::Gateway, Self::Worker];
+    pub const ALL: [Self; 6] =
+        [Self::Metadata, Self::Storage, Self::Uploader, Self::Gateway, Self::Worker, Self::Live];
     /// The roles that are stored in the log. The others are announced in heartbeats, because no
     /// rule depends on them and earlier builds cannot decode them.
     pub const REGISTERED: [Self; 3] = [Self::Metadata, Self::Storage, Self::Uploader];
@@ -44,6 +45,7 @@ impl Role {
             Self::Uploader => "uploader",
             Self::Gateway => "gateway",
             Self::Worker => "worker",
+            Self::Live => "live",
         }
     }
 }

@@ -84,7 +84,18 @@ reasons! {
     NodeNotRemoved { node: NodeId } = Conflict,
         "{node} is a member: only a removed node can be hidden";
 
-    // events
+    // live streams and messages
+    NoStream = NotFound, "the video is not a live stream";
+    StreamEnded = Conflict, "the stream has ended";
+    WrongStreamKey = Unauthenticated, "the stream key is wrong, or its stream has ended";
+    StreamHasPublisher = Conflict, "the stream already has a publisher";
+    PublisherReplaced = Fenced, "the stream has another publisher or another key now";
+    SliceMismatch = Invalid, "the slice does not continue the recording";
+    ChatOff = Denied, "messages are turned off for this video";
+    AuthorMuted = Denied, "the owner of this video has muted you";
+    NoMessage { number: u64 } = NotFound, "the video has no message {number}";
+
+    // tiers
     NoTier { name: String } = NotFound, "no tier `{name}`";
     TierRemoved = NotFound, "the tier was removed";
     TierExists { name: String } = Conflict, "there is a tier `{name}`";
@@ -95,6 +106,8 @@ reasons! {
     PrefixInUse { place: String } = Conflict,
         "the prefix overlaps {place}, which is a tier or the nightly backup";
     TrackTier { track: String } = Invalid, "track {track} is not in the tier of its version";
+
+    // events
     NoSink { name: String } = NotFound, "no sink `{name}`";
     SinkExists { name: String } = Conflict, "there is a sink `{name}`";
     InvalidSinkName { limit: usize } = Invalid,
@@ -313,6 +326,13 @@ impl Reason {
                 "until it is raised, nodes can go back to the release before".to_owned(),
                 "vsctl cluster upgrade finish".to_owned(),
             ),
+            Self::NoStream => (
+                "it was uploaded, or its stream was removed".to_owned(),
+                "vsctl live ls".to_owned(),
+            ),
+            Self::StreamEnded => {
+                ("each stream becomes one video".to_owned(), "vsctl live create TITLE".to_owned())
+            }
             Self::NoTier { .. } => {
                 ("it was never added, or was removed".to_owned(), "vsctl tier ls".to_owned())
             }
@@ -383,6 +403,12 @@ subjects! {
     Authorities = "file of certificates";
     Sinks = "sinks";
     Tiers = "tiers";
+    OpenStreams = "streams that are scheduled or live";
+    Takes = "connections of a publisher in one stream";
+    Message = "message";
+    Messages = "messages beside one video";
+    Author = "name";
+    MutedAuthors = "muted people";
     Folder = "path of a folder";
     FolderRules = "folders with viewers";
     Series = "name of the series";

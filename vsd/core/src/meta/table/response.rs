@@ -56,6 +56,8 @@ pub enum Response {
     Pending { asset: AssetId, version: Version, ballot: Ballot, scheme: Scheme, epoch: Epoch },
     /// The job as it is now.
     Job { id: JobId, state: JobState },
+    /// The number of the last message that was posted beside the video.
+    Chat { last_number: u64 },
     /// The response to each command of a batch.
     Batch(Vec<Response>),
     /// The entry at this index is the mark.

@@ -119,12 +119,15 @@ settings! {
         "how often all objects of a tier are read and checked, which a store may charge for";
     TierScrubRate = "tier.scrub_rate", BytesPerSecond, default 4 * MIB, 64 * KIB => TIB,
         "how much is read a second for that, at most";
+    LiveGrace = "live.grace", Milliseconds, default 60 * SECOND, SECOND => HOUR,
+        "how long a live stream waits for its publisher to come back before it ends";
 }
 
 impl SettingName {
     /// The command version that brought it.
     pub(crate) fn command_version(self) -> u32 {
         match self {
+            Self::LiveGrace => 13,
             Self::TierAuto
             | Self::TierAfter
             | Self::TierFullPercent

@@ -3,14 +3,17 @@
 use serde::{Deserialize, Serialize};
 use vs_core::{
     id::VideoId,
-    limit::{EVENTS_VERSION, FIRST_HELD_VERSION, LIBRARY_VERSION, TIERS_VERSION, TRACKS_MAX},
+    limit::{
+        EVENTS_VERSION, FIRST_HELD_VERSION, LIBRARY_VERSION, LIVE_VERSION, TIERS_VERSION,
+        TRACKS_MAX,
+    },
 };
 
 use super::rejection::{Reason, Rejection};
 use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 12;
+pub const COMMAND_VERSION: u32 = 13;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -39,11 +42,19 @@ impl UpgradeRecord {
         (FIRST_HELD_VERSION..COMMAND_VERSION).contains(&self.version)
     }
 
+    fn require(&self, needed: u32) -> Result<(), Rejection> {
+        let too_early = Reason::VersionNotRaised { has: self.version, needed };
+        if self.version >= needed { Ok(()) } else { Err(too_early.into()) }
+    }
+
+    pub fn require_live(&self) -> Result<(), Rejection> {
+        self.require(LIVE_VERSION)
+    }
+
     /// # Errors
     /// Unless the state takes tiers and a nightly backup.
     pub fn require_tiers(&self) -> Result<(), Rejection> {
-        let too_early = Reason::VersionNotRaised { has: self.version, needed: TIERS_VERSION };
-        if self.version >= TIERS_VERSION { Ok(()) } else { Err(too_early.into()) }
+        self.require(TIERS_VERSION)
     }
 
     /// Whether changes are written to the journal, and a poster can be replaced.
@@ -55,8 +66,7 @@ impl UpgradeRecord {
     /// # Errors
     /// Unless it [has one](Self::has_event_stream).
     pub fn require_event_stream(&self) -> Result<(), Rejection> {
-        let too_early = Reason::VersionNotRaised { has: self.version, needed: EVENTS_VERSION };
-        if self.has_event_stream() { Ok(()) } else { Err(too_early.into()) }
+        self.require(EVENTS_VERSION)
     }
 
     /// Whether the state takes the facts of videos, viewers and links of folders, and positions.
@@ -68,8 +78,7 @@ impl UpgradeRecord {
     /// # Errors
     /// Unless it [has them](Self::has_library_commands).
     pub fn require_library_commands(&self) -> Result<(), Rejection> {
-        let too_early = Reason::VersionNotRaised { has: self.version, needed: LIBRARY_VERSION };
-        if self.has_library_commands() { Ok(()) } else { Err(too_early.into()) }
+        self.require(LIBRARY_VERSION)
     }
 
     /// Whether an original can be derived from the other tracks.

@@ -21,7 +21,7 @@ use serde::{
 };
 use vs_core::{codec, id::JobId};
 
-use super::*;
+use super::{live, *};
 use crate::meta::{table::parts::Parts, table_def::TableDef};
 
 /// One entry of every kind of command, in the order of the golden file.
@@ -394,6 +394,14 @@ fn commands_of_all_releases_still_decode() {
         "it is what this build writes"
     );
     assert_eq!(unframed(buckets), tiers::entries());
+
+    let streams = include_bytes!("../golden/commands-v17.bin");
+    assert_eq!(
+        live::entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        streams,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(streams), live::entries());
 }
 
 #[test]

@@ -8,6 +8,7 @@ pub(crate) mod invariant;
 pub(crate) mod jobs;
 pub(crate) mod leader;
 mod library;
+pub(crate) mod live;
 pub(crate) mod node_goals;
 pub(crate) mod nodes;
 pub(crate) mod placement;

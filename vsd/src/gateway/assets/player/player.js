@@ -1,6 +1,8 @@
 // The script of a video's page. It joins the stream, the controls and what is remembered.
 
 import { need } from '../dom.js';
+import { Chat } from '../streams/chat.js';
+import { Gateways } from './gateways.js';
 import { listenToKeys, listenToTaps } from './input.js';
 import { preferredLanguages, rememberWatching } from './memory.js';
 import { inLanguage, offerChapters, offerLanguages, offerQualities, offerSpeeds } from './menus.js';
@@ -8,6 +10,8 @@ import { followWithNext } from './next.js';
 import { Hls, play, Stream, showRefusal, showTrouble } from './stream.js';
 
 /** @import { Film } from './stream.js' */
+
+const COMMENTS_POLL_MS = 10_000;
 
 const controller = need('#player', HTMLElement);
 const video = need('video', HTMLVideoElement);
@@ -77,6 +81,7 @@ function show(player) {
     play(video);
   });
   shareWithTime();
+  new Chat(film.base, new Gateways(film.gateways), video, signal).follow(COMMENTS_POLL_MS);
 }
 
 /** Lets the page for sharing offer a link that starts at this moment. */

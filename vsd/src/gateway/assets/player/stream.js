@@ -1,6 +1,7 @@
 // Feeds one video to the video element with hls.js, from whichever gateway answers.
 
 import { need, RETRY_MS } from '../dom.js';
+import { Gateways } from './gateways.js';
 
 /** @import { default as HlsPlayer, ErrorData, MediaPlaylist } from 'hls.js' */
 
@@ -25,8 +26,6 @@ import { need, RETRY_MS } from '../dom.js';
 /** The class of hls.js, which its script has put there. */
 export const Hls = /** @type {typeof HlsPlayer} */ (Reflect.get(window, 'Hls'));
 
-/** A gateway is left before hls.js gives its request up. */
-const SILENCE_MS = 8000;
 const NO_ANSWER = 'The library does not answer. Trying again…';
 
 /** @param {string} text An empty one hides the message. */
@@ -54,7 +53,6 @@ export class Stream {
   #qualityAt = -1;
   /** -1 is off. */
   #subtitlesAt = -1;
-  #gatewayAt = 0;
 
   /**
    * @param {HTMLVideoElement} video
@@ -65,6 +63,7 @@ export class Stream {
   constructor(video, film, start, pickAudio) {
     this.video = video;
     this.film = film;
+    this.gateways = new Gateways(film.gateways);
     this.pickAudio = pickAudio;
     this.hls = this.#load(start);
   }
@@ -165,28 +164,14 @@ export class Stream {
   }
 
   /**
-   * Sends a request to the current gateway, and turns to the next one if it fails.
-   *
    * @param {XMLHttpRequest} request
    * @param {string} url
    */
   #open(request, url) {
-    const origins = [location.origin, ...this.film.gateways];
-    const used = this.#gatewayAt;
-    const leave = () => {
-      if (this.#gatewayAt === used) this.#gatewayAt = (used + 1) % origins.length;
-    };
-
-    const silence = setTimeout(() => request.readyState === request.OPENED && leave(), SILENCE_MS);
     request.addEventListener('error', () => {
-      leave();
       if (this.video.readyState < this.video.HAVE_FUTURE_DATA) showTrouble(NO_ANSWER);
     });
-    request.addEventListener('loadend', () => {
-      clearTimeout(silence);
-      if (request.status >= 500) leave();
-    });
-    request.open('GET', origins[used] + new URL(url, location.href).pathname);
+    this.gateways.open(request, url);
   }
 
   /**

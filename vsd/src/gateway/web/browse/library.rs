@@ -24,7 +24,8 @@ use crate::{
 
 const ROW_CARDS: u32 = 10;
 /// The rows of the first page, each with its title and the page of its whole list.
-const ROWS: [(Shelf, &str, &str); 5] = [
+const ROWS: [(Shelf, &str, &str); 6] = [
+    (Shelf::Live, "Live now", "/live"),
     (Shelf::Continue, "Continue watching", "/browse/continue"),
     (Shelf::NextEpisodes, "Next episodes", "/browse/next"),
     (Shelf::RecentlyAdded, "Recently added", "/?tab=recent"),

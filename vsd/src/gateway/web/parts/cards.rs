@@ -34,6 +34,8 @@ pub(crate) fn video_card(call: &Call, video: &v1::Video) -> Markup {
     let has_cover = is_trashed || video.status() == VideoStatus::Ready;
     let is_begun = is_begun(video.position_ms, video.duration_ms);
     let corner = match video.status() {
+        _ if video.stream() == v1::StreamState::Live => "Live".to_owned(),
+        _ if video.stream().is_open() => "Scheduled".to_owned(),
         VideoStatus::Failed => "Cannot be played".to_owned(),
         _ if video.damaged => "Damaged".to_owned(),
         VideoStatus::Ready if is_begun => {

@@ -26,8 +26,11 @@ const MAIN_PAGES: [Destination; 5] = [
     ("Timeline", "/browse/timeline", Scope::Read),
     ("Upload", "/upload", Scope::Upload),
 ];
-const MENU_PAGES: [Destination; 2] =
-    [("Trash", "/?tab=trash", Scope::Upload), ("Status", "/status", Scope::Operate)];
+const MENU_PAGES: [Destination; 3] = [
+    ("Live", "/live", Scope::Read),
+    ("Trash", "/?tab=trash", Scope::Upload),
+    ("Status", "/status", Scope::Operate),
+];
 /// Only a library with accounts has these.
 const ACCOUNT_PAGES: [Destination; 3] = [
     ("Shared links", "/links", Scope::Upload),
@@ -45,7 +48,8 @@ pub(crate) struct Frame<'a> {
     pub(crate) head: Markup,
     /// The origins of other gateways, which the player may turn to.
     pub(crate) gateways: &'a [String],
-    pub(crate) has_player: bool,
+    /// The script of its player, if it has one.
+    pub(crate) player: Option<&'a str>,
     /// A browser without script loads it again and again.
     pub(crate) is_live: bool,
 }
@@ -74,7 +78,7 @@ impl<'a> Frame<'a> {
 
     fn policy(&self) -> String {
         let mut styles = vec!["'self'"];
-        if self.has_player {
+        if self.player.is_some() {
             styles.extend(PLAYER_STYLES.lines());
         }
         let mut origins = vec!["'self'"];
@@ -95,11 +99,11 @@ impl<'a> Frame<'a> {
             @if call.link.is_none() { link rel="manifest" href=(asset_url("app.webmanifest")); }
             @if self.is_live { noscript { meta http-equiv="refresh" content="5"; } }
             script type="module" src=(asset_url("app.js")) {}
-            @if self.has_player {
+            @if let Some(player) = self.player {
                 link rel="stylesheet" href=(asset_url("player/player.css"));
                 script defer src=(asset_url("vendor/hls.min.js")) {}
                 script defer src=(asset_url("vendor/media-chrome.js")) {}
-                script type="module" src=(asset_url("player/player.js")) {}
+                script type="module" src=(asset_url(player)) {}
             }
         }
     }

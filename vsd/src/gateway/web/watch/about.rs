@@ -25,6 +25,8 @@ pub(super) struct About<'a> {
     pub(super) detail: &'a v1::VideoDetail,
     pub(super) neighbours: &'a v1::Neighbours,
     pub(super) may_change: bool,
+    /// The size of its file, if it was a stream.
+    pub(super) recording_bytes: Option<u64>,
 }
 
 impl About<'_> {
@@ -41,7 +43,8 @@ impl About<'_> {
                 @if is_member && is_listed { (short_title(video)) } @else { (video.title) }
             }
             p.muted {
-                (format_length(video.duration_ms)) " · " (when_made(video))
+                @if !video.stream().is_open() { (format_length(video.duration_ms)) " · " }
+                (when_made(video))
                 @if is_member {
                     " · " (counted(video.views, "view"))
                     @if video.watched { " · Watched" }
@@ -86,6 +89,7 @@ impl About<'_> {
         let may_download = call.caller.require(Need::Download).is_ok();
         let original =
             self.detail.tracks.iter().find(|track| track.kind == TrackKind::Original.as_str());
+        let file_bytes = original.map(|track| track.bytes).or(self.recording_bytes);
 
         html! {
             @if let Some(next) = &self.neighbours.next {
@@ -97,12 +101,15 @@ impl About<'_> {
                 a.button rel="prev" href=(urls::watch_page(call, &previous.id)) { "Previous" }
             }
             @if self.may_change {
+                @if self.video.stream().is_open() {
+                    a.button href={ "/live/" (id) } { "Send or end" }
+                }
                 a #share.button href={ "/share?video=" (id) } { "Share" }
                 a.button href={ "/edit/" (id) } { "Edit" }
             }
-            @if let Some(original) = original.filter(|_| may_download) {
+            @if let Some(bytes) = file_bytes.filter(|_| may_download) {
                 a.button href={ (urls::video_files(call, id)) "/stream" } title=(self.video.file_name) {
-                    "Download, " (human_bytes(original.bytes))
+                    "Download, " (human_bytes(bytes))
                 }
             }
         }

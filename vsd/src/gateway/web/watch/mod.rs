@@ -1,7 +1,9 @@
 //! The page of one video.
 
 mod about;
+mod chat;
 mod player;
+mod stream;
 
 use axum::{
     extract::State,
@@ -11,7 +13,7 @@ use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::unit::format_length;
-use vs_wire::v1::{self, Consistency, VideoStatus};
+use vs_wire::v1::{self, Consistency, StreamState, VideoStatus};
 use vsd_core::meta::table::Role;
 
 use super::parts::{errors::for_people, forms::Fields, frame::Frame, handout::preview};
@@ -47,22 +49,35 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
     let presentation = media.as_ref().and_then(|media| media.playable().ok());
 
     let gateways = &other_gateways(&gateway);
+    let is_stream = video.stream().is_open();
     let screen = match presentation {
         Some(presentation) => {
             let languages = library.languages(caller)?;
             Player { video, presentation, chapters: &detail.chapters, gateways, languages }
                 .markup(&call)
         }
+        None if is_stream => stream::markup(&call, video, gateways),
         None => why_not_playable(video, may_change),
     };
-    let about = About { video, detail: &detail, neighbours: &neighbours, may_change };
-    let content = html! { article.film { (screen) #about { (about.markup(&call)) } } };
+    let has_chat_beside = video.stream() != StreamState::None;
+    let recording_bytes =
+        media.as_ref().and_then(|media| Some(media.recording()?.as_original().bytes));
+    let about =
+        About { video, recording_bytes, detail: &detail, neighbours: &neighbours, may_change };
+    let content = html! {
+        article.film.streaming[has_chat_beside] {
+            (screen)
+            #about { (about.markup(&call)) }
+            (chat::markup(&call, video))
+        }
+    };
 
     let summary = format!("{} {}", format_length(video.duration_ms), video.description);
     let base = gateway.access.link_base(&call);
     let head = preview(&call, &base, &video.title, summary.trim_end(), Some(&video.id));
-    let has_player = presentation.is_some();
-    Ok(Frame { head, gateways, has_player, ..Frame::titled(&video.title) }.around(&call, content))
+    let player =
+        if is_stream { Some("streams/watch.js") } else { presentation.map(|_| "player/player.js") };
+    Ok(Frame { head, gateways, player, ..Frame::titled(&video.title) }.around(&call, content))
 }
 
 /// The origins at which the player goes on if this gateway dies.

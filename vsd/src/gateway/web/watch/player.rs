@@ -87,7 +87,7 @@ impl Player<'_> {
 }
 
 /// All of them are inside the controller, so that they are there in full screen too.
-fn controls() -> Markup {
+pub(super) fn controls() -> Markup {
     html! {
         p #trouble.note slot="top-chrome" role="alert" noautohide hidden {}
         media-loading-indicator slot="centered-chrome" noautohide {}

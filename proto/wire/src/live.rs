@@ -1,0 +1,37 @@
+//! The names of the states of streams and chats.
+
+use crate::v1::{ChatMode, StreamState};
+
+impl StreamState {
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::None => "none",
+            Self::Scheduled => "scheduled",
+            Self::Live => "live",
+            Self::Ended => "ended",
+        }
+    }
+
+    pub fn is_open(self) -> bool {
+        matches!(self, Self::Scheduled | Self::Live)
+    }
+}
+
+impl ChatMode {
+    pub const ALL: [Self; 3] = [Self::Everyone, Self::Accounts, Self::Off];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Everyone => "everyone",
+            Self::Accounts => "accounts",
+            Self::Off => "off",
+        }
+    }
+
+    pub fn from_name(name: &str) -> Result<Self, &'static str> {
+        Self::ALL
+            .into_iter()
+            .find(|mode| mode.name() == name)
+            .ok_or("the mode is everyone, accounts or off")
+    }
+}

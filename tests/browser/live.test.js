@@ -1,0 +1,136 @@
+// Streams in the pages: over WebRTC and HLS, from a camera, and through the death of a node.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { press } from './household.js';
+import { FULL_ONLY, Node, clip, until, words } from './nodes.js';
+import { OTHER_MACHINE, choose, scenario, visit } from './players.js';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+/**
+ * Sends B-frames and AAC, as OBS does, until the connection ends.
+ *
+ * @param {string} url
+ * @param {number} width
+ */
+async function publish(url, width) {
+  const file = await clip(`${width}.mp4`, `testsrc2=s=${width}x90:r=15:d=8`, 'sine=r=48000:d=8', '-y -b_strategy 0');
+  return spawn('ffmpeg', words(`-re -stream_loop -1 -i ${file} -c copy -f flv ${url}`), { stdio: 'ignore' });
+}
+
+/** @param {Node} node */
+const live = async (node, ...args) => JSON.parse(await node.vsctl('live', ...args, '-o', 'json'));
+
+/**
+ * Waits until ten new pictures of this width have come in this way.
+ *
+ * @param {Page} page
+ * @param {'WebRTC' | 'HLS'} protocol
+ * @param {number} width
+ */
+async function seePictures(page, protocol, width) {
+  const nextPicture = () => page.locator('video').evaluate((video) => new Promise((resolve) => {
+    video.requestVideoFrameCallback((_, shown) => resolve(`${video.srcObject ? 'WebRTC' : 'HLS'} ${shown.width}`));
+    setTimeout(resolve, 1000);
+  }));
+  let seen = 0;
+  await until(`${width} pixels over ${protocol}`, async () => (await nextPicture()) === `${protocol} ${width}` && ++seen === 10);
+}
+
+/** @param {Page} page */
+const hearWebRtc = (page) => until('the tone', () => page.locator('video').evaluate(async (video) => {
+  const [track] = video.srcObject.getAudioTracks();
+  const reader = new MediaStreamTrackProcessor({ track: track.clone() }).readable.getReader();
+  const { value } = await reader.read();
+  const samples = new Float32Array(value.numberOfFrames);
+  value.copyTo(samples, { planeIndex: 0, format: 'f32-planar' });
+  return samples.some((sample) => sample > 0.03);
+}));
+
+scenario('a page waits for a stream, plays it over WebRTC, rewinds, and has its chat with the recording', {}, async () => {
+  const node = await Node.create();
+  const stream = await live(node, 'create', 'Wedding');
+
+  await visit({}, async (page) => {
+    await page.goto(stream.watch_url);
+    await page.getByText('has not begun yet').waitFor();
+    await publish(stream.rtmp_url, 160);
+    await seePictures(page, 'WebRTC', 160);
+    await hearWebRtc(page);
+
+    const markup = '<img src=x onerror=alert(1)>';
+    await page.locator('#chat [name=text]').fill(markup);
+    await page.keyboard.press('Enter');
+    await page.locator('#messages').getByText(markup).waitFor();
+
+    await page.locator('#rewind').click();
+    await seePictures(page, 'HLS', 160);
+    assert(await page.locator('video').evaluate((video) => video.played.start(0) < 1));
+
+    await live(node, 'end', 'Wedding');
+    await Promise.all([page.waitForEvent('load'), page.locator('#recording').click()]);
+    await page.locator('#messages').getByText(markup).waitFor();
+  });
+});
+
+scenario('a camera goes live from the page, which says so where browsers need HTTPS', {}, async () => {
+  const node = await Node.create(undefined, `gateway.hosts=${OTHER_MACHINE}`);
+
+  await visit({}, async (page) => {
+    await page.goto(`${node.url}/live`);
+    await page.getByLabel('Title').fill('Lecture');
+    await Promise.all([page.waitForEvent('load'), page.keyboard.press('Enter')]);
+    await page.locator('#camera').click();
+    await until('two slices', async () => (await live(node, 'show', 'Lecture')).duration_ms > 3000);
+    await page.locator('#stop').click();
+
+    await page.goto(page.url().replace('127.0.0.2', OTHER_MACHINE));
+    await page.getByText('only over HTTPS').waitFor();
+    await press(page, 'End the stream');
+    await page.getByText('cannot go on').waitFor();
+    await press(page, 'End the stream');
+
+    await page.goto((await live(node, 'show', 'Lecture')).watch_url);
+    await page.locator('#player.ready video').evaluate((video) => Object.assign(video, { loop: true }).play());
+    await seePictures(page, 'HLS', 1280);
+  });
+});
+
+for (const protocol of ['WebRTC', 'HLS']) {
+  const options = protocol === 'WebRTC' ? FULL_ONLY : {};
+  scenario(`a page over ${protocol} goes on when its node dies, which was the receiver`, options, async () => {
+    const nodes = [];
+    while (nodes.length < 3) nodes.push(await Node.create(nodes[0]));
+    const [survivor, receiver] = nodes;
+    await until('three nodes that vote and store', async () =>
+      (await receiver.get('/nodes')).items.filter((row) => row.voter && row.weight).length === 3);
+    const stream = await live(receiver, 'create', 'Wedding');
+
+    await visit({}, async (page) => {
+      // The page has to fall back by itself, as behind a firewall.
+      if (protocol === 'HLS') await page.route('**/whep?*', (route) => route.fulfill({ status: 503 }));
+      await publish(stream.rtmp_url, 160);
+      await page.goto(stream.watch_url);
+      await seePictures(page, protocol, 160);
+      page.on('load', () => assert.fail('the page was loaded again'));
+
+      await receiver.kill();
+      await page.getByText('The stream is reconnecting').waitFor();
+      const { rtmp_servers } = await live(survivor, 'show', 'Wedding');
+      await publish(`${rtmp_servers[0]}/${stream.key}`, 120);
+      await seePictures(page, protocol, 120);
+    });
+  });
+}
+
+scenario('the low quality plays over both protocols', FULL_ONLY, async () => {
+  const stream = await live(await Node.create(), 'create', 'Wedding');
+  await publish(stream.rtmp_url, 160);
+
+  await visit({}, async (page) => {
+    await page.goto(`${stream.watch_url}?quality=low`);
+    await seePictures(page, 'WebRTC', 160);
+    await Promise.all([page.waitForResponse(/live\/low\/.*m4s/), choose(page, 'Delay', 'Longer, can rewind')]);
+    await seePictures(page, 'HLS', 160);
+  });
+});

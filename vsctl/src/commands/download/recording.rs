@@ -1,0 +1,135 @@
+//! The recording of a stream has no original. Its tracks are downloaded and verified, and ffmpeg
+//! joins them into one MP4 file without encoding them.
+
+use std::{
+    fs::{self, File},
+    io::{BufRead, BufReader},
+    path::{Path, PathBuf},
+    process::Stdio,
+    sync::Arc,
+};
+
+use tempfile::TempDir;
+use vs_client::read::{reader::VideoReader, video::VideoManifest};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hasher,
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
+};
+use vs_wire::v1;
+
+use super::file::{self, WriteMode, file_error};
+use crate::{app::App, output};
+
+const TRACKS: [&str; 2] = ["v0", "a0"];
+const JOINED: &str = "joined.mp4";
+
+/// Only a stream has no file name, also after a restore from a backup.
+pub(super) fn is_recording(manifest: &VideoManifest) -> bool {
+    manifest.video.file_name.is_empty() && manifest.track(ORIGINAL_TRACK).is_none()
+}
+
+/// Whether it is a stream that has not ended, or of which nothing was sent.
+pub(super) fn has_no_file(video: &v1::Video) -> bool {
+    video.stream().is_open() || (video.stream() == v1::StreamState::Ended && video.tracks == 0)
+}
+
+/// The joined file, in a temporary folder.
+pub(super) struct Recording {
+    /// It has the size and the hash of the file.
+    pub(super) track: Track,
+    /// `None` in a dry run.
+    scratch: Option<TempDir>,
+}
+
+impl Recording {
+    /// `folder` needs room for twice its size.
+    pub(super) async fn fetch(
+        reader: &Arc<VideoReader>,
+        folder: &Path,
+        app: &App,
+    ) -> anyhow::Result<Self> {
+        let manifest = reader.manifest();
+        if has_no_file(&manifest.video) {
+            let failure = Failure::new(ErrorCode::Conflict, "the stream has no finished recording");
+            return Err(failure.hint(format!("vsctl live show {}", manifest.id.short())).into());
+        }
+
+        let sources: Vec<_> = TRACKS.iter().filter_map(|name| manifest.track(name)).collect();
+        let mut track = Track::new(ORIGINAL_TRACK, TrackKind::Original, "mov");
+        if app.dry_run {
+            track.bytes = sources.iter().map(|source| source.bytes).sum();
+            return Ok(Self { track, scratch: None });
+        }
+
+        let scratch =
+            fs::create_dir_all(folder).and_then(|()| TempDir::with_prefix_in("vsctl-", folder));
+        let scratch = scratch.map_err(|error| file_error(folder, "write to", &error))?;
+        for source in &sources {
+            let mode = WriteMode { part_suffix: ".part", resume: false, force: true };
+            let dest = scratch.path().join(&source.name);
+            file::to_file(reader, source, &dest, mode, &app.progress_reporter().task(&source.name))
+                .await?;
+        }
+        join(scratch.path(), &sources).await?;
+
+        let mut hasher = Hasher::default();
+        read_through(&scratch.path().join(JOINED), |bytes| {
+            hasher.update(bytes);
+            track.bytes += bytes.len() as u64;
+            Ok(())
+        })?;
+        Ok(Self { track: Track { sha256: hasher.finish(), ..track }, scratch: Some(scratch) })
+    }
+
+    fn path(&self) -> Option<PathBuf> {
+        self.scratch.as_ref().map(|scratch| scratch.path().join(JOINED))
+    }
+
+    pub(super) fn move_to(&self, dest: &Path, force: bool) -> Result<(), Failure> {
+        let Some(path) = self.path() else { return Ok(()) };
+        File::open(&path)
+            .and_then(|file| file.sync_all())
+            .map_err(|error| file_error(dest, "write", &error))?;
+        file::put_in_place(&path, dest, force)
+    }
+
+    pub(super) fn to_stdout(&self) -> anyhow::Result<()> {
+        self.path().map_or(Ok(()), |path| read_through(&path, output::write_bytes))
+    }
+}
+
+/// The same tracks give the same bytes, so a later download recognises its file.
+async fn join(folder: &Path, tracks: &[&Track]) -> Result<(), Failure> {
+    let mut ffmpeg = tokio::process::Command::new("ffmpeg");
+    ffmpeg
+        .args(["-v", "error", "-copyts"])
+        .current_dir(folder)
+        .stdin(Stdio::null())
+        .kill_on_drop(true);
+    ffmpeg.args(tracks.iter().flat_map(|track| ["-f", "mp4", "-i", &track.name]));
+    ffmpeg.args(["-c", "copy", "-strict", "experimental", "-fflags", "+bitexact", JOINED]);
+
+    let why = match ffmpeg.output().await {
+        Ok(output) if output.status.success() => return Ok(()),
+        Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
+        Err(error) => error.to_string(),
+    };
+    let failure =
+        Failure::new(ErrorCode::LocalFile, "ffmpeg cannot join the tracks of the recording");
+    Err(failure.because(why).hint("`apt-get install ffmpeg`, or download it from its page"))
+}
+
+fn read_through(
+    path: &Path,
+    mut take: impl FnMut(&[u8]) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let fail = |error| file_error(path, "read", &error);
+    let mut file = BufReader::with_capacity(1 << 20, File::open(path).map_err(fail)?);
+    while let bytes @ [_, ..] = file.fill_buf().map_err(fail)? {
+        let length = bytes.len();
+        take(bytes)?;
+        file.consume(length);
+    }
+    Ok(())
+}

@@ -1,0 +1,182 @@
+//! `vsctl chat …`: the chat of a stream, and comments on any video.
+
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use vs_client::rpc;
+use vs_core::{
+    error::{Exit, Failure},
+    text::sanitize,
+    unit::parse_position,
+};
+use vs_json::live::{ChatRules, MessageRow};
+use vs_wire::v1::{self, ChatMode, moderate_chat_request::Action};
+
+use crate::{
+    app::{App, millis},
+    output,
+    tables::live::{CHAT_RULES, MESSAGES},
+};
+
+/// Read, write and moderate the messages beside a stream or a video
+#[derive(Debug, Subcommand)]
+#[command(after_help = "Examples:\n  vsctl chat ls Wedding\n  vsctl chat mode Wedding off")]
+pub(crate) enum ChatCommand {
+    /// List them, the oldest first
+    #[command(alias = "list")]
+    #[command(after_help = "Examples:\n  vsctl chat ls Wedding\n  vsctl chat ls Wedding -o wide")]
+    Ls(VideoName),
+    /// Write one
+    #[command(aliases = ["add", "say"])]
+    #[command(
+        after_help = "Examples:\n  vsctl chat post Wedding Hi\n  vsctl chat post 8f3c Wow --at 1:30"
+    )]
+    Post {
+        #[command(flatten)]
+        video: VideoName,
+        /// At most 500 characters
+        text: String,
+        /// Its time in the video [default: now for a stream, or else 0]
+        #[arg(long, value_name = "TIME", value_parser = parse_position)]
+        at: Option<Duration>,
+        /// What you are called in a library without accounts
+        #[arg(long, env = "USER", hide_env = true)]
+        name: Option<String>,
+    },
+    /// Delete one
+    #[command(aliases = ["delete", "remove"])]
+    #[command(
+        after_help = "Examples:\n  vsctl chat rm Wedding 12\n  vsctl chat rm 8f3c 3 --dry-run"
+    )]
+    Rm {
+        #[command(flatten)]
+        video: VideoName,
+        /// As `vsctl chat ls` shows it
+        number: u64,
+    },
+    /// Keep somebody from writing
+    #[command(
+        after_help = "Examples:\n  vsctl chat mute Wedding ben\n  vsctl chat mute 8f3c 'Al (guest)'"
+    )]
+    Mute(Author),
+    /// Let somebody write again
+    #[command(
+        after_help = "Examples:\n  vsctl chat unmute Wedding ben\n  vsctl chat unmute 8f3c ben"
+    )]
+    Unmute(Author),
+    /// Choose who reads and writes
+    #[command(
+        after_help = "Examples:\n  vsctl chat mode Wedding off\n  vsctl chat mode 8f3c accounts"
+    )]
+    Mode {
+        #[command(flatten)]
+        video: VideoName,
+        /// everyone (also guests with a link), accounts or off
+        #[arg(value_parser = ChatMode::from_name)]
+        mode: ChatMode,
+    },
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct VideoName {
+    /// Id, unique prefix of it, or exact title
+    #[arg(value_name = "ID")]
+    video: String,
+}
+
+#[derive(Args, Debug)]
+pub(crate) struct Author {
+    #[command(flatten)]
+    video: VideoName,
+    /// As `vsctl chat ls` shows it
+    author: String,
+}
+
+/// Runs a subcommand of `vsctl chat`.
+pub(crate) async fn run(command: ChatCommand, app: &App) -> anyhow::Result<Exit> {
+    match command {
+        ChatCommand::Ls(VideoName { video }) => ls(&video, app).await?,
+        ChatCommand::Post { video: VideoName { video }, text, at, name } => {
+            MESSAGES.check(&app.style)?;
+            let request = v1::PostMessageRequest {
+                video: app.resolve_video(&video).await?,
+                text,
+                name: name.unwrap_or_default(),
+                position_ms: at.map(millis),
+                dry_run: app.dry_run,
+            };
+            let message = app.mutate("PostMessage", request, rpc!(live.post_message)).await?;
+
+            app.print_change("post the message", &format!("posted message {}", message.number));
+            output::data(&app.style, &MESSAGES, &MessageRow::new(&message))?;
+        }
+        ChatCommand::Rm { video, number } => moderate(video, Action::Delete(number), app).await?,
+        ChatCommand::Mute(Author { video, author }) => {
+            moderate(video, Action::Mute(author), app).await?
+        }
+        ChatCommand::Unmute(Author { video, author }) => {
+            moderate(video, Action::Unmute(author), app).await?
+        }
+        ChatCommand::Mode { video, mode } => {
+            moderate(video, Action::Mode(mode.into()), app).await?
+        }
+    }
+    Ok(Exit::Ok)
+}
+
+async fn ls(video: &str, app: &App) -> anyhow::Result<()> {
+    MESSAGES.check(&app.style)?;
+    let chat = fetch_chat(app.resolve_video(video).await?, app).await?;
+    output::list(
+        &app.style,
+        &MESSAGES,
+        &Vec::from_iter(chat.messages.iter().map(MessageRow::new)),
+        None,
+    )?;
+
+    if chat.mode() == ChatMode::Off {
+        app.print_message("! messages are turned off");
+    }
+    if !chat.muted.is_empty() {
+        app.print_message(&sanitize(&format!("muted: {}", chat.muted.join(", "))));
+    }
+    Ok(())
+}
+
+/// With all its messages.
+pub(crate) async fn fetch_chat(video: String, app: &App) -> Result<v1::Chat, Failure> {
+    let mut messages = Vec::<v1::ChatMessage>::new();
+    loop {
+        let after = messages.last().map_or(0, |last| last.number);
+        let request = v1::ReadChatRequest { video: video.clone(), after, viewer: None };
+        let mut page = app.query("ReadChat", request, rpc!(live.read_chat)).await?;
+
+        messages.append(&mut page.messages);
+        if !page.has_more {
+            return Ok(v1::Chat { messages, ..page });
+        }
+    }
+}
+
+async fn moderate(VideoName { video }: VideoName, action: Action, app: &App) -> anyhow::Result<()> {
+    CHAT_RULES.check(&app.style)?;
+    let (verb, object) = match &action {
+        Action::Delete(number) => ("delete", format!("message {number}")),
+        Action::Mute(author) => ("mute", sanitize(author)),
+        Action::Unmute(author) => ("unmute", sanitize(author)),
+        Action::Mode(_) => ("change", "who may write".to_owned()),
+    };
+
+    let chat = change_chat(app.resolve_video(&video).await?, action, app).await?;
+    app.print_change(&format!("{verb} {object}"), &format!("{verb}d {object}"));
+    output::data(&app.style, &CHAT_RULES, &ChatRules::new(&chat))
+}
+
+pub(crate) async fn change_chat(
+    video: String,
+    action: Action,
+    app: &App,
+) -> Result<v1::Chat, Failure> {
+    let request = v1::ModerateChatRequest { video, action: Some(action), dry_run: app.dry_run };
+    app.mutate("ModerateChat", request, rpc!(live.moderate_chat)).await
+}

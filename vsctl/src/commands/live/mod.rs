@@ -1,0 +1,4 @@
+//! Live streams, and the messages beside videos.
+
+pub(crate) mod chat;
+pub(crate) mod stream;

@@ -1,0 +1,49 @@
+//! Live streams and messages.
+
+use serde_json::Value;
+use vs_core::unit::format_length;
+use vs_json::live::{ChatRules, KeyedStreamRow, MessageRow, StreamRow};
+
+use super::video::short_id;
+use crate::output::{
+    human::{number, text},
+    schema::{Column, Schema, keys},
+    style::Style,
+};
+
+pub(crate) static STREAMS: Schema = Schema {
+    id: "video_id",
+    keys: keys::<StreamRow>,
+    columns: &[
+        Column::custom("video_id", "ID", |row, _| short_id(&text(row, "video_id")).to_owned()),
+        Column::text("title", "TITLE"),
+        Column::custom("state", "STATE", show_state),
+        Column::number("viewers", "VIEWERS"),
+        Column::duration("duration_ms", "LENGTH"),
+        Column::text("node", "NODE"),
+        Column::bytes("bytes", "SIZE").wide(),
+        Column::time("started_at", "STARTED"),
+        Column::text("watch_url", "PAGE").wide(),
+    ],
+};
+
+pub(crate) static KEYED_STREAMS: Schema = Schema { keys: keys::<KeyedStreamRow>, ..STREAMS };
+
+pub(crate) fn show_state(row: &Value, _: &Style) -> String {
+    if row["reconnecting"] == true { "reconnecting".to_owned() } else { text(row, "state") }
+}
+
+pub(crate) static MESSAGES: Schema = Schema {
+    id: "number",
+    keys: keys::<MessageRow>,
+    columns: &[
+        Column::number("number", "NO"),
+        Column::custom("position_ms", "AT", |row, _| format_length(number(row, "position_ms")))
+            .right(),
+        Column::time("posted_at", "POSTED").wide(),
+        Column::text("author", "AUTHOR"),
+        Column::text("text", "TEXT"),
+    ],
+};
+
+pub(crate) static CHAT_RULES: Schema = Schema { id: "mode", keys: keys::<ChatRules>, columns: &[] };

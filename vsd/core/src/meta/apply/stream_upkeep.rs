@@ -1,0 +1,71 @@
+//! What housekeeping does for streams.
+
+use super::context::{ApplyContext, ApplyError};
+use crate::meta::{
+    kv::TableError,
+    table::{
+        SettingName,
+        assets::Assets,
+        layouts,
+        streams::{PUBLISHER_SILENCE_MS, STREAM_US_MAX, StreamRecord, StreamState},
+    },
+    view::View,
+};
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Chore {
+    /// Its publisher has not come back, or it has reached the greatest length.
+    End,
+    /// Its node has died before anything was recorded, so it is scheduled again.
+    Reschedule,
+    /// It is scheduled and has no chunks, so it must not keep a node from being drained.
+    Repin,
+}
+
+pub(super) fn next_chore(view: View<'_>) -> Result<Option<(Chore, StreamRecord)>, TableError> {
+    for stream in view.open_streams()? {
+        if let Some(chore) = chore_of(view, &stream)? {
+            return Ok(Some((chore, stream)));
+        }
+    }
+    Ok(None)
+}
+
+fn chore_of(view: View<'_>, stream: &StreamRecord) -> Result<Option<Chore>, TableError> {
+    let Some(asset) = view.asset(stream.asset)? else { return Ok(None) };
+    if stream.state() == StreamState::Scheduled {
+        return Ok((Some(asset.placement_epoch) < view.current_epoch()?).then_some(Chore::Repin));
+    }
+
+    // A node that dies does not say that its publisher has gone.
+    let silence_ms = if stream.publisher.is_some() { PUBLISHER_SILENCE_MS } else { 0 };
+    let waits_until =
+        stream.last_active.plus_ms(silence_ms + view.setting(SettingName::LiveGrace)?);
+    let is_over =
+        waits_until <= view.cluster_time()? || asset.duration_ms() >= STREAM_US_MAX / 1_000;
+    Ok(is_over.then_some(if stream.takes.is_empty() { Chore::Reschedule } else { Chore::End }))
+}
+
+impl ApplyContext<'_, '_> {
+    pub(super) fn do_chore(
+        &mut self,
+        chore: Chore,
+        mut stream: StreamRecord,
+    ) -> Result<(), ApplyError> {
+        match chore {
+            Chore::End => self.end_stream(stream)?,
+            Chore::Reschedule => self.drop_publisher(&mut stream, false),
+            Chore::Repin => {
+                let mut asset = self.require_live_asset(stream.asset)?;
+                let current = self.view().current_epoch()?.unwrap_or(asset.placement_epoch);
+                layouts::add_epoch_ref(self.txn, current)?;
+                layouts::drop_epoch_ref(self.txn, asset.placement_epoch)?;
+
+                asset.placement_epoch = current;
+                self.txn.put::<Assets>(&asset.id, &asset);
+                layouts::prune_unused(self.txn)?;
+            }
+        }
+        Ok(())
+    }
+}

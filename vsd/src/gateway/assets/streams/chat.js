@@ -1,0 +1,226 @@
+// The messages beside a video. Asking for them also tells how its stream is doing.
+
+import { need, sleep } from '../dom.js';
+import { Refusal, reasonOf } from '../player/gateways.js';
+
+/** @import { Gateways } from '../player/gateways.js' */
+
+/**
+ * @typedef {{number: number, author: string, text: string, position_ms: number}} Message
+ *
+ * @typedef {object} StreamStatus
+ * @property {'scheduled' | 'live' | 'ended'} state
+ * @property {boolean} reconnecting
+ * @property {number} viewers
+ * @property {number} takes
+ * @property {string | null} trouble
+ *
+ * @typedef {object} ChatPage
+ * @property {Message[]} items
+ * @property {boolean} has_more
+ * @property {number} deleted
+ * @property {string} mode
+ * @property {string[]} muted
+ * @property {boolean} may_write
+ * @property {boolean} may_moderate
+ * @property {StreamStatus | null} stream
+ */
+
+/** All requests of this page count as one viewer. */
+export const VIEWER = crypto.getRandomValues(new Uint32Array(1))[0];
+
+/** So many messages are shown on each side of the position. */
+const SHOWN_MAX = 150;
+
+export class Chat {
+  /** While it is set, all messages are due, and a new one gets the stream's present as its time. */
+  isAtLiveEdge = false;
+  /** @type {(stream: StreamStatus | null) => void} */
+  onStream = () => {};
+  /** @type {(error: unknown) => void} */
+  onError = () => {};
+  /** @type {(seconds: number) => void} */
+  seek = (seconds) => {
+    this.video.currentTime = seconds;
+  };
+
+  /** @type {Message[]} In the order of the video. */
+  #messages = [];
+  /** @type {Map<Message, HTMLElement>} */
+  #lines = new Map();
+  /** @type {Message | undefined} */
+  #lastDue;
+  #after = 0;
+  #deleted = 0;
+  #mayModerate = false;
+  #rules = '';
+  #reading = Promise.resolve();
+
+  #panel = need('#chat', HTMLElement);
+  #list = need('#messages', HTMLElement);
+  #form = need('#chat form', HTMLFormElement);
+  #mode = need('#rules select', HTMLSelectElement);
+
+  /**
+   * @param {string} base What the URLs of the video's files begin with.
+   * @param {Gateways} gateways
+   * @param {HTMLVideoElement} video
+   * @param {AbortSignal} [signal]
+   */
+  constructor(base, gateways, video, signal) {
+    this.url = `${base}/messages`;
+    this.gateways = gateways;
+    this.video = video;
+    this.signal = signal;
+
+    this.#list.replaceChildren();
+    this.#form.addEventListener('submit', (event) => this.#post(event), { signal });
+    const setMode = () => this.#send('PATCH', { mode: this.#mode.value });
+    this.#mode.addEventListener('change', setMode, { signal });
+    video.addEventListener('timeupdate', () => this.#draw(), { signal });
+  }
+
+  /** @param {number} intervalMs */
+  async follow(intervalMs) {
+    while (!this.signal?.aborted) {
+      try {
+        await this.#read();
+      } catch (error) {
+        this.onError(error);
+        if (error instanceof Refusal && error.isFinal) return;
+      }
+      await sleep(intervalMs);
+    }
+  }
+
+  /** Reads take turns, or two would add the same messages. */
+  #read() {
+    this.#reading = this.#reading.catch(() => {}).then(() => this.#readPages());
+    return this.#reading;
+  }
+
+  async #readPages() {
+    for (let hasMore = true; hasMore; ) {
+      const answer = await this.gateways.fetch(`${this.url}?after=${this.#after}&viewer=${VIEWER}`);
+      /** @type {ChatPage} */
+      const page = await answer.json();
+      if (this.signal?.aborted) return;
+
+      const startsOver = page.deleted !== this.#deleted && this.#after > 0;
+      this.#deleted = page.deleted;
+      this.#messages = startsOver ? [] : this.#messages.concat(page.items);
+      this.#after = startsOver ? 0 : (page.items.at(-1)?.number ?? this.#after);
+      hasMore = startsOver || page.has_more;
+
+      this.#showRules(page);
+      this.onStream(page.stream);
+    }
+
+    this.#messages.sort((a, b) => a.position_ms - b.position_ms);
+    this.#draw();
+  }
+
+  /** @param {ChatPage} page */
+  #showRules({ may_write, may_moderate, mode, muted }) {
+    const rules = JSON.stringify([may_write, may_moderate, mode, muted]);
+    if (rules === this.#rules) return;
+    this.#rules = rules;
+    this.#mayModerate = may_moderate;
+
+    this.#panel.hidden = !may_write && !may_moderate;
+    this.#form.hidden = !may_write;
+    this.#mode.value = mode;
+    need('#rules', HTMLElement).hidden = !may_moderate;
+    const unmutes = muted.map((unmute) =>
+      button(`Unmute ${unmute}`, () => this.#send('PATCH', { unmute })),
+    );
+    need('#muted', HTMLElement).replaceChildren(...unmutes);
+  }
+
+  /** Lines that stay are not touched, so that a screen reader reads only the new ones. */
+  #draw() {
+    const nowMs = this.isAtLiveEdge ? Infinity : this.video.currentTime * 1000 + 1;
+    const due = this.#messages.filter((message) => message.position_ms <= nowMs).length;
+    const shown = this.#messages.slice(Math.max(0, due - SHOWN_MAX), due + SHOWN_MAX);
+    const lines = new Map(shown.map((it) => [it, this.#lines.get(it) ?? this.#line(it)]));
+
+    for (const [message, line] of this.#lines) if (!lines.has(message)) line.remove();
+    for (const [at, [message, line]] of [...lines].entries()) {
+      line.classList.toggle('later', message.position_ms > nowMs);
+      const there = this.#list.children[at];
+      if (there !== line) this.#list.insertBefore(line, there ?? null);
+    }
+    this.#lines = lines;
+
+    // The list stands still under the pointer, for reading and for its buttons.
+    const lastDue = this.#messages[due - 1];
+    const line = lines.get(lastDue);
+    if (line && lastDue !== this.#lastDue && !this.#list.matches(':hover')) {
+      this.#list.scrollTop = line.offsetTop + line.offsetHeight - this.#list.clientHeight;
+      this.#lastDue = lastDue;
+    }
+  }
+
+  /** @param {Message} message */
+  #line({ number, author, text, position_ms }) {
+    const line = document.createElement('p');
+    const time = button(clock(position_ms), () => this.seek(position_ms / 1000));
+    line.append(time, ' ', isolated(author, 'author'), ' ', isolated(text, 'text'), ' ');
+
+    if (this.#mayModerate) {
+      line.append(button('Delete', () => this.#send('DELETE', undefined, `/${number}`)));
+      line.append(button('Mute', () => this.#send('PATCH', { mute: author })));
+    }
+    return line;
+  }
+
+  /** @param {SubmitEvent} event */
+  async #post(event) {
+    event.preventDefault();
+    const fields = Object.fromEntries(new FormData(this.#form));
+    const position_ms = this.isAtLiveEdge ? null : Math.floor(this.video.currentTime * 1000);
+
+    // The field is emptied at once against a second Enter, and gets a refused text back.
+    const field = need('[name=text]', HTMLInputElement, this.#form);
+    field.value = '';
+    const isPosted = await this.#send('POST', { ...fields, position_ms });
+    if (!isPosted) field.value ||= String(fields.text);
+  }
+
+  /**
+   * @param {string} method
+   * @param {object} [body]
+   * @returns {Promise<boolean>} Whether it was accepted.
+   */
+  async #send(method, body, below = '') {
+    const sent = this.gateways.fetch(this.url + below, { method, body: JSON.stringify(body) });
+    const refusal = await sent.then(() => '', reasonOf);
+    need('#refusal', HTMLElement).textContent = refusal;
+
+    await this.#read().catch(this.onError);
+    return refusal === '';
+  }
+}
+
+/**
+ * @param {string} textContent
+ * @param {() => void} onclick
+ */
+const button = (textContent, onclick) =>
+  Object.assign(document.createElement('button'), { textContent, onclick });
+
+/**
+ * Text that cannot change the direction of what stands beside it.
+ *
+ * @param {string} textContent
+ * @param {string} className
+ */
+const isolated = (textContent, className) =>
+  Object.assign(document.createElement('bdi'), { textContent, className });
+
+/** @param {number} ms */
+function clock(ms) {
+  const hours = Math.floor(ms / 3_600_000);
+  const rest = new Date(ms).toISOString().slice(14, 19);
+  return hours > 0 ? `${hours}:${rest}` : rest.replace(/^0/, '');
+}

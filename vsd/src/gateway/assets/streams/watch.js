@@ -1,0 +1,174 @@
+// The script of a stream's page. HLS begins at once, and WebRTC takes over as soon as it has a
+// picture. Whenever that ends, HLS is back.
+
+import { counted, need, RETRY_MS, sleep } from '../dom.js';
+import { Gateways, Refusal, reasonOf } from '../player/gateways.js';
+import { listenToKeys, listenToTaps } from '../player/input.js';
+import { play, showTrouble } from '../player/stream.js';
+import { Chat, VIEWER } from './chat.js';
+import { playOverHls } from './hls.js';
+import { watchOverWebRtc } from './webrtc.js';
+
+/** @import { StreamStatus } from './chat.js' */
+
+const POLL_MS = 1000;
+/** A viewer who is further behind has rewound or paused, and is left there. */
+const EDGE_SECONDS = 8;
+const WEBRTC_RETRY_MS = 30_000;
+
+const controller = need('#player', HTMLElement);
+const video = need('video', HTMLVideoElement);
+const base = controller.dataset.base ?? '';
+const gateways = new Gateways(JSON.parse(controller.dataset.gateways ?? '[]'));
+const chat = new Chat(base, gateways, video);
+
+const asked = new URLSearchParams(location.search);
+const quality = offer('Quality', 'quality', { source: 'Best', low: 'Low, 360p' });
+const transport = offer('Delay', 'via', { auto: 'Shortest', hls: 'Longer, can rewind' });
+
+/** @type {StreamStatus | undefined} */
+let stream;
+/** Its signal ends WebRTC. */
+let current = new AbortController();
+let stopHls = () => {};
+
+/**
+ * Adds a menu to the settings. The address of the page may choose from it.
+ *
+ * @param {string} title
+ * @param {string} name
+ * @param {Record<string, string>} choices
+ */
+function offer(title, name, choices) {
+  const menu = Object.assign(document.createElement('select'), { name });
+  for (const [value, text] of Object.entries(choices)) {
+    menu.add(new Option(text, value, false, value === asked.get(name)));
+  }
+  menu.addEventListener('change', () => begin());
+
+  const label = document.createElement('label');
+  label.append(title, menu);
+  need('#choices', HTMLElement).append(label);
+  return menu;
+}
+
+/** @param {string} file */
+const urlOf = (file, chosen = quality.value) =>
+  `${base}/${file}?quality=${chosen}&viewer=${VIEWER}`;
+
+const isBehind = () => !video.srcObject && video.duration - video.currentTime > EDGE_SECONDS;
+
+/** @param {number} [start] In seconds. Without it, playing begins at the live edge. */
+function begin(start) {
+  current.abort();
+  current = new AbortController();
+  chat.isAtLiveEdge = start === undefined;
+  if (!stream?.takes) return;
+
+  useHls(start);
+  const wantsWebRtc = start === undefined && transport.value === 'auto';
+  if (wantsWebRtc && 'RTCPeerConnection' in window) keepTryingWebRtc(current.signal);
+}
+
+/** @param {number} [start] */
+function useHls(start) {
+  setSource(null);
+
+  // Only the source is recorded. The low quality is H.264, which every browser decodes.
+  const url = urlOf('master.m3u8', start === undefined ? quality.value : 'source');
+  const stop = playOverHls(video, gateways, url, start, async (isUndecodable) => {
+    await sleep(RETRY_MS);
+    if (stopHls !== stop) return;
+    if (isUndecodable) quality.value = 'low';
+    useHls(chat.isAtLiveEdge || isUndecodable ? undefined : video.currentTime);
+  });
+  stopHls = stop;
+}
+
+/** @param {AbortSignal} signal */
+async function keepTryingWebRtc(signal) {
+  while (!signal.aborted && stream?.state === 'live') {
+    await watchOverWebRtc(gateways, urlOf('whep'), signal, setSource).catch(() => {});
+
+    // While the publisher is away, the last picture stays.
+    while (!signal.aborted && stream.reconnecting) await sleep(POLL_MS);
+    if (signal.aborted || stream.state !== 'live') return;
+    if (video.srcObject) useHls();
+    await sleep(WEBRTC_RETRY_MS);
+  }
+}
+
+/** @param {MediaStream | null} media */
+function setSource(media) {
+  stopHls();
+  stopHls = () => {};
+  video.srcObject = media;
+  controller.classList.toggle('realtime', media !== null);
+}
+
+/** A browser plays audio only after a tap, but it may show the picture. */
+async function autoplay() {
+  const refusal = await video.play().catch((error) => error);
+  if (refusal?.name !== 'NotAllowedError') return;
+
+  video.muted = true;
+  need('#unmute', HTMLElement).hidden = false;
+  play(video);
+}
+
+/** @param {StreamStatus | null} status It is null once the stream was removed. */
+function follow(status) {
+  const before = stream;
+  stream = status ?? { state: 'ended', reconnecting: false, viewers: 0, takes: 0, trouble: null };
+  const { state, reconnecting, viewers, takes } = stream;
+  if (state === 'live' && takes !== before?.takes && chat.isAtLiveEdge) begin();
+
+  const [badge, notice] = {
+    scheduled: ['Scheduled', 'The stream has not begun yet. It starts here by itself.'],
+    live: reconnecting ? ['Reconnecting', 'The stream is reconnecting…'] : ['Live', ''],
+    ended: ['Ended', 'The stream has ended.'],
+  }[state];
+  showTrouble(chat.isAtLiveEdge ? notice : '');
+  const className = `badge ${state}`;
+  Object.assign(need('#on-air', HTMLElement), { textContent: badge, className, hidden: false });
+
+  const audience = state === 'ended' ? '' : counted(Math.max(viewers, 1), 'viewer');
+  need('#viewers', HTMLElement).textContent = audience;
+  need('#rewind', HTMLElement).hidden = state !== 'live';
+  need('#catch-up', HTMLElement).hidden = state !== 'live' || (chat.isAtLiveEdge && !isBehind());
+  need('#recording', HTMLElement).hidden = state !== 'ended';
+}
+
+/** WebRTC and a new take must not pull such a viewer back to the present. */
+function stayIfRewound() {
+  if (!chat.isAtLiveEdge || !isBehind() || video.played.length === 0) return;
+  chat.isAtLiveEdge = false;
+  current.abort();
+}
+
+video.controls = false;
+video.replaceChildren();
+video.preload = 'auto';
+controller.classList.add('ready');
+listenToKeys(video);
+listenToTaps(video);
+video.addEventListener('loadedmetadata', autoplay);
+video.addEventListener('seeking', stayIfRewound);
+video.addEventListener('volumechange', () => {
+  if (!video.muted) need('#unmute', HTMLElement).hidden = true;
+});
+const countView = () => gateways.fetch(`${base}/views`, { method: 'POST' }).catch(() => {});
+video.addEventListener('playing', countView, { once: true });
+
+need('#rewind', HTMLElement).addEventListener('click', () => begin(0));
+need('#catch-up', HTMLElement).addEventListener('click', () => begin());
+need('#unmute', HTMLElement).addEventListener('click', () => {
+  video.muted = false;
+});
+
+Object.assign(chat, { isAtLiveEdge: true, seek: begin, onStream: follow });
+chat.onError = (/** @type {unknown} */ error) => {
+  const isFinal = error instanceof Refusal && error.isFinal;
+  showTrouble(isFinal ? `You cannot watch on: ${reasonOf(error)}.` : 'The page is reconnecting…');
+};
+chat.follow(POLL_MS);
