@@ -210,6 +210,7 @@ pub enum Act {
     RemoveAudio { video: u64 },
     MoveToTier { video: u64 },
     ScrubTier,
+    Stream { takes: u64 },
 }
 
 #[derive(Clone, Debug)]

@@ -112,6 +112,7 @@ impl Client {
                     self.play(video, self.choose(node), false).await;
                 }
             }
+            Act::Stream { takes } => self.stream(takes).await,
             Act::Trash { video } => self.change(video, Change::Hides).await,
             Act::Restore { video } => self.change(video, Change::Shows).await,
             Act::Purge { video } => self.change(video, Change::Purges).await,

@@ -87,6 +87,7 @@ impl Case {
         if kind == CaseKind::Usual {
             add_deriving(&mut Stream::of(seed, "deriving"), &mut shape, &mut acts);
             add_tier(&mut Stream::of(seed, "tier"), &shape, &mut acts);
+            add_streams(&mut Stream::of(seed, "streams"), &shape, &mut acts);
         }
         Self { seed, shape, faults, acts, mutant: None }
     }
@@ -161,6 +162,7 @@ const MANY_EVENTS: u64 = 40;
 const SHRINKS_PERMILLE: u64 = 400;
 const REMOVAL_PERMILLE: u64 = 500;
 const TIER_PERMILLE: u64 = 200;
+const STREAMS_PERMILLE: u64 = 150;
 
 /// Generates an event of one kind.
 type Draw<T> = fn(&mut Stream) -> T;
@@ -352,6 +354,18 @@ fn add_tier(rng: &mut Stream, shape: &Shape, acts: &mut Vec<(Duration, Act)>) {
 
     for draw in ACTS.iter().cycle().take(4 + rng.below(16)) {
         acts.push((rng.duration(Duration::from_secs(3), shape.length), draw(rng)));
+    }
+    acts.sort_by_key(|(at, _)| *at);
+}
+
+fn add_streams(rng: &mut Stream, shape: &Shape, acts: &mut Vec<(Duration, Act)>) {
+    if !rng.permille(STREAMS_PERMILLE) {
+        return;
+    }
+
+    for _ in 0..rng.between(1, 3) {
+        let at = rng.duration(Duration::from_secs(1), shape.length / 2);
+        acts.push((at, Act::Stream { takes: rng.between(0, 5) }));
     }
     acts.sort_by_key(|(at, _)| *at);
 }

@@ -35,6 +35,7 @@ pub mod replica;
 pub mod run;
 mod session;
 pub mod shrink;
+mod stream;
 #[cfg(test)]
 mod tests;
 pub mod trace;

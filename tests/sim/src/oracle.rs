@@ -22,7 +22,7 @@ pub use crate::promise::{Level, Promise};
 use crate::{
     case::Fault,
     fault_limits::DegradedVersions,
-    invariant::con3::ViewCounts,
+    invariant::{con3::ViewCounts, live1::Picture},
     kernel::Kernel,
     media_file::{MediaFile, SOUND},
     promise::{Change, OrderId, Promises},
@@ -31,6 +31,8 @@ use crate::{
 #[derive(Debug, Default)]
 struct Records {
     promises: Promises,
+    /// The last picture of each take that a node has recorded to its end.
+    recorded: BTreeMap<VideoId, Vec<Picture>>,
     /// Files whose audio track a client may have removed.
     without_audio: BTreeSet<MediaFile>,
     /// All opened sessions, and the views that they counted.
@@ -69,6 +71,7 @@ pub struct Confirmation {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
     pub uploads_promised: u64,
+    pub takes_recorded: u64,
     pub reads: u64,
     pub reads_failed: u64,
     pub plays: u64,
@@ -87,6 +90,7 @@ pub struct Counts {
 impl AddAssign for Counts {
     fn add_assign(&mut self, other: Self) {
         self.uploads_promised += other.uploads_promised;
+        self.takes_recorded += other.takes_recorded;
         self.reads += other.reads;
         self.reads_failed += other.reads_failed;
         self.plays += other.plays;
@@ -145,6 +149,16 @@ impl Oracle {
         let is_new =
             records.promises.promise(video, upload, keeps_original, level, self.kernel.now());
         records.counts.uploads_promised += u64::from(is_new);
+    }
+
+    pub(crate) fn recorded(&self, video: VideoId, last: Picture) {
+        let mut records = self.records();
+        records.recorded.entry(video).or_default().push(last);
+        records.counts.takes_recorded += 1;
+    }
+
+    pub(crate) fn recorded_in(&self, video: VideoId) -> Vec<Picture> {
+        self.records().recorded.get(&video).cloned().unwrap_or_default()
     }
 
     /// A client changes a video.

@@ -124,7 +124,7 @@ impl Client {
     }
 
     /// The name and the bytes of each track that is not hidden.
-    async fn read_tracks<'a>(
+    pub(crate) async fn read_tracks<'a>(
         &self,
         info: &'a VideoInfo,
         machine: usize,

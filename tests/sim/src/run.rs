@@ -273,6 +273,13 @@ fn check_promises(world: &Arc<World>) {
         });
     }
 
+    let viewer = Client::new(world, CHECKERS + left.fetch_add(1, Relaxed));
+    let viewer_left = Arc::clone(&left);
+    world.kernel.spawn(WORLD, async move {
+        invariant::live1::check_recordings(&viewer).await;
+        viewer_left.fetch_sub(1, Relaxed);
+    });
+
     let until = world.kernel.now() + CHECK_MAX;
     let of = Arc::clone(world);
     let is_over = || left.load(Relaxed) == 0;

@@ -53,6 +53,17 @@ fn upload_falls_back_when_copying_fails_midway() {
 }
 
 #[test]
+fn takes_of_a_stream_are_recorded() {
+    let shape = Shape { machines: 3, ..Case::new(0).shape };
+    let acts = vec![(Duration::from_secs(1), Act::Stream { takes: 5 })];
+    let outcome =
+        run(Case { seed: 0, shape, faults: Vec::new(), acts, mutant: None }, Tracing::Off);
+
+    assert_eq!(outcome.violations, []);
+    assert!(outcome.counts.takes_recorded > 0);
+}
+
+#[test]
 fn nothing_that_was_promised_is_broken() {
     let failed = Mutex::new(Vec::new());
     let look = |seed| {

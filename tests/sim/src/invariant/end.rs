@@ -8,7 +8,7 @@ use vsd_core::{
     derive::policy::{is_deriving_on, shrinkable_bytes},
     meta::{
         View,
-        table::{AssetRecord, UploadPhase},
+        table::{AssetRecord, UploadPhase, streams::StreamState},
     },
     repair::scheme_policy::{RedundancyPolicy, desired_scheme, total_views},
 };
@@ -84,6 +84,7 @@ pub(crate) fn unfinished(world: &Arc<World>, truth: &Replica) -> Vec<String> {
     });
 
     left.extend(with_view(truth, |view| open_jobs(&view)));
+    left.extend(with_view(truth, |view| live_streams(&view)));
     left.extend(sweep1::garbage(world, truth));
     left.extend(tier1::garbage(world, truth));
     left
@@ -104,4 +105,11 @@ fn open_jobs(view: &View<'_>) -> Vec<String> {
     let jobs = view.jobs(None, PAGE_ITEMS_MAX).unwrap_or_default();
     let open = jobs.iter().filter(|job| !job.state.is_over());
     open.map(|job| format!("job {} is {:?}: {}", job.id, job.state, job.title())).collect()
+}
+
+/// Streams that go on without a publisher.
+fn live_streams(view: &View<'_>) -> Vec<String> {
+    let streams = view.open_streams().unwrap_or_default();
+    let live = streams.iter().filter(|stream| stream.state() == StreamState::Live);
+    live.map(|stream| format!("stream {} is live", stream.video.short())).collect()
 }

@@ -3,7 +3,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use vsd_core::meta::{Command, CommandEntry, table::Response};
+use vsd_core::meta::{Command, CommandEntry, StreamCommand, table::Response};
 
 use crate::{replica::Replica, world::World};
 
@@ -19,6 +19,7 @@ pub mod end;
 pub mod evt1;
 pub mod id1;
 pub mod int1;
+pub mod live1;
 pub mod mig1;
 pub mod mig2;
 pub mod place1;
@@ -74,6 +75,9 @@ pub(crate) fn committed(
         Command::AssetPlaced { asset, .. } => {
             dur2::placed(world, after, *asset);
             plan1::placed(world, after, *asset);
+        }
+        Command::Stream { video, command } if let StreamCommand::Append(slice) = &**command => {
+            live1::slice_committed(world, after, *video, slice);
         }
         Command::VideoPurge { .. } => show1::check(world, after),
         Command::NodeJoin { key, .. } => {
