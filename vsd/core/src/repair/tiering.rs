@@ -10,7 +10,7 @@ use bytes::Bytes;
 use futures::{
     FutureExt, StreamExt, TryStreamExt,
     future::{Either, select},
-    stream,
+    stream::{self, BoxStream},
 };
 use vs_core::{
     bucket::StoreError,
@@ -211,10 +211,10 @@ impl<S: NodeHost> ObjectWriter<'_, S> {
         let mut writes = 0;
         loop {
             self.repairer.tier_throttle.acquire(host, object.bytes(false), rate).await;
-            let chunks = self.read(from, nth, object).await?;
+            let pieces = self.read_packed(from, nth, object).await?;
 
             writes += 1;
-            match self.target.write_object(object, chunks).await {
+            match self.target.write_object(object, pieces).await {
                 Ok(()) => return Ok(()),
                 Err(StoreError::Missing | StoreError::Changed) if writes < WRITES_MAX => {}
                 Err(error) => return Err(self.target.report_refusal(object, error).await),
@@ -222,15 +222,35 @@ impl<S: NodeHost> ObjectWriter<'_, S> {
         }
     }
 
-    async fn read(&self, from: &Part, nth: usize, object: &Object) -> Result<Vec<Bytes>, Failure> {
+    async fn read_packed(
+        &self,
+        from: &Part,
+        nth: usize,
+        object: &Object,
+    ) -> Result<Vec<Bytes>, Failure> {
+        let mut chunks = self.read(from, nth, object).await?;
+        let mut pieces = Vec::new();
+        while let Some(plain) = chunks.try_next().await? {
+            pieces.push(self.target.pack(object, object.chunks[pieces.len()], plain).await?);
+        }
+        Ok(pieces)
+    }
+
+    async fn read<'a>(
+        &'a self,
+        from: &'a Part,
+        nth: usize,
+        object: &'a Object,
+    ) -> Result<BoxStream<'a, Result<Bytes, Failure>>, Failure> {
         if let Some(tiered) = &from.tiered {
             let source = open(&self.repairer.host, tiered.tier).await?;
-            return read_or_mark(&source, &from.objects(object.key.asset)[nth]).await;
+            let chunks = read_or_mark(&source, &from.objects(object.key.asset)[nth]).await?;
+            return Ok(stream::iter(chunks).map(Ok).boxed());
         }
 
         let reads: Vec<_> =
             object.chunks.iter().map(|chunk| self.nodes.chunk(from, chunk).boxed()).collect();
-        stream::iter(reads).buffered(CHUNKS_AT_ONCE).try_collect().await
+        Ok(stream::iter(reads).buffered(CHUNKS_AT_ONCE).boxed())
     }
 
     async fn check_all_listed(&self) -> Result<(), StoreError> {

@@ -5,6 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use bytes::Bytes;
 use futures::{FutureExt, future::try_join_all};
+use memmap2::MmapOptions;
 use vs_core::{
     bucket::{Backoff, StoreError},
     cipher::StorageKey,
@@ -29,6 +30,7 @@ use crate::{
 /// Clients of earlier releases wait 5 s for a chunk.
 pub const SHORT_PATIENCE: Duration = Duration::from_secs(4);
 const DELETES_AT_ONCE: usize = 8;
+const MAPPED_BYTES_MIN: usize = 128 << 10;
 
 #[derive(Debug)]
 pub struct TierClient<'a, H> {
@@ -75,18 +77,22 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
         .await
     }
 
-    /// Writes an object, reads it back, and hashes its chunks (DUR-2).
+    /// A chunk as its object will have it.
+    pub(crate) async fn pack(
+        &self,
+        object: &Object,
+        chunk: ChunkRef,
+        plain: Bytes,
+    ) -> Result<Bytes, StoreError> {
+        self.compute(object, move |object, key| off_heap(object.pack(chunk, plain, key))).await
+    }
+
+    /// Writes an object of packed chunks, reads it back, and hashes them (DUR-2).
     pub(crate) async fn write_object(
         &self,
         object: &Object,
-        chunks: Vec<Bytes>,
+        pieces: Vec<Bytes>,
     ) -> Result<(), StoreError> {
-        let pack = |object: &Object, key: Option<&StorageKey>| -> Vec<Bytes> {
-            let named = object.chunks.iter().zip(chunks);
-            named.map(|(chunk, plain)| object.pack(*chunk, plain, key)).collect()
-        };
-        let pieces = self.compute(object, pack).await?;
-
         let key = object.key.to_string();
         self.retry(|| self.open.store.put(&key, pieces.clone())).await?;
         drop(pieces);
@@ -203,6 +209,18 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
             StoreError::Lasting(Failure::new(ErrorCode::Internal, "the node is stopping"))
         })
     }
+}
+
+/// The allocator would keep the chunks of a sent object resident while that is read back, which
+/// doubles the memory of a move. A mapping is returned at once.
+fn off_heap(piece: Bytes) -> Bytes {
+    if piece.len() >= MAPPED_BYTES_MIN
+        && let Ok(mut mapped) = MmapOptions::new().len(piece.len()).populate().map_anon()
+    {
+        mapped.copy_from_slice(&piece);
+        return Bytes::from_owner(mapped);
+    }
+    piece
 }
 
 /// Records it if this node leads, and it is news. One that is not recorded is found again.
