@@ -144,10 +144,20 @@ fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
         (_, "/folders/rename") => r#"{"from":"Shows","to":"Series"}"#,
         ("PUT", _) => r#"{"position_ms":500}"#,
         ("PATCH", "/languages") => r#"{"audio":"de"}"#,
+        ("PATCH", "/videos/{id}/messages") => r#"{"mute":"ben"}"#,
         ("PATCH", _) => r#"{"description":"new"}"#,
         _ => "",
     };
     Some(json.into())
+}
+
+/// Some routes end their stream, so each gets its own.
+fn with_new_stream(node: &Node, url: &str) -> String {
+    if !url.starts_with("/streams") {
+        return url.to_owned();
+    }
+    let stream = parsed(&expect(201, node, "POST", "/streams", &[], br#"{"title":"Wedding"}"#));
+    url.replace("{id}", stream["video_id"].as_str().expect("it has an id"))
 }
 
 #[test]
@@ -161,6 +171,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
     let upload = location(&expect(202, &node, "POST", "/upload", &[FORM], &form("Film", &file)));
     let video = await_video(&node, &upload, &file);
     expect(200, &node, "PATCH", &video, &[], br#"{"series":"Coast","folder":"Shows"}"#);
+    expect(201, &node, "POST", &format!("{video}/messages"), &[], br#"{"text":"Hello"}"#);
     let api = parsed(&get(&node, "/openapi.json"));
     wait_for("a job to list", || {
         (parsed(&get(&node, "/jobs"))["items"][0]["state"] == "done").then_some(())
@@ -176,6 +187,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         }
         let Some(body) = sample_body(&node, &method, path) else { continue };
         let url = url.replace("/series/{name}", "/series/Coast").replace("{name}", "recent");
+        let url = with_new_stream(&node, &url.replace("{number}", "1"));
         let headers = if path.ends_with("/tracks") { &[FORM][..] } else { &[] };
         assert_conforms(
             &api,
@@ -202,6 +214,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
     for (url, command) in [
         ("/videos", "ls"),
         (&video, "show Film"),
+        ("/streams", "live ls"),
         ("/nodes", "node ls"),
         ("/cluster/status", "cluster status"),
         ("/redundancy", "redundancy ls"),

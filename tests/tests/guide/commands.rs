@@ -107,7 +107,6 @@ const CASES: &[(&str, &str, End)] = &[
         "vsctl user ls | grep ben || vsctl user add ben",
         End::Succeeds,
     ),
-    ("vsctl share Wedding", "vsctl cluster secure --yes", End::Succeeds),
     ("vsctl share --folder", "vsctl mv $ID Family", End::Succeeds),
     ("vsplay bunny tales", "vsctl rename $ID 'Bunny Tales'", End::Draws),
     ("vsctl tier give-up", "", End::Refused(6)),
@@ -241,7 +240,7 @@ impl Scene {
         let _ = tools
             .shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(",")))
             .ok();
-        if mentions(&["token", "login", "invite", "cluster secure"]) {
+        if mentions(&["token", "login", "invite", "cluster secure", "share Wedding"]) {
             let _ =
                 tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
         }

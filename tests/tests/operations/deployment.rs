@@ -57,7 +57,7 @@ fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
     let expressions =
         texts.iter().flat_map(|text| text.lines()).filter(|line| line.contains("expr"));
     let mut asked: BTreeSet<_> = expressions.flat_map(series).collect();
-    assert!(texts.len() == 8 && asked.len() > 40, "{asked:?}");
+    assert!(texts.len() == 9 && asked.len() > 40, "{asked:?}");
 
     // Without a store the test counts as skipped, but still checks the other metrics.
     let s3 = S3::start();
