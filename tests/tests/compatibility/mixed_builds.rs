@@ -212,7 +212,7 @@ fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
 #[track_caller]
 fn try_to_go_back(cluster: &mut Cluster, at: usize, old: &Path) -> Output {
     poll_slowly("the node to know the version", || {
-        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&12.0)).then_some(())
+        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&13.0)).then_some(())
     });
     cluster.terminate(at);
     cluster.node_mut(at).set_program(old.to_owned());
@@ -246,7 +246,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         }))];
         switch(&mut cluster, 0, &new);
         let upgraded = cluster.tools(0).clone();
-        assert_eq!(await_versions(&upgraded, 8, &[12, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[13, 8, 8])["raised_at"], Value::Null);
         upgraded
             .vsctl(&["cluster", "upgrade", "status"])
             .ok()
@@ -259,7 +259,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         videos.push(store(1));
 
         [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        let status = await_versions(&upgraded, 8, &[12, 12, 12]);
+        let status = await_versions(&upgraded, 8, &[13, 13, 13]);
         assert!(status["can_go_back"] == true && status["raised_at"].is_string(), "{status}");
         videos.push(store(2));
         // all that the new release writes, the old one must read
@@ -270,16 +270,16 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         await_progress(&[&reads], &reader);
 
         [2, 1].into_iter().for_each(|at| switch(&mut cluster, at, &old));
-        assert_eq!(await_versions(&upgraded, 8, &[12, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[13, 8, 8])["raised_at"], Value::Null);
         switch(&mut cluster, 0, &old);
         videos.push(store(3));
         assert_eq!(tools.show(&videos[2].id)["title"], "Renamed");
         cluster.assert_replicas_agree();
 
         [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        await_versions(&upgraded, 8, &[12, 12, 12]);
+        await_versions(&upgraded, 8, &[13, 13, 13]);
         let _ = tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
-        assert_eq!(await_versions(&upgraded, 12, &[12, 12, 12])["can_go_back"], false);
+        assert_eq!(await_versions(&upgraded, 13, &[13, 13, 13])["can_go_back"], false);
 
         // Once the log has a new command, the release before takes that for damage.
         poll_slowly("a probe", || jobs(cluster.tools(1), "probe")?.pop());
@@ -315,7 +315,7 @@ fn the_way_back_ends_after_the_delay() {
     .ok();
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
-    assert_eq!(await_versions(cluster.tools(0), 12, &[12])["can_go_back"], false);
-    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 12"]);
+    assert_eq!(await_versions(cluster.tools(0), 13, &[13])["can_go_back"], false);
+    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 13"]);
     video.assert_reads(cluster.tools(0));
 }
