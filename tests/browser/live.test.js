@@ -134,3 +134,22 @@ scenario('the low quality plays over both protocols', FULL_ONLY, async () => {
     await seePictures(page, 'HLS', 160);
   });
 });
+
+scenario('WebRTC goes on without a restart when the publisher is back at once', FULL_ONLY, async () => {
+  const node = await Node.create();
+  const stream = await live(node, 'create', 'Wedding');
+  const first = await publish(stream.rtmp_url, 160);
+
+  await visit({}, async (page) => {
+    await page.goto(stream.watch_url);
+    await seePictures(page, 'WebRTC', 160);
+    const source = () => page.locator('video').evaluate((video) => video.srcObject?.id);
+    const before = await source();
+
+    first.kill('SIGKILL');
+    await publish(stream.rtmp_url, 120);
+    await page.waitForResponse(async (answer) => answer.url().includes('/messages') && (await answer.json()).stream.takes === 2);
+    await seePictures(page, 'WebRTC', 120);
+    assert.equal(await source(), before);
+  });
+});

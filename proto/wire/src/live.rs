@@ -1,6 +1,6 @@
-//! The names of the states of streams and chats.
+//! The states of streams and chats, and their names.
 
-use crate::v1::{ChatMode, StreamState};
+use crate::v1::{ChatMode, StreamState, Video};
 
 impl StreamState {
     pub fn name(self) -> &'static str {
@@ -33,5 +33,13 @@ impl ChatMode {
             .into_iter()
             .find(|mode| mode.name() == name)
             .ok_or("the mode is everyone, accounts or off")
+    }
+}
+
+impl Video {
+    /// Whether it is a stream that has not ended, or of which nothing was sent.
+    #[must_use]
+    pub fn is_unrecorded_stream(&self) -> bool {
+        self.stream().is_open() || (self.stream() == StreamState::Ended && self.tracks == 0)
     }
 }

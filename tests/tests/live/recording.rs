@@ -63,6 +63,7 @@ fn a_stream_whose_publisher_stays_away_ends_by_itself_and_outlives_its_removal()
     let node = Node::start(&[]);
     let tools = node.tools();
     tools.configure(&[("live.grace", "1s")]);
+    node.vsd(&["serve", "--set", "live.grace=1s"]).says(&["vsctl settings set live.grace"]);
     let [stream, _] = ["Lecture", "Cancelled"].map(|title| Stream::create(tools, title));
 
     let _ = send(&stream.rtmp_url, AS_IT_IS).ok();
@@ -84,9 +85,14 @@ fn a_recording_downloads_as_one_file_with_its_audio() {
     let _ = send(&stream.rtmp_url, AS_IT_IS).ok();
     stream.await_recorded_ms(12_000);
     vsctl(tools, "download Wedding").says(&["no finished recording"]);
+    vsctl(tools, "video reprocess Wedding").says(&["it is a live stream"]);
     stream.end();
 
     must(tools, "download Wedding");
+    vsctl(tools, "download Wedding").says(&["Wedding.mp4 exists"]);
+    vsctl(tools, "download Wedding mistyped/film.mp4").says(&["cannot write"]);
+    assert!(!tools.home().join("mistyped").exists());
+
     must(tools, "download --all --to all");
     vsctl(tools, "download --all --to all").ok().says(&["was there"]);
     let served =

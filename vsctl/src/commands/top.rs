@@ -25,6 +25,7 @@ use vs_core::{
 };
 use vs_json::{
     cluster::{JobRow, MemberRow},
+    values::node_name,
     video::VideoRow,
 };
 use vs_wire::v1;
@@ -274,7 +275,8 @@ async fn fetch(app: &App) -> Result<Screen, Failure> {
 /// `None` while no stream is live.
 fn live_line(streams: &[v1::Stream]) -> Option<String> {
     let describe = |stream: &v1::Stream| {
-        let place = stream.node.map_or("reconnecting".to_owned(), |node| format!("at n{node}"));
+        let place =
+            stream.node.map_or("reconnecting".to_owned(), |node| format!("at {}", node_name(node)));
         format!("{} ({place}, {})", sanitize(&stream.title), counted(stream.viewers, "viewer"))
     };
     let live = Vec::from_iter(

@@ -118,16 +118,29 @@ pub(crate) fn measure_memory(
     )?;
 
     // At this speed a viewer may fall behind. It comes back, as a page does.
-    let received = AtomicUsize::new(0);
+    let over_hls = AtomicUsize::new(0);
+    let over_webrtc = AtomicUsize::new(0);
     let watch = async |protocol| loop {
         sleep(FIRST_VIEWER_AFTER).await;
         let _ = match protocol {
-            Protocol::Hls => hls_viewer::watch(&stream.hls_url, &received).await,
-            Protocol::WebRtc => webrtc_viewer::watch(&stream.whep_url, &received).await,
+            Protocol::Hls => hls_viewer::watch(&stream.hls_url, &over_hls).await,
+            Protocol::WebRtc => webrtc_viewer::watch(&stream.whep_url, &over_webrtc).await,
         };
     };
     let viewers = [Protocol::Hls, Protocol::WebRtc].into_iter().map(watch);
     let by_minute = with_viewers(viewers, memory_by_minute(&servers.vsd, &mut publisher, minutes))?;
+
+    // Level memory would say little about viewers who got nothing.
+    for (protocol, received) in [(Protocol::Hls, &over_hls), (Protocol::WebRtc, &over_webrtc)] {
+        let watched_minutes = received.load(Relaxed) as f64 / BYTES_PER_S / 60.0;
+        table.row(&Row {
+            what: &format!("watched meanwhile over {}", protocol.name()),
+            unit: "min",
+            ours: &Samples::from_iter([watched_minutes]),
+            peer: Some(("sent", &Samples::from_iter([minutes as f64]))),
+            target: Some(Target::AtLeast(0.5)),
+        });
+    }
 
     let quarters: Vec<_> = by_minute
         .chunks(minutes / 4)

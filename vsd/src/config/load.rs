@@ -7,6 +7,7 @@ use std::{
 
 use toml::{Table, Value};
 use vs_core::error::{ErrorCode, Failure};
+use vsd_core::meta::table::SettingName;
 
 use super::{
     check::wrong_values,
@@ -148,6 +149,12 @@ impl Values {
 fn split_known(key: &str) -> Result<(&str, &str), String> {
     let keys = Config::keys();
     key.split_once('.').filter(|_| keys.iter().any(|known| known == key)).ok_or_else(|| {
+        if key.parse::<SettingName>().is_ok() {
+            return format!(
+                "it is a setting of the whole cluster: `vsctl settings set {key} VALUE`"
+            );
+        }
+
         // a right name in the wrong section is as common as a typo
         let name = |key: &str| key.rsplit('.').next().unwrap_or_default().to_owned();
         let similar = keys.iter().min_by_key(|known| strsim::levenshtein(&name(known), &name(key)));

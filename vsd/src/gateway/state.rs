@@ -29,7 +29,7 @@ use crate::{
     admin::services::Services,
     config::Config,
     library::{
-        lookup::LibraryState,
+        lookup::{LibraryState, PlayableVideo},
         media::{ByteStream, Media},
         reader::OPEN_VIDEO_TTL,
         service::Library,
@@ -122,8 +122,11 @@ impl Gateway {
         caller: &Caller,
         name: &str,
     ) -> Result<Arc<Media>, Failure> {
-        // All callers share the cache, so the check of this one comes before it.
-        let found = state.find_playable(caller, name)?;
+        self.open_found(state.find_playable(caller, name)?).await
+    }
+
+    /// All callers share the cache, so this takes only a video whose caller was checked.
+    pub(super) async fn open_found(&self, found: PlayableVideo) -> Result<Arc<Media>, Failure> {
         let id = found.video.id;
         let asset = &found.asset;
 

@@ -70,10 +70,13 @@ async fn master_playlist(
     audience: Audience,
     watching: Watching,
 ) -> Reply {
-    let media = gateway.open(&call.caller, name).await?;
-    if media.manifest().video.stream().is_open() {
+    // A recording that grows is in no cache, so it is not opened for each new viewer.
+    let found = gateway.library().freshest().await.find_playable(&call.caller, name)?;
+    if found.is_open_stream()? {
         return live::media::multivariant(gateway, call, name, watching).await;
     }
+
+    let media = gateway.open_found(found).await?;
     Ok(typed(HLS, hls::master_playlist(media.playable()?, audience)))
 }
 

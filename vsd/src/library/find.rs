@@ -25,7 +25,7 @@ pub(crate) fn find_video(
     // Any other name than a whole id may need a scan of all videos, which a link cannot ask for.
     let found = if name.parse::<VideoId>().is_ok() {
         resolve()
-    } else if caller.holder().is_some_and(|holder| holder.token.grant.is_link()) {
+    } else if caller.is_guest() {
         Ok(VideoMatch::None)
     } else {
         tokio::task::block_in_place(resolve)

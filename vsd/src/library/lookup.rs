@@ -98,6 +98,10 @@ impl LibraryState {
 }
 
 impl PlayableVideo {
+    pub(crate) fn is_open_stream(&self) -> Result<bool, Failure> {
+        Ok(self.state.view().stream(self.video.id)?.is_some_and(|stream| stream.is_open()))
+    }
+
     /// Reads what HLS and DASH offer of the video. This blocks.
     pub(crate) fn presentation(&self) -> Result<Option<Presentation>, Failure> {
         Ok(Presentation::load(&self.state.view(), &self.asset)?)

@@ -166,6 +166,8 @@ impl Library {
         };
         if record.trashed.is_some() {
             return refused("it is in the trash");
+        } else if video.stream().is_open() {
+            return refused("it is a live stream, which has no original to make tracks of");
         } else if !asset.is_finished() {
             return refused("it is still being processed");
         } else if asset.original().is_none() {

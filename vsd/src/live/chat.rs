@@ -69,7 +69,7 @@ impl LiveService {
         let may_moderate = caller.may_change(&video.access);
         let (mode, may_write) = match chat.mode {
             ChatMode::Everyone => (v1::ChatMode::Everyone, true),
-            ChatMode::Accounts => (v1::ChatMode::Accounts, !is_guest(caller)),
+            ChatMode::Accounts => (v1::ChatMode::Accounts, !caller.is_guest()),
             ChatMode::Off => (v1::ChatMode::Off, false),
         };
 
@@ -125,7 +125,7 @@ impl LiveService {
     }
 
     fn count_message(&self, call: &Call) -> Result<(), Failure> {
-        let sender = match call.caller.account().filter(|_| !is_guest(&call.caller)) {
+        let sender = match call.caller.account().filter(|_| !call.caller.is_guest()) {
             Some(account) => account.to_string(),
             None => call.from.map(|ip| address_group(ip).to_string()).unwrap_or_default(),
         };
@@ -195,10 +195,6 @@ impl LiveService {
     }
 }
 
-fn is_guest(caller: &Caller) -> bool {
-    caller.holder().is_some_and(|holder| holder.token.grant.is_link())
-}
-
 /// No account has a blank in its name, so a guest cannot pass for one.
 fn author_of(caller: &Caller, typed: &str) -> Result<String, Failure> {
     let name = Some(as_one_line(typed))
@@ -207,7 +203,7 @@ fn author_of(caller: &Caller, typed: &str) -> Result<String, Failure> {
     check_length("name", &name, NAME_CHARS_MAX)?;
 
     Ok(match caller.holder() {
-        Some(_) if is_guest(caller) => format!("{name}{GUEST_SUFFIX}"),
+        Some(_) if caller.is_guest() => format!("{name}{GUEST_SUFFIX}"),
         Some(holder) => holder.account.name.clone(),
         None => name,
     })
@@ -238,8 +234,8 @@ fn position_in(
         return Ok(asked_ms.unwrap_or(0).min(recorded_ms));
     };
 
-    let running = stream.takes.last().filter(|take| Some(take.ballot) == stream.ballot());
-    let by_clock_ms = running.map_or(0, |take| wall_ms().saturating_sub(take.origin_ms));
+    let by_clock_ms =
+        stream.running_take().map_or(0, |take| wall_ms().saturating_sub(take.origin_ms));
     let now_ms = by_clock_ms.clamp(recorded_ms, recorded_ms + UNRECORDED_MS_MAX);
     Ok(asked_ms.unwrap_or(now_ms).min(now_ms))
 }

@@ -76,7 +76,6 @@ impl LiveService {
         described.base_url = self.base_url(call);
 
         if stream.is_open() && call.caller.may_change(&video.access) {
-            self.update_ports();
             described.rtmp_servers = self.rtmp_servers(call);
             described.warnings = self.port_failures().iter().map(in_one_line).collect();
             described

@@ -76,6 +76,9 @@ impl LiveService {
     pub(crate) async fn get(&self, call: &Call, name: &str) -> Result<v1::Stream, Failure> {
         let state = self.hub.meta.freshest().await;
         let (video, stream) = find_stream(&state.view(), &call.caller, name)?;
+
+        // Its addresses must work at once, also if this node has only just heard of it.
+        self.update_ports();
         self.describe(&state.view(), call, &video, &stream)
     }
 
@@ -100,6 +103,8 @@ impl LiveService {
             (!stream.is_open(), stream.state() != StreamState::Live, Reverse(video.created_ms))
         });
         found.truncate(PAGE_ITEMS_MAX as usize);
+
+        self.update_ports();
         found.iter().map(|(video, stream)| self.describe(&view, call, video, stream)).collect()
     }
 
@@ -143,6 +148,7 @@ impl LiveService {
         }
         let state = meta.change(call, Command::stream(id, command), request.dry_run).await?;
 
+        self.update_ports();
         match state.view().stream(id)? {
             Some(stream) => self.describe(&state.view(), call, &video, &stream),
             None => Ok(v1::Stream {

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use vs_core::error::Failure;
 use vsd_core::{
-    frames::{AudioFormat, Format, Frame, FrameKind, nal},
+    frames::{AudioFormat, Format, Frame, FrameKind, VideoFormat, nal},
     live::{
         item::{Item, Opening, Unit},
         sequencer::{Sequencer, TrackTimes},
@@ -86,53 +86,90 @@ pub(super) async fn make_for_webrtc(
         Some(aac) => Some(Converter::audio(ffmpeg, aac, &AudioFormat::Opus).await?),
         None => None,
     };
-    let is_plain = is_plain_h264(&format.video);
-    let mut video: Option<Converter> = None;
-    // The pictures since the last keyframe, with which a converter begins once a B-frame turns up.
-    let mut passed = Vec::<Frame>::new();
+    let mut pictures = Pictures {
+        ffmpeg,
+        format: &format.video,
+        is_plain: is_plain_h264(&format.video),
+        from_us: now_us,
+        converter: None,
+        since_keyframe: Vec::new(),
+    };
     feed.open(source.opening.clone());
 
     loop {
-        let item = tokio::select! {
+        let ready = tokio::select! {
             biased;
-            converted = Converter::next_of(&mut video) => {
-                push_for_webrtc(feed, converted?);
-                continue;
-            }
-            converted = Converter::next_of(&mut audio) => {
-                push_for_webrtc(feed, converted?);
-                continue;
-            }
-            item = source.next() => item,
-        };
-        let frame = match item {
-            Some(Item::Frame(frame)) if !frame.is_audio() || frame.time_us >= now_us => frame,
-            Some(_) => continue,
-            None => return Ok(()),
-        };
-
-        let is_reordered = passed.last().is_some_and(|last| frame.shown_us() < last.shown_us());
-        match if frame.is_audio() { &mut audio } else { &mut video } {
-            Some(converter) => converter.send(frame).await,
-            None if frame.is_audio() => push_for_webrtc(feed, frame),
-            None if is_plain && !is_reordered => {
-                if frame.kind == FrameKind::Key {
-                    passed.clear();
+            converted = Converter::next_of(&mut pictures.converter) => Some(converted?),
+            converted = Converter::next_of(&mut audio) => Some(converted?),
+            item = source.next() => match item {
+                Some(Item::Frame(frame)) if !frame.is_audio() => pictures.take(frame).await?,
+                Some(Item::Frame(frame)) if frame.time_us >= now_us => {
+                    convert_or_pass(audio.as_mut(), frame).await
                 }
-                passed.push(frame.clone());
-                push_for_webrtc(feed, frame);
-            }
-            None => {
-                let from_us =
-                    passed.last().map_or(now_us, |last| now_us.max(last.shown_us() + 1_000));
-                let converter =
-                    video.insert(Converter::video(ffmpeg, &format.video, WEBRTC, from_us).await?);
-                for frame in passed.drain(..).chain([frame]) {
-                    converter.send(frame).await;
-                }
-            }
+                Some(_) => None,
+                None => return Ok(()),
+            },
+        };
+        if let Some(frame) = ready {
+            push_for_webrtc(feed, frame);
         }
     }
+}
+
+/// Lets pictures pass until one turns up that WebRTC cannot carry, and has all later ones encoded.
+struct Pictures<'a> {
+    ffmpeg: &'a FfmpegRunner,
+    format: &'a VideoFormat,
+    is_plain: bool,
+    /// Earlier pictures are not encoded, since they are old or have passed.
+    from_us: u64,
+    converter: Option<Converter>,
+    /// A converter needs these to decode the picture that it begins with.
+    since_keyframe: Vec<Frame>,
+}
+
+impl Pictures<'_> {
+    /// Gives the picture back if it can be sent as it is.
+    async fn take(&mut self, picture: Frame) -> Result<Option<Frame>, Failure> {
+        if self.converter.is_none() {
+            if self.can_pass(&picture) {
+                self.note_passed(&picture);
+            } else {
+                self.begin_converting().await?;
+            }
+        }
+        Ok(convert_or_pass(self.converter.as_mut(), picture).await)
+    }
+
+    /// A B-frame is shown before the picture that was sent ahead of it.
+    fn can_pass(&self, picture: &Frame) -> bool {
+        let last = self.since_keyframe.last();
+        self.is_plain && last.is_none_or(|last| last.shown_us() <= picture.shown_us())
+    }
+
+    fn note_passed(&mut self, picture: &Frame) {
+        if picture.kind == FrameKind::Key {
+            self.since_keyframe.clear();
+        }
+        self.since_keyframe.push(picture.clone());
+        self.from_us = self.from_us.max(picture.shown_us() + 1_000);
+    }
+
+    async fn begin_converting(&mut self) -> Result<(), Failure> {
+        let converter = Converter::video(self.ffmpeg, self.format, WEBRTC, self.from_us).await?;
+        let converter = self.converter.insert(converter);
+        for picture in self.since_keyframe.drain(..) {
+            converter.send(picture).await;
+        }
+        Ok(())
+    }
+}
+
+/// Gives the frame back if there is no converter.
+async fn convert_or_pass(converter: Option<&mut Converter>, frame: Frame) -> Option<Frame> {
+    let Some(converter) = converter else { return Some(frame) };
+    converter.send(frame).await;
+    None
 }
 
 fn push_for_webrtc(feed: &FeedWriter, mut frame: Frame) {

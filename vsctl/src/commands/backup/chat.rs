@@ -2,19 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 use vs_client::rpc;
-use vs_core::{
-    error::Failure,
-    id::VideoId,
-    limit::{LIVE_VERSION, PAGE_ITEMS_MAX},
-};
+use vs_core::{error::Failure, id::VideoId, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1::{self, ChatMode, moderate_chat_request::Action};
 
 use crate::{
     app::App,
-    commands::{
-        live::chat::{change_chat, fetch_chat},
-        upgrade::fetch_upgrade,
-    },
+    commands::live::chat::{change_chat, fetch_chat},
 };
 
 /// The longest messages then fit into an entry of the log that is no larger than a manifest part.
@@ -58,14 +51,6 @@ impl SavedChat {
 
     /// It may be repeated. The rules come first, so that hidden messages are never shown.
     pub(super) async fn restore(&self, video: VideoId, app: &App) -> Result<(), Failure> {
-        if fetch_upgrade(app).await?.cluster_version < LIVE_VERSION {
-            app.print_message(&format!(
-                "! the messages of {} are not restored before cluster version {LIVE_VERSION}",
-                video.short()
-            ));
-            return Ok(());
-        }
-
         let mode = ChatMode::from_name(&self.mode).unwrap_or(ChatMode::Off);
         for action in
             self.muted.iter().cloned().map(Action::Mute).chain([Action::Mode(mode.into())])

@@ -353,11 +353,7 @@ impl<'a> Copier<'a> {
             }
 
             // A stream is copied once it has ended, if anything was sent.
-            let is_empty_stream = video.stream() == v1::StreamState::Ended && video.tracks == 0;
-            if video.status() == v1::VideoStatus::Uploading
-                || video.stream().is_open()
-                || is_empty_stream
-            {
+            if video.status() == v1::VideoStatus::Uploading || video.is_unrecorded_stream() {
                 continue;
             }
             let id = video

@@ -2,9 +2,7 @@
 //! under the same ids.
 
 use std::{
-    ffi::OsString,
     path::{Path, PathBuf},
-    process::Stdio,
     time::Duration,
 };
 
@@ -13,7 +11,7 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     hash::Hash,
-    limit::{ID_PREFIX_MIN, LIBRARY_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
+    limit::{ID_PREFIX_MIN, LIBRARY_VERSION, LIVE_VERSION, SIDECAR_BYTES_MAX, SIDECARS_MAX},
     manifest::{ORIGINAL_TRACK, TrackKind},
     text::{counted, is_same_text, sanitize, shell_quote_path},
 };
@@ -32,6 +30,7 @@ use crate::{
     app::App,
     commands::{
         access::viewers::set_viewers,
+        download::join::{LocalTrack, join_tracks},
         s3::scrub::fetch_tiers,
         settings,
         upgrade::fetch_upgrade,
@@ -87,6 +86,8 @@ struct Restorer<'a> {
     tiers: Vec<String>,
     /// Whether the library has reached [`DETAILS_VERSION`].
     takes_details: bool,
+    /// Whether it has reached [`LIVE_VERSION`].
+    takes_messages: bool,
     /// Whether a video that the library has may still be without its owner or a viewer.
     may_assign_accounts: bool,
     /// The names that were given with `--account`.
@@ -101,7 +102,8 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     let records = select_records(&backup, args, app)?;
     let is_whole_backup = args.videos.is_empty();
 
-    let takes_details = check_release(&args.place.dir, app).await?;
+    let version = check_release(&args.place.dir, app).await?;
+    let takes_details = version >= DETAILS_VERSION;
     let current_settings = settings::fetch_settings(app).await?;
     let cluster = find_cluster(app).await?;
     let is_other_cluster = cluster != backup.header.cluster;
@@ -125,6 +127,7 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
         accounts: account_names(app).await?,
         tiers: tier_names(&backup, app).await?,
         takes_details,
+        takes_messages: version >= LIVE_VERSION,
         may_assign_accounts: takes_details && (is_other_cluster || !args.accounts.is_empty()),
         restored_accounts: &args.accounts,
         app,
@@ -191,9 +194,9 @@ fn is_named(record: &Record, name: &str) -> bool {
     is_id_prefix || titles.any(|title| is_same_text(title, name))
 }
 
-/// Refuses a library that is too old for a restore. Returns whether it has reached
-/// [`DETAILS_VERSION`], and warns if it has not.
-async fn check_release(dir: &Path, app: &App) -> Result<bool, Failure> {
+/// Refuses a library that is too old for a restore. Returns its cluster version, and warns of what
+/// that leaves out.
+async fn check_release(dir: &Path, app: &App) -> Result<u32, Failure> {
     let upgrade = match fetch_upgrade(app).await {
         // Such a release would give the videos new ids, and show the private ones.
         Err(failure) if failure.code == ErrorCode::NotSupported => {
@@ -206,8 +209,7 @@ async fn check_release(dir: &Path, app: &App) -> Result<bool, Failure> {
         upgrade => upgrade?,
     };
 
-    let takes_details = upgrade.cluster_version >= DETAILS_VERSION;
-    if !takes_details {
+    if upgrade.cluster_version < DETAILS_VERSION {
         app.print_message(&format!(
             "! accounts, links, dates and views are not restored before cluster version \
              {DETAILS_VERSION}: `vsctl cluster upgrade status`"
@@ -219,7 +221,13 @@ async fn check_release(dir: &Path, app: &App) -> Result<bool, Failure> {
              before cluster version {LIBRARY_VERSION}: `vsctl cluster upgrade status`"
         ));
     }
-    Ok(takes_details)
+    if upgrade.cluster_version < LIVE_VERSION {
+        app.print_message(&format!(
+            "! messages are not restored before cluster version {LIVE_VERSION}: \
+             `vsctl cluster upgrade status`"
+        ));
+    }
+    Ok(upgrade.cluster_version)
 }
 
 /// Gives the values of the backup to those settings that nobody has set in this library.
@@ -439,7 +447,7 @@ impl Restorer<'_> {
         let mut scratch = Scratch::default();
         let path = match original {
             Some(file) => local_track(self.backup, file, &mut scratch).await?,
-            None => join_tracks(self.backup, record, &mut scratch).await?,
+            None => joined_file(self.backup, record, &mut scratch).await?,
         };
 
         let options = self.video_options(record, is_new, original.is_some()).await?;
@@ -528,7 +536,9 @@ impl Restorer<'_> {
     /// missing.
     async fn complete(&self, record: &Record) -> Result<bool, Failure> {
         let has_added = self.add_missing_tracks(record).await?;
-        if let Some(chat) = &record.chat {
+        if self.takes_messages
+            && let Some(chat) = &record.chat
+        {
             chat.restore(record.id, self.app).await?;
         }
 
@@ -645,37 +655,20 @@ async fn local_track(
 
 /// Joins the tracks into one file in `scratch`, for a video whose original was not kept. Nothing is
 /// encoded.
-async fn join_tracks(
+async fn joined_file(
     backup: &Backup,
     record: &Record,
     scratch: &mut Scratch,
 ) -> Result<PathBuf, Failure> {
+    let mut tracks = Vec::new();
+    for file in record.files.iter().filter(|file| !file.is_sidecar) {
+        let path = local_track(backup, file, scratch).await?;
+        tracks.push(LocalTrack { path, language: Some(file.language.clone()) });
+    }
+
     let joined = scratch.path("joined.mp4")?;
-    let tracks: Vec<_> = record.files.iter().filter(|file| !file.is_sidecar).collect();
-
-    let mut ffmpeg = tokio::process::Command::new("ffmpeg");
-    ffmpeg.args(["-nostdin", "-v", "error", "-copyts"]).stdin(Stdio::null()).kill_on_drop(true);
-    for file in &tracks {
-        let mut input = OsString::from("file:");
-        input.push(local_track(backup, file, scratch).await?);
-        ffmpeg.args(["-f", "mp4", "-i"]).arg(input);
-    }
-    for (nth, file) in tracks.iter().enumerate() {
-        ffmpeg.args([
-            "-map".to_owned(),
-            nth.to_string(),
-            format!("-metadata:s:{nth}"),
-            format!("language={}", file.language),
-        ]);
-    }
-    ffmpeg.args(["-c", "copy", "-strict", "experimental"]).arg(&joined);
-
-    let why = match ffmpeg.output().await {
-        Ok(output) if output.status.success() => return Ok(joined),
-        Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
-        Err(error) => error.to_string(),
-    };
-    Err(Failure::new(ErrorCode::LocalFile, "ffmpeg cannot join its tracks")
-        .because(why)
-        .hint("`apt-get install ffmpeg`, and set TMPDIR to a folder with room for the video"))
+    join_tracks(&tracks, &joined).await.map_err(|failure| {
+        failure.hint("`apt-get install ffmpeg`, and set TMPDIR to a folder with room for the video")
+    })?;
+    Ok(joined)
 }

@@ -1,6 +1,7 @@
 //! `vsctl download`: one video to a file, or several into a folder.
 
 pub(crate) mod file;
+pub(crate) mod join;
 pub(crate) mod names;
 mod recording;
 mod source;
@@ -121,7 +122,7 @@ pub(crate) async fn run(args: DownloadArgs, app: &App) -> anyhow::Result<Exit> {
             .await?
             .into_iter()
             .rev()
-            .filter(|video| !recording::has_no_file(video))
+            .filter(|video| !video.is_unrecorded_stream())
             .map(|video| video.id)
             .collect();
     }
@@ -204,6 +205,11 @@ async fn download_one(
 
     let reader = open_video(id, app).await?;
     let manifest = reader.manifest();
+
+    // Opening a recording fetches all of it, which would be in vain if its name is taken.
+    if Source::is_joined(&manifest, &args.track) && !to_stdout && !args.resume {
+        check_free(&destination(dest, &manifest, &recording::joined_track())?, args.force)?;
+    }
     let source = Source::open(&reader, &args.track, &scratch_folder(dest), app).await?;
     let track = source.track();
     if to_stdout && !app.dry_run {
@@ -331,6 +337,9 @@ async fn download_by_title(
     let reader = open_video(id, app).await?;
     let manifest = reader.manifest();
     let root = args.to.as_deref().unwrap_or(Path::new("."));
+    if Source::is_joined(&manifest, &args.track) && !app.dry_run {
+        fs::create_dir_all(root).map_err(|error| file_error(root, "create", &error))?;
+    }
     let source = Source::open(&reader, &args.track, root, app).await?;
     let track = source.track();
 

@@ -2,10 +2,9 @@
 //! joins them into one MP4 file without encoding them.
 
 use std::{
-    fs::{self, File},
+    fs::File,
     io::{BufRead, BufReader},
     path::{Path, PathBuf},
-    process::Stdio,
     sync::Arc,
 };
 
@@ -16,9 +15,11 @@ use vs_core::{
     hash::Hasher,
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
-use vs_wire::v1;
 
-use super::file::{self, WriteMode, file_error};
+use super::{
+    file::{self, WriteMode, file_error},
+    join::{LocalTrack, join_tracks},
+};
 use crate::{app::App, output};
 
 const TRACKS: [&str; 2] = ["v0", "a0"];
@@ -29,9 +30,9 @@ pub(super) fn is_recording(manifest: &VideoManifest) -> bool {
     manifest.video.file_name.is_empty() && manifest.track(ORIGINAL_TRACK).is_none()
 }
 
-/// Whether it is a stream that has not ended, or of which nothing was sent.
-pub(super) fn has_no_file(video: &v1::Video) -> bool {
-    video.stream().is_open() || (video.stream() == v1::StreamState::Ended && video.tracks == 0)
+/// The joined file as a track, still without its size and its hash.
+pub(super) fn joined_track() -> Track {
+    Track::new(ORIGINAL_TRACK, TrackKind::Original, "mov")
 }
 
 /// The joined file, in a temporary folder.
@@ -50,21 +51,20 @@ impl Recording {
         app: &App,
     ) -> anyhow::Result<Self> {
         let manifest = reader.manifest();
-        if has_no_file(&manifest.video) {
+        if manifest.video.is_unrecorded_stream() {
             let failure = Failure::new(ErrorCode::Conflict, "the stream has no finished recording");
             return Err(failure.hint(format!("vsctl live show {}", manifest.id.short())).into());
         }
 
         let sources: Vec<_> = TRACKS.iter().filter_map(|name| manifest.track(name)).collect();
-        let mut track = Track::new(ORIGINAL_TRACK, TrackKind::Original, "mov");
+        let mut track = joined_track();
         if app.dry_run {
             track.bytes = sources.iter().map(|source| source.bytes).sum();
             return Ok(Self { track, scratch: None });
         }
 
-        let scratch =
-            fs::create_dir_all(folder).and_then(|()| TempDir::with_prefix_in("vsctl-", folder));
-        let scratch = scratch.map_err(|error| file_error(folder, "write to", &error))?;
+        let scratch = TempDir::with_prefix_in("vsctl-", folder)
+            .map_err(|error| file_error(folder, "write to", &error))?;
         for source in &sources {
             let mode = WriteMode { part_suffix: ".part", resume: false, force: true };
             let dest = scratch.path().join(&source.name);
@@ -99,25 +99,12 @@ impl Recording {
     }
 }
 
-/// The same tracks give the same bytes, so a later download recognises its file.
 async fn join(folder: &Path, tracks: &[&Track]) -> Result<(), Failure> {
-    let mut ffmpeg = tokio::process::Command::new("ffmpeg");
-    ffmpeg
-        .args(["-v", "error", "-copyts"])
-        .current_dir(folder)
-        .stdin(Stdio::null())
-        .kill_on_drop(true);
-    ffmpeg.args(tracks.iter().flat_map(|track| ["-f", "mp4", "-i", &track.name]));
-    ffmpeg.args(["-c", "copy", "-strict", "experimental", "-fflags", "+bitexact", JOINED]);
+    let file_of = |track: &&Track| LocalTrack { path: folder.join(&track.name), language: None };
+    let files: Vec<_> = tracks.iter().map(file_of).collect();
 
-    let why = match ffmpeg.output().await {
-        Ok(output) if output.status.success() => return Ok(()),
-        Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
-        Err(error) => error.to_string(),
-    };
-    let failure =
-        Failure::new(ErrorCode::LocalFile, "ffmpeg cannot join the tracks of the recording");
-    Err(failure.because(why).hint("`apt-get install ffmpeg`, or download it from its page"))
+    let joined = join_tracks(&files, &folder.join(JOINED)).await;
+    joined.map_err(|failure| failure.hint("`apt-get install ffmpeg`, or download it from its page"))
 }
 
 fn read_through(

@@ -22,6 +22,10 @@ pub(super) enum Source {
 }
 
 impl Source {
+    pub(super) fn is_joined(manifest: &VideoManifest, track: &str) -> bool {
+        track == ORIGINAL_TRACK && is_recording(manifest)
+    }
+
     /// A recording is fetched at once, into `folder`, since only that tells its hash.
     pub(super) async fn open(
         reader: &Arc<VideoReader>,
@@ -30,7 +34,7 @@ impl Source {
         app: &App,
     ) -> anyhow::Result<Self> {
         let manifest = reader.manifest();
-        Ok(if track == ORIGINAL_TRACK && is_recording(&manifest) {
+        Ok(if Self::is_joined(&manifest, track) {
             Self::Joined(Box::pin(Recording::fetch(reader, folder, app)).await?)
         } else {
             Self::Stored(find_track(&manifest, track)?.clone())

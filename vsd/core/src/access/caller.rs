@@ -70,6 +70,12 @@ impl Caller {
         if let Self::Token(holder) = self { Some(holder) } else { None }
     }
 
+    /// Whether it has come with a link, and so has no account of its own.
+    #[must_use]
+    pub fn is_guest(&self) -> bool {
+        self.holder().is_some_and(|holder| holder.token.grant.is_link())
+    }
+
     #[must_use]
     pub fn account(&self) -> Option<AccountId> {
         self.holder().map(|holder| holder.account.id)

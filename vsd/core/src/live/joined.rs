@@ -61,31 +61,22 @@ impl<'a> JoinedFile<'a> {
         let rows = self.rows(lists);
         let header = self.header(&rows);
 
-        // It is called for each run of the file in turn, and gives what is wanted of that.
-        let mut position = 0;
-        let mut wanted_of_next = |bytes: u64| {
-            let [start, end] =
-                [wanted.start, wanted.end].map(|at| at.saturating_sub(position).min(bytes));
-            position += bytes;
-            start..end
-        };
-
-        let Range { start, end } = wanted_of_next(header.len() as u64);
-        let [start, end] =
-            [start, end].map(|at| usize::try_from(at).expect("it is within the header"));
-        let mut excerpt = Excerpt { header: header.slice(start..end), runs: Vec::new() };
-
-        let mut offsets = vec![0; self.tracks.len()];
+        let mut in_file = header.len() as u64;
+        let mut in_tracks = vec![0; self.tracks.len()];
+        let mut runs = Vec::new();
         for (track, segment) in rows.iter().flat_map(|row| row.iter().enumerate()) {
-            let Range { start, end } = wanted_of_next(segment.bytes());
-            if start < end {
-                excerpt
-                    .runs
-                    .push((self.tracks[track], offsets[track] + start..offsets[track] + end));
+            let overlap = overlap(wanted, in_file, segment.bytes());
+            if !overlap.is_empty() {
+                let start = in_tracks[track];
+                runs.push((self.tracks[track], start + overlap.start..start + overlap.end));
             }
-            offsets[track] += segment.bytes();
+            in_file += segment.bytes();
+            in_tracks[track] += segment.bytes();
         }
-        excerpt
+
+        let of_header = overlap(wanted, 0, header.len() as u64);
+        let index = |at: u64| usize::try_from(at).expect("it is within the header");
+        Excerpt { header: header.slice(index(of_header.start)..index(of_header.end)), runs }
     }
 
     /// Each segment of the video, with that of the audio.
@@ -111,4 +102,10 @@ impl<'a> JoinedFile<'a> {
         let index = mp4::seek_index(&Vec::from_iter(rows.chunks(SEGMENTS_PER_ENTRY).map(span)));
         [&self.init[..], &index].concat().into()
     }
+}
+
+/// What is wanted of the `bytes` that begin at `start`, counted from there.
+fn overlap(wanted: &Range<u64>, start: u64, bytes: u64) -> Range<u64> {
+    let within = |at: u64| at.saturating_sub(start).min(bytes);
+    within(wanted.start)..within(wanted.end)
 }

@@ -104,57 +104,72 @@ impl fmt::Display for MediaPlaylist<'_> {
             writeln!(to, "#EXT-X-DISCONTINUITY-SEQUENCE:{}", oldest.ballot.0)?;
         }
 
-        let is_old = |segment: &LiveSegment| {
-            segment.time_us.end + SKIP_TARGETS * target_s * 1_000_000 < window.end_us()
-        };
-        let may_skip = self.is_delta && !window.has_ended;
-        let mut previous =
-            may_skip.then(|| window.segments.iter().rfind(|(_, it)| is_old(it))).flatten();
-        let first_listed = previous.map_or(first, |(last_skipped, _)| last_skipped + 1);
+        let last_skipped = self.last_skipped(target_s);
+        let first_listed = last_skipped.map_or(first, |(sequence, _)| sequence + 1);
         if first_listed > first {
             writeln!(to, "#EXT-X-SKIP:SKIPPED-SEGMENTS={}", first_listed - first)?;
         }
-
-        for (sequence, segment) in window.segments.range(first_listed..) {
-            for lost in previous.map_or(first, |(before, _)| before + 1)..*sequence {
-                writeln!(
-                    to,
-                    "#EXT-X-GAP\n#EXTINF:{},\n{}",
-                    Seconds(UNKNOWN_GAP_US),
-                    LiveFile::Segment(lost)
-                )?;
-            }
-            let is_new_take = previous.is_some_and(|(_, before)| before.ballot != segment.ballot);
-            if is_new_take {
-                writeln!(to, "#EXT-X-DISCONTINUITY")?;
-            }
-            if is_new_take || *sequence == first {
-                writeln!(to, "#EXT-X-MAP:URI=\"{}\"", LiveFile::Init(segment.ballot))?;
-            }
-            if (is_new_take || *sequence == first_listed)
-                && let Some(take) = window.takes.get(&segment.ballot)
-            {
-                let wall_ms = take.origin_ms + segment.time_us.start / 1_000;
-                writeln!(to, "#EXT-X-PROGRAM-DATE-TIME:{}", (self.date)(wall_ms))?;
-            }
-
-            self.write_segment(to, *sequence, segment)?;
-            previous = Some((sequence, segment));
-        }
+        self.write_segments(to, first_listed, last_skipped.map(|(_, segment)| segment.ballot))?;
 
         if window.has_ended {
-            writeln!(to, "#EXT-X-ENDLIST")
-        } else {
-            writeln!(
-                to,
-                "#EXT-X-PRELOAD-HINT:TYPE=PART,URI=\"{}\"",
-                LiveFile::Part(window.next_place())
-            )
+            return writeln!(to, "#EXT-X-ENDLIST");
         }
+        let next = LiveFile::Part(window.next_place());
+        writeln!(to, "#EXT-X-PRELOAD-HINT:TYPE=PART,URI=\"{next}\"")
     }
 }
 
 impl MediaPlaylist<'_> {
+    /// The newest segment that a delta leaves out, with its number.
+    fn last_skipped(&self, target_s: u64) -> Option<(&u64, &LiveSegment)> {
+        if !self.is_delta || self.window.has_ended {
+            return None;
+        }
+
+        let kept_us = SKIP_TARGETS * target_s * 1_000_000;
+        let kept_from_us = self.window.end_us().saturating_sub(kept_us);
+        self.window.segments.iter().rfind(|(_, segment)| segment.time_us.end < kept_from_us)
+    }
+
+    /// `take_before` is the take of the last segment that was skipped.
+    fn write_segments(
+        &self,
+        to: &mut fmt::Formatter<'_>,
+        first_listed: u64,
+        mut take_before: Option<Ballot>,
+    ) -> fmt::Result {
+        let mut next_sequence = first_listed;
+
+        for (&sequence, segment) in self.window.segments.range(first_listed..) {
+            // Players count the segments, so a number that was left out needs its lines too.
+            for lost in (next_sequence..sequence).map(LiveFile::Segment) {
+                writeln!(to, "#EXT-X-GAP\n#EXTINF:{},\n{lost}", Seconds(UNKNOWN_GAP_US))?;
+            }
+
+            let begins_take = take_before != Some(segment.ballot);
+            if begins_take && take_before.is_some() {
+                writeln!(to, "#EXT-X-DISCONTINUITY")?;
+            }
+            if begins_take {
+                writeln!(to, "#EXT-X-MAP:URI=\"{}\"", LiveFile::Init(segment.ballot))?;
+            }
+            if begins_take || sequence == first_listed {
+                self.write_date(to, segment)?;
+            }
+
+            self.write_segment(to, sequence, segment)?;
+            take_before = Some(segment.ballot);
+            next_sequence = sequence + 1;
+        }
+        Ok(())
+    }
+
+    fn write_date(&self, to: &mut fmt::Formatter<'_>, segment: &LiveSegment) -> fmt::Result {
+        let Some(take) = self.window.takes.get(&segment.ballot) else { return Ok(()) };
+        let wall_ms = take.origin_ms + segment.time_us.start / 1_000;
+        writeln!(to, "#EXT-X-PROGRAM-DATE-TIME:{}", (self.date)(wall_ms))
+    }
+
     fn write_head(&self, to: &mut fmt::Formatter<'_>, target_s: u64) -> fmt::Result {
         writeln!(to, "{HEAD}#EXT-X-TARGETDURATION:{target_s}")?;
         if self.window.has_ended {

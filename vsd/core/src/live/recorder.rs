@@ -10,7 +10,7 @@ use vs_core::{
     id::{Ballot, VideoId},
     layout::Layout,
     limit::CHUNK_BYTES_MAX,
-    manifest::{Segment, Track},
+    manifest::{Segment, Track, TrackKind},
     running_hash::RunningHash,
 };
 
@@ -171,44 +171,36 @@ impl Recorder {
         tracks: &[Track],
         hashes: &mut [RunningHash],
     ) -> Result<(StoredSlice, Vec<Bytes>), Failure> {
-        let incomplete = || Failure::new(ErrorCode::Internal, "a slice does not have all tracks");
-        let video_us =
-            span(parts.iter().map(|part| part.time_us.clone())).ok_or_else(incomplete)?;
-        let audio_us = span(parts.iter().filter_map(|part| part.audio_us.clone()));
-        let video = Vec::from_iter(parts.iter().map(LivePart::video)).concat();
-        let audio = Vec::from_iter(parts.iter().map(LivePart::audio)).concat();
+        let is_first_of_stream = take.is_some() && self.asset.tracks.is_empty();
+        let mut slice = StoredSlice {
+            ballot: self.ballot,
+            take,
+            new_tracks: if is_first_of_stream {
+                self.new_tracks(tracks, parts)
+            } else {
+                Vec::new()
+            },
+            tracks: Vec::new(),
+            ends_segment: parts.last().is_some_and(|last| last.ends == Unit::Segment),
+        };
 
-        let mut new_tracks = Vec::new();
-        if take.is_some() && self.asset.tracks.is_empty() {
-            new_tracks
-                .extend(tracks.iter().map(|track| Track { ballot: self.ballot, ..track.clone() }));
-            new_tracks[0].fps_milli = fps_milli(parts);
-        }
-
-        let ends_segment = parts.last().is_some_and(|last| last.ends == Unit::Segment);
-        let mut slice =
-            StoredSlice { ballot: self.ballot, take, new_tracks, tracks: Vec::new(), ends_segment };
         let mut contents = Vec::new();
-        for ((track, hash), (time_us, bytes)) in
-            tracks.iter().zip(hashes).zip([(Some(video_us), video), (audio_us, audio)])
-        {
-            let time_us = time_us.ok_or_else(incomplete)?;
-            let fragments = index_segment([&track.init[..], &bytes].concat());
-            hash.update(&bytes);
-
-            slice.tracks.push(TrackSlice {
-                segment: Segment {
-                    start_us: time_us.start,
-                    duration_us: time_us.end - time_us.start,
-                    chunks: Vec::new(),
-                },
-                misplaced: Vec::new(),
-                first_fragment: *fragments.first().ok_or_else(incomplete)?,
-                hash: hash.clone(),
-            });
-            contents.push(bytes.into());
+        for (track, hash) in tracks.iter().zip(hashes) {
+            let (added, bytes) = slice_of_track(track, parts, hash).ok_or_else(|| {
+                Failure::new(ErrorCode::Internal, "a slice does not have all tracks")
+            })?;
+            slice.tracks.push(added);
+            contents.push(bytes);
         }
         Ok((slice, contents))
+    }
+
+    /// The tracks as the first slice enters them into the asset. The video is the first of them.
+    fn new_tracks(&self, empty: &[Track], parts: &[LivePart]) -> Vec<Track> {
+        let own = |track: &Track| Track { ballot: self.ballot, ..track.clone() };
+        let mut tracks: Vec<_> = empty.iter().map(own).collect();
+        tracks[0].fps_milli = fps_milli(parts);
+        tracks
     }
 
     /// Writes the chunks, and enters them into `slice`.
@@ -267,6 +259,31 @@ impl Recorder {
         };
         Err(Rejection::from(reason).into())
     }
+}
+
+/// What the parts add to one track, which is also added to its `hash`. `None` if they add nothing.
+fn slice_of_track(
+    track: &Track,
+    parts: &[LivePart],
+    hash: &mut RunningHash,
+) -> Option<(TrackSlice, Bytes)> {
+    let is_video = track.kind == TrackKind::Video;
+    let time_of =
+        |part: &LivePart| if is_video { Some(part.time_us.clone()) } else { part.audio_us.clone() };
+    let time_us = span(parts.iter().filter_map(time_of))?;
+
+    let fragments = parts.iter().map(|part| if is_video { part.video() } else { part.audio() });
+    let bytes = Vec::from_iter(fragments).concat();
+    let first_fragment = *index_segment([&track.init[..], &bytes].concat()).first()?;
+    hash.update(&bytes);
+
+    let segment = Segment {
+        start_us: time_us.start,
+        duration_us: time_us.end - time_us.start,
+        chunks: Vec::new(),
+    };
+    let slice = TrackSlice { segment, misplaced: Vec::new(), first_fragment, hash: hash.clone() };
+    Some((slice, bytes.into()))
 }
 
 fn explain_full_disks(failure: Failure) -> Failure {

@@ -128,7 +128,7 @@ pub(super) async fn control(
         StudioAction::NewKey => (
             StreamAction::SetKey,
             "Make a new key",
-            "The old key stops working, and whoever is sending is disconnected.",
+            "The old key stops working, and whoever is sending is disconnected",
         ),
         StudioAction::End if stream.state() == StreamState::Scheduled => (
             StreamAction::Remove,

@@ -178,9 +178,7 @@ impl Comparison<'_> {
         };
 
         // A publisher of which nothing was recorded has neither come nor gone.
-        let is_recording = |stream: &StreamRecord| {
-            stream.takes.last().is_some_and(|take| Some(take.ballot) == stream.ballot())
-        };
+        let is_recording = |stream: &StreamRecord| stream.running_take().is_some();
         let kind = match (is_recording(&old), is_recording(&new)) {
             (false, true) if old.takes.is_empty() => EventType::LiveStarted,
             (false, true) => EventType::LiveResumed,

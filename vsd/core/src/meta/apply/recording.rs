@@ -39,8 +39,7 @@ impl ApplyContext<'_, '_> {
         self.check_new_tracks(&asset, &slice.new_tracks)?;
         asset.tracks.extend_from_slice(&slice.new_tracks);
         stream.takes.extend(slice.take.clone());
-        let has_take = stream.takes.last().is_some_and(|take| take.ballot == slice.ballot);
-        if !has_take || asset.tracks.len() != slice.tracks.len() {
+        if stream.running_take().is_none() || asset.tracks.len() != slice.tracks.len() {
             return reject(Reason::SliceMismatch);
         }
 

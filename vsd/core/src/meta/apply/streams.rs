@@ -178,7 +178,7 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    /// Stores the stream without a publisher. The wait for the next one begins now.
+    /// Stores the stream without a publisher. `is_recorded` says that all that it sent is stored.
     pub(super) fn drop_publisher(&mut self, stream: &mut StreamRecord, is_recorded: bool) {
         // Viewers may have seen the beginning of a segment that is lost. Its number is not used again.
         if stream.publisher.is_some() && !is_recorded && !stream.is_segment_open {
@@ -186,7 +186,7 @@ impl ApplyContext<'_, '_> {
         }
 
         // Attempts that record nothing, as on a full disk, must not keep a stream open for ever.
-        if stream.takes.last().is_none_or(|take| Some(take.ballot) == stream.ballot()) {
+        if stream.takes.is_empty() || stream.running_take().is_some() {
             stream.last_active = self.now;
         }
 

@@ -69,6 +69,11 @@ impl StreamRecord {
     pub fn ballot(&self) -> Option<Ballot> {
         self.publisher.map(|publisher| publisher.ballot)
     }
+
+    /// The take of its publisher, once a slice of that is recorded.
+    pub fn running_take(&self) -> Option<&Take> {
+        self.takes.last().filter(|take| Some(take.ballot) == self.ballot())
+    }
 }
 
 /// The one connection that may add to the recording.

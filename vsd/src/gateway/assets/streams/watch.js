@@ -56,6 +56,9 @@ function offer(title, name, choices) {
 const urlOf = (file, chosen = quality.value) =>
   `${base}/${file}?quality=${chosen}&viewer=${VIEWER}`;
 
+/** A connection that has stalled is closed, which ends its tracks. */
+const hasWebRtcPicture = () => video.srcObject instanceof MediaStream && video.srcObject.active;
+
 const isBehind = () => !video.srcObject && video.duration - video.currentTime > EDGE_SECONDS;
 
 /** @param {number} [start] In seconds. Without it, playing begins at the live edge. */
@@ -121,7 +124,10 @@ function follow(status) {
   const before = stream;
   stream = status ?? { state: 'ended', reconnecting: false, viewers: 0, takes: 0, trouble: null };
   const { state, reconnecting, viewers, takes } = stream;
-  if (state === 'live' && takes !== before?.takes && chat.isAtLiveEdge) begin();
+
+  // WebRTC lasts through a short pause between two takes. HLS has to find the live edge again.
+  const isNewTake = state === 'live' && takes !== before?.takes;
+  if (isNewTake && chat.isAtLiveEdge && !hasWebRtcPicture()) begin();
 
   const [badge, notice] = {
     scheduled: ['Scheduled', 'The stream has not begun yet. It starts here by itself.'],
