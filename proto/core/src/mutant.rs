@@ -93,6 +93,10 @@ mutants! {
         ObjectNotReadBack,
         /// The objects of a pending version count as garbage.
         PendingObjectDeleted,
+        /// A slice of a stream is committed although its chunks were not written.
+        SliceNotWritten,
+        /// A slice that the log has refused counts as recorded.
+        RefusedSliceCounted,
     }
 
     in_engine {

@@ -162,7 +162,7 @@ const MANY_EVENTS: u64 = 40;
 const SHRINKS_PERMILLE: u64 = 400;
 const REMOVAL_PERMILLE: u64 = 500;
 const TIER_PERMILLE: u64 = 200;
-const STREAMS_PERMILLE: u64 = 75;
+const STREAMS_PERMILLE: u64 = 150;
 
 /// Generates an event of one kind.
 type Draw<T> = fn(&mut Stream) -> T;

@@ -83,14 +83,35 @@ fn nothing_that_was_promised_is_broken() {
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }
 
+/// The seed that the guide names is tried first, which saves all those before it. A change of the
+/// cores can outdate it, and the test is then slower until the table is renewed.
 #[cfg(feature = "mutants")]
 #[test]
 fn every_common_mutant_is_caught() {
     use crate::{args::mutants, run::caught_by};
 
-    let mut missed = mutants("common").expect("this build has mutants");
-    missed.retain(|mutant| caught_by(*mutant, 0..SEEDS, 1).is_none());
+    let guide = std::fs::read_to_string("../../man/guide/performance.md").expect("it is copied");
+    let mut missed = Vec::new();
+
+    for mutant in mutants("common").expect("this build has mutants") {
+        let known = seed_in_guide(&guide, &format!("{mutant:?}")).filter(|seed| *seed < SEEDS);
+        if known.is_some_and(|seed| caught_by(mutant, seed..seed + 1, 1).is_some()) {
+            continue;
+        }
+        match caught_by(mutant, 0..SEEDS, 1) {
+            Some((seeds, id)) => eprintln!("renew the guide: {mutant:?}: {id} after {seeds} seeds"),
+            None => missed.push(mutant),
+        }
+    }
     assert!(missed.is_empty(), "{missed:?} are not caught within {SEEDS} seeds");
+}
+
+/// The last column of a mutant's row counts the seeds from 0 to the one that catches it.
+#[cfg(feature = "mutants")]
+fn seed_in_guide(guide: &str, mutant: &str) -> Option<u64> {
+    let row = guide.lines().find(|line| line.starts_with(&format!("| `{mutant}` |")))?;
+    let seeds: u64 = row.rsplit('|').nth(1)?.trim().parse().ok()?;
+    seeds.checked_sub(1)
 }
 
 /// With `--nocapture` it prints how many cases each bug takes.
