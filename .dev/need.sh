@@ -56,6 +56,12 @@ if [ ${#optional[@]} -gt 0 ] && ! install "${optional[@]}"; then
   echo "some tests will be skipped. To run them: sudo apt-get update && sudo apt-get install ${optional[*]}" >&2
 fi
 
+# It only saves time, and not every distribution has it.
+shell=chromium-headless-shell
+if [ "${1:-}" = tests ] && ! command -v $shell >/dev/null && apt-cache show $shell >/dev/null 2>&1; then
+  install $shell || echo "the browser tests are faster after: sudo apt-get install $shell" >&2
+fi
+
 if [ "${1:-}" = tests ] && ! "$(dirname "$0")/servers.sh" install garage >/dev/null; then
   echo "the tests of S3 will be skipped, since Garage cannot be installed" >&2
 fi

@@ -4,12 +4,14 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { chromium } from 'playwright-core';
-import { PATIENCE_MS, inRepo, killNodes, run, words } from './nodes.js';
+import { IS_FULL, PATIENCE_MS, inRepo, killNodes, run, words } from './nodes.js';
 
 // A name of the nodes that Chromium does not take for its own machine.
 export const OTHER_MACHINE = 'library.test';
 export const PLAYERS = ['hls.js', 'dash.js'];
-const paths = ['chromium', 'chromium-browser'].flatMap((name) => process.env.PATH.split(':').map((dir) => join(dir, name)));
+// The shell is the same engine without windows and profiles, which are most of what a short test costs.
+const NAMES = [...(IS_FULL ? [] : ['chromium-headless-shell']), 'chromium', 'chromium-browser'];
+const paths = NAMES.flatMap((name) => process.env.PATH.split(':').map((dir) => join(dir, name)));
 let browser;
 
 export const launch = () => chromium.launch({

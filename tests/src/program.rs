@@ -16,8 +16,9 @@ use serde_json::Value;
 
 use crate::{process::signal, wait::TIMEOUT};
 
-/// Time between two checks whether a process has ended.
+/// The shortest and the longest time between two checks whether a process has ended.
 const POLL: Duration = Duration::from_millis(3);
+const POLL_MAX: Duration = Duration::from_millis(25);
 
 /// The path of one of the workspace's programs.
 ///
@@ -144,7 +145,7 @@ impl Running {
                 let _ = self.child.kill();
                 panic!("the command hangs: {}", self.command);
             }
-            thread::sleep(POLL);
+            thread::sleep((started.elapsed() / 20).clamp(POLL, POLL_MAX));
         };
         let take = |thread: Option<JoinHandle<Vec<u8>>>| {
             thread.and_then(|thread| thread.join().ok()).unwrap_or_default()

@@ -29,6 +29,8 @@ impl Policy for Cuts {
     /// A cut ends no open connection, and a cluster has hundreds of idle ones, each with two
     /// threads.
     const IDLE_POLL: Duration = Duration::from_secs(1);
+    /// All chunks between nodes pass here, and each piece wakes its receiver.
+    const PIECE_BYTES: usize = 256 << 10;
 
     fn access(&self, sender: IpAddr, is_new: bool) -> Access {
         match lock(&self.0).get(&sender) {

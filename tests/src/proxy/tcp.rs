@@ -13,11 +13,8 @@ use std::{
 };
 use vs_core::sync::lock;
 
-/// How often frozen connections check whether that has changed, and the listener for new
-/// connections.
+/// How often frozen connections check whether that has changed.
 const POLL: Duration = Duration::from_millis(20);
-/// Bytes forwarded at a time; few, so that a policy applies at once.
-const PIECE_BYTES: usize = 16 << 10;
 
 /// What happens to a connection now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,6 +28,8 @@ pub(super) enum Access {
 pub(super) trait Policy: Debug + Send + Sync + 'static {
     /// How often an idle connection checks whether it has to end.
     const IDLE_POLL: Duration = POLL;
+    /// Bytes forwarded at a time; few, so that a policy applies at once.
+    const PIECE_BYTES: usize = 16 << 10;
 
     /// What happens to a connection from this address.
     fn access(&self, sender: IpAddr, is_new: bool) -> Access;
@@ -58,7 +57,6 @@ impl<P: Policy> TcpProxy<P> {
     pub(super) fn new(policy: P) -> Self {
         let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a port is free");
         let addr = listener.local_addr().expect("the port is bound").to_string();
-        listener.set_nonblocking(true).expect("the socket option exists");
         let shared = Arc::new(Shared {
             policy,
             target: Mutex::default(),
@@ -96,6 +94,9 @@ impl<P: Policy> TcpProxy<P> {
 impl<P: Policy> Drop for TcpProxy<P> {
     fn drop(&mut self) {
         self.shared.is_closed.store(true, Ordering::SeqCst);
+
+        // The listener sees this only once it has accepted a connection.
+        let _ = TcpStream::connect(&self.addr);
     }
 }
 
@@ -111,8 +112,7 @@ impl<P: Policy> Shared<P> {
         }
         let target = lock(&self.target).clone();
         let Ok(node) = TcpStream::connect(target) else { return };
-        let _ =
-            client.set_nonblocking(false).and(client.set_nodelay(true)).and(node.set_nodelay(true));
+        let _ = client.set_nodelay(true).and(node.set_nodelay(true));
         let client = Arc::new(client);
         let node = Arc::new(node);
         let answers = (self.clone(), node.clone(), client.clone());
@@ -126,7 +126,7 @@ impl<P: Policy> Shared<P> {
     /// Forwards bytes in one direction.
     fn forward(&self, mut from: &TcpStream, mut to: &TcpStream, sender: IpAddr, is_request: bool) {
         let _ = from.set_read_timeout(Some(P::IDLE_POLL));
-        let mut buffer = vec![0; PIECE_BYTES];
+        let mut buffer = vec![0; P::PIECE_BYTES];
         let mut first = Vec::new();
 
         loop {

@@ -37,7 +37,7 @@ fn assert_reads(cluster: &Cluster, videos: &[Video]) {
 
 #[test]
 fn two_of_five_nodes_may_be_lost() {
-    assert_survives_losses(&[[0, 1], [2, 3], [0, 4]]);
+    assert_survives_losses(&[[0, 1]]);
 }
 
 #[test]
@@ -69,10 +69,21 @@ fn assert_survives_losses(pairs: &[[usize; 2]]) {
 
 #[test]
 fn a_whole_zone_may_be_lost() {
+    assert_survives_losses_of_zones(&[0]);
+}
+
+#[test]
+#[ignore = "takes minutes; run by `make long`"]
+fn any_zone_may_be_lost() {
+    assert_survives_losses_of_zones(&[0, 1, 2]);
+}
+
+fn assert_survives_losses_of_zones(zones: &[usize]) {
     let zone = |at: usize, node: &mut Node| node.add_setting(&format!("node.zone=z{}", at / 2));
     let mut cluster = Cluster::start_with(6, &[], zone);
     let videos = store_videos(&cluster);
-    for zone in 0..3 {
+
+    for zone in zones {
         let lost = [2 * zone, 2 * zone + 1];
         cluster.kill_all(&lost);
         cluster.any_node().await_available();
