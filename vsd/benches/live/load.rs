@@ -8,7 +8,7 @@ use std::{
 };
 
 use futures::{TryStreamExt, stream::FuturesUnordered};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use crate::{
     common::{
@@ -28,7 +28,8 @@ const CLIP_ARGS: &str = "-f lavfi -i testsrc2=s=1280x720:r=30 -f lavfi -i anoise
 const BYTES_PER_S: f64 = 2.5e6 / 8.0;
 
 const VIEWERS: u32 = 100;
-const FIRST_VIEWER_AFTER: Duration = Duration::from_secs(2);
+const START_MAX: Duration = Duration::from_secs(60);
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
 const VIEWER_INTERVAL: Duration = Duration::from_millis(20);
 const WARM_UP: Duration = Duration::from_secs(8);
 const MEASURED: Duration = Duration::from_secs(10);
@@ -73,16 +74,14 @@ fn viewers_per_core(
 ) -> BenchResult<f64> {
     let output_args = format!("-c:v copy {}", protocol.output_args());
     let _publisher = Publisher::start(clip, 1, &output_args, stream.ingest_url(protocol))?;
+    await_first_bytes(stream, protocol)?;
 
     let received = AtomicUsize::new(0);
-    let watch = async |nth: u32| {
-        sleep(FIRST_VIEWER_AFTER + nth * VIEWER_INTERVAL).await;
-        match protocol {
-            Protocol::Hls => hls_viewer::watch(&stream.hls_url, &received).await,
-            Protocol::WebRtc => webrtc_viewer::watch(&stream.whep_url, &received).await,
-        }
+    let watch_in_turn = async |nth: u32| {
+        sleep(nth * VIEWER_INTERVAL).await;
+        watch(stream, protocol, &received).await
     };
-    let spent_ms = with_viewers((0..VIEWERS).map(watch), async {
+    let spent_ms = with_viewers((0..VIEWERS).map(watch_in_turn), async {
         sleep(WARM_UP).await;
         let before_ms = cpu_time_ms(&[server.pid()])?;
         received.store(0, Relaxed);
@@ -103,6 +102,41 @@ fn viewers_per_core(
     Ok(watched_s * 1_000.0 / spent_ms)
 }
 
+/// A server refuses viewers until the publisher has started, which takes longer on a slow machine.
+fn await_first_bytes(stream: &Stream, protocol: Protocol) -> BenchResult<()> {
+    let received = AtomicUsize::new(0);
+    let first_bytes = async {
+        while received.load(Relaxed) == 0 {
+            sleep(VIEWER_INTERVAL).await;
+        }
+    };
+
+    with_viewers([keep_watching(stream, protocol, &received)].into_iter(), async {
+        let begun = timeout(START_MAX, first_bytes).await;
+        begun.map_err(|_| format!("{} does not begin to play", stream.watch_url).into())
+    })
+}
+
+/// It returns only with an error.
+async fn watch(stream: &Stream, protocol: Protocol, received: &AtomicUsize) -> BenchResult<()> {
+    match protocol {
+        Protocol::Hls => hls_viewer::watch(&stream.hls_url, received).await,
+        Protocol::WebRtc => webrtc_viewer::watch(&stream.whep_url, received).await,
+    }
+}
+
+/// It comes back after an error, as a page does, and so never returns.
+async fn keep_watching(
+    stream: &Stream,
+    protocol: Protocol,
+    received: &AtomicUsize,
+) -> BenchResult<()> {
+    loop {
+        sleep(RETRY_PAUSE).await;
+        let _ = watch(stream, protocol, received).await;
+    }
+}
+
 pub(crate) fn measure_memory(
     table: &mut Table,
     servers: &Servers,
@@ -117,28 +151,20 @@ pub(crate) fn measure_memory(
         &stream.rtmp_url,
     )?;
 
-    // At this speed a viewer may fall behind. It comes back, as a page does.
-    let over_hls = AtomicUsize::new(0);
-    let over_webrtc = AtomicUsize::new(0);
-    let watch = async |protocol| loop {
-        sleep(FIRST_VIEWER_AFTER).await;
-        let _ = match protocol {
-            Protocol::Hls => hls_viewer::watch(&stream.hls_url, &over_hls).await,
-            Protocol::WebRtc => webrtc_viewer::watch(&stream.whep_url, &over_webrtc).await,
-        };
-    };
-    let viewers = [Protocol::Hls, Protocol::WebRtc].into_iter().map(watch);
+    let counts = [Protocol::Hls, Protocol::WebRtc].map(|protocol| (protocol, AtomicUsize::new(0)));
+    let viewers = counts.iter().map(|(protocol, bytes)| keep_watching(&stream, *protocol, bytes));
     let by_minute = with_viewers(viewers, memory_by_minute(&servers.vsd, &mut publisher, minutes))?;
 
-    // Level memory would say little about viewers who got nothing.
-    for (protocol, received) in [(Protocol::Hls, &over_hls), (Protocol::WebRtc, &over_webrtc)] {
+    // Level memory would say little about viewers who got nothing. They need not get all:
+    // how much one misses at this speed depends on the machine.
+    for (protocol, received) in &counts {
         let watched_minutes = received.load(Relaxed) as f64 / BYTES_PER_S / 60.0;
         table.row(&Row {
             what: &format!("watched meanwhile over {}", protocol.name()),
             unit: "min",
             ours: &Samples::from_iter([watched_minutes]),
             peer: Some(("sent", &Samples::from_iter([minutes as f64]))),
-            target: Some(Target::AtLeast(0.5)),
+            target: Some(Target::OursAtLeast(1.0)),
         });
     }
 

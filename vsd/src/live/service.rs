@@ -36,7 +36,11 @@ use super::{
     presence::Presence,
     publication::Publication,
     relay,
-    webrtc::{peer::Peer, whep::Viewer, whip},
+    webrtc::{
+        peer::{Peer, Side},
+        whep::Viewer,
+        whip,
+    },
 };
 use crate::{
     access::web_address::WebAddress,
@@ -218,7 +222,7 @@ impl LiveService {
     ) -> Result<Answer, Failure> {
         // The key comes first, so that no stranger's offer is parsed (SEC-1).
         let publication = Publication::begin(&self.hub, key, caller).await?;
-        let mut peer = self.accept(offer).await?;
+        let mut peer = self.accept(Side::Publisher, offer).await?;
 
         let answer = Answer::of(&mut peer);
         tokio::spawn(whip::receive(peer, publication));
@@ -246,7 +250,7 @@ impl LiveService {
             return Err(Failure::new(ErrorCode::Busy, what).hint("watch over HLS"));
         };
 
-        let mut peer = self.accept(offer).await?;
+        let mut peer = self.accept(Side::Viewer, offer).await?;
         let answer = Answer::of(&mut peer);
         let viewer =
             Viewer { hub: self.hub.clone(), caller: caller.clone(), video, asset, quality, number };
@@ -257,7 +261,7 @@ impl LiveService {
         Ok(answer)
     }
 
-    async fn accept(&self, offer: &str) -> Result<Peer, Failure> {
+    async fn accept(&self, side: Side, offer: &str) -> Result<Peer, Failure> {
         self.update_ports();
         let port = lock(&self.ports).webrtc().ok_or_else(|| {
             let why = if self.has_role() {
@@ -267,7 +271,7 @@ impl LiveService {
             };
             Failure::new(ErrorCode::NotSupported, "this node does not speak WebRTC").because(why)
         })?;
-        Peer::accept(port, &webrtc_addresses(&self.hub).await, offer)
+        Peer::accept(port, &webrtc_addresses(&self.hub).await, side, offer)
     }
 
     /// Ends a connection of WebRTC. Returns whether there was one.

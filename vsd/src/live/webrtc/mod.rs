@@ -3,6 +3,7 @@
 //! Each connection is a task of its own, so that a panic on its input ends no other.
 
 mod burst;
+mod payloads;
 pub(super) mod peer;
 pub(super) mod port;
 pub(super) mod whep;

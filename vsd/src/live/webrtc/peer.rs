@@ -11,6 +11,7 @@ use str0m::{
     Candidate, Event, Input, Output, Rtc,
     change::SdpOffer,
     net::{Protocol, Receive},
+    rtp::Extension,
 };
 use tokio::{sync::mpsc, time::Sleep};
 use uuid::Uuid;
@@ -27,6 +28,8 @@ const SILENCE_MAX: Duration = Duration::from_secs(15);
 const MEDIA_SECTIONS_MAX: usize = 4;
 /// Keeps a connection whose timer does not advance from taking a core.
 const IDLE_ROUNDS_MAX: u32 = 8;
+/// The usual one. An offer may name another.
+const MID_EXTENSION_ID: u8 = 4;
 
 #[derive(Debug)]
 pub(crate) struct Peer {
@@ -39,6 +42,13 @@ pub(crate) struct Peer {
     inbox: mpsc::Receiver<Datagram>,
     timer: Pin<Box<Sleep>>,
     last_heard: Instant,
+}
+
+/// Who is at the other end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Side {
+    Publisher,
+    Viewer,
 }
 
 /// The connection has ended, for whatever reason.
@@ -54,7 +64,12 @@ impl From<str0m::RtcError> for Closed {
 
 impl Peer {
     /// The client is told to try the port at each of these addresses.
-    pub(crate) fn accept(port: Arc<UdpPort>, ips: &[IpAddr], offer: &str) -> Result<Self, Failure> {
+    pub(crate) fn accept(
+        port: Arc<UdpPort>,
+        ips: &[IpAddr],
+        side: Side,
+        offer: &str,
+    ) -> Result<Self, Failure> {
         let invalid = |why: String| {
             Failure::new(ErrorCode::Invalid, "the offer is not valid SDP for WebRTC").because(why)
         };
@@ -64,11 +79,17 @@ impl Peer {
         let offer = SdpOffer::from_sdp_string(offer).map_err(|error| invalid(error.to_string()))?;
 
         // With ICE lite this node only answers, so an offer cannot make it send to any address.
-        let config = Rtc::builder()
+        let mut config = Rtc::builder()
             .set_ice_lite(true)
             .clear_codecs()
             .enable_h264(true)
             .enable_opus(true, false);
+        if side == Side::Viewer {
+            // The other extensions serve a sender that adapts its rate, and cost time in each packet.
+            config =
+                config.clear_extension_map().set_extension(MID_EXTENSION_ID, Extension::RtpMid);
+        }
+
         let mut rtc = Box::new(config.build(Instant::now()));
         let mut candidates: Vec<_> =
             ips.iter().map(|ip| SocketAddr::new(*ip, port.addr.port())).collect();

@@ -9,7 +9,8 @@ use std::{
 use str0m::{
     Event,
     format::{Codec, PayloadParams},
-    media::{MediaKind, MediaTime, Mid, Pt},
+    media::{MediaKind, Mid, Pt},
+    rtp::{RtpWrite, SeqNo},
 };
 use vs_core::{
     error::Failure,
@@ -17,11 +18,14 @@ use vs_core::{
 };
 use vsd_core::{
     access::caller::Caller,
-    frames::{Frame, FrameKind},
+    frames::{Frame, FrameKind, mp4::to_ticks},
     live::item::Item,
 };
 
-use super::peer::{Closed, Peer};
+use super::{
+    payloads,
+    peer::{Closed, Peer},
+};
 use crate::{
     library::find::find_playable,
     live::{
@@ -115,8 +119,15 @@ struct Sender {
     peer: Peer,
     began: Instant,
     last_sent: Duration,
-    audio: Option<(Mid, Pt)>,
-    video: Option<(Mid, Pt)>,
+    audio: Option<SentTrack>,
+    video: Option<SentTrack>,
+}
+
+struct SentTrack {
+    mid: Mid,
+    payload_type: Pt,
+    ticks_per_s: u32,
+    next_packet: SeqNo,
 }
 
 impl Sender {
@@ -142,22 +153,40 @@ impl Sender {
                 let chosen = writer.payload_params().find(|params| can_carry_any_frame(params));
                 let track =
                     if added.kind == MediaKind::Audio { &mut self.audio } else { &mut self.video };
-                *track = chosen.map(|params| (added.mid, params.pt()));
+                *track = chosen.map(|params| SentTrack {
+                    mid: added.mid,
+                    payload_type: params.pt(),
+                    ticks_per_s: params.spec().clock_rate.get(),
+                    next_packet: SeqNo::default(),
+                });
             }
         }
         Ok(())
     }
 
     fn write(&mut self, frame: &Frame, time: Duration) -> Result<(), Closed> {
-        let Some((mid, payload_type)) = (if frame.is_audio() { self.audio } else { self.video })
-        else {
+        let is_video = !frame.is_audio();
+        let Some(track) = (if is_video { &mut self.video } else { &mut self.audio }) else {
             return Ok(());
         };
         self.last_sent = self.last_sent.max(time);
 
         let captured = (self.began + time).checked_sub(CLOCK_MARGIN).unwrap_or(self.began);
-        let writer = self.peer.rtc.writer(mid).ok_or(Closed)?;
-        Ok(writer.write(payload_type, captured, MediaTime::from(time), &frame.data[..])?)
+        #[allow(clippy::cast_possible_truncation, reason = "the clock of RTP wraps around")]
+        let ticks = to_ticks(time.as_micros() as u64, track.ticks_per_s) as u32;
+
+        let payloads =
+            if is_video { payloads::of_h264(&frame.data) } else { vec![frame.data[..].into()] };
+        let count = payloads.len();
+        let mut api = self.peer.rtc.direct_api();
+        let stream = api.stream_tx_by_mid(track.mid, None).ok_or(Closed)?;
+
+        for (nth, payload) in (1..).zip(payloads) {
+            let number = track.next_packet.inc();
+            let packet = RtpWrite::new(track.payload_type, number, ticks, captured, payload);
+            stream.write_rtp(packet.marker(is_video && nth == count).nackable(is_video));
+        }
+        Ok(())
     }
 }
 
