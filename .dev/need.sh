@@ -22,6 +22,7 @@ if [ "${1:-}" = tests ]; then
   command -v parec >/dev/null || packages+=(pulseaudio-utils)
 
   command -v faketime >/dev/null || optional+=(faketime)
+  command -v ip >/dev/null || optional+=(iproute2)
   command -v zsh >/dev/null || optional+=(zsh)
   command -v fish >/dev/null || optional+=(fish)
   [ -x /sbin/mkfs.btrfs ] || optional+=(btrfs-progs)

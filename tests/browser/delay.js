@@ -51,7 +51,7 @@ async function readClock(video, { bits, ms }) {
   return ages;
 }
 
-const browser = await launch();
+const browser = await launch({ isWhole: true });
 const page = await browser.newPage({ viewport: { width: 640, height: 480 } });
 setTimeout(() => assert.fail(`${url} shows no pictures`), 2 * PATIENCE_MS);
 sendClock();

@@ -47,7 +47,7 @@ const hearWebRtc = (page) => until('the tone', () => page.locator('video').evalu
   return samples.some((sample) => sample > 0.03);
 }));
 
-scenario('a page waits for a stream, plays it over WebRTC, rewinds, and has its chat with the recording', {}, async () => {
+scenario('a page waits for a stream, plays it over WebRTC, rewinds, and has its chat with the recording', { isWhole: true }, async () => {
   const node = await Node.create();
   const stream = await live(node, 'create', 'Wedding');
 
@@ -73,7 +73,7 @@ scenario('a page waits for a stream, plays it over WebRTC, rewinds, and has its 
   });
 });
 
-scenario('a camera goes live from the page, which says so where browsers need HTTPS', {}, async () => {
+scenario('a camera goes live from the page, which says so where browsers need HTTPS', { isWhole: true }, async () => {
   const node = await Node.create(undefined, `gateway.hosts=${OTHER_MACHINE}`);
 
   await visit({}, async (page) => {

@@ -9,13 +9,15 @@ import { IS_FULL, PATIENCE_MS, inRepo, killNodes, run, words } from './nodes.js'
 // A name of the nodes that Chromium does not take for its own machine.
 export const OTHER_MACHINE = 'library.test';
 export const PLAYERS = ['hls.js', 'dash.js'];
-// The shell is the same engine without windows and profiles, which are most of what a short test costs.
-const NAMES = [...(IS_FULL ? [] : ['chromium-headless-shell']), 'chromium', 'chromium-browser'];
-const paths = NAMES.flatMap((name) => process.env.PATH.split(':').map((dir) => join(dir, name)));
+// The shell is the same engine without windows and profiles, and takes a third less processor time.
+const SHELL = 'chromium-headless-shell';
+const WHOLE = ['chromium', 'chromium-browser'];
+const onPath = (name) => process.env.PATH.split(':').map((dir) => join(dir, name));
 let browser;
 
-export const launch = () => chromium.launch({
-  executablePath: paths.find(existsSync) ?? assert.fail('chromium is not on PATH'),
+// On a machine that has only loopback, WebRTC needs the whole browser.
+export const launch = ({ isWhole = IS_FULL } = {}) => chromium.launch({
+  executablePath: (isWhole ? WHOLE : [SHELL, ...WHOLE]).flatMap(onPath).find(existsSync) ?? assert.fail('chromium is not on PATH'),
   args: ['--disable-gpu', '--disable-quic', '--disable-audio-output', '--autoplay-policy=no-user-gesture-required',
     '--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream', '--allow-loopback-in-peer-connection',
     `--host-resolver-rules=MAP ${OTHER_MACHINE} 127.0.0.2`],
@@ -23,7 +25,7 @@ export const launch = () => chromium.launch({
 
 // A test with a browser. Its nodes are killed at its end.
 export const scenario = (name, options, body) => test(name, options, async (t) => {
-  browser = await launch();
+  browser = await launch(options);
   await body(t).finally(() => Promise.all([browser.close(), killNodes()]));
 });
 

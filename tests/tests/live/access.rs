@@ -1,7 +1,10 @@
 //! Streams in a library with accounts: RTMPS, owners, links and quotas.
 
 use vs_tests::{
+    Node,
     line::{must, vsctl},
+    media::Clip,
+    program,
     secured::{Issued, Library, token_of},
 };
 
@@ -76,4 +79,41 @@ fn a_publisher_is_disconnected_when_its_video_is_trashed_or_its_owner_is_demoted
     cut_off_by(1, "rm Wedding").says(&["is in the trash"]);
     must(library.admin(), &format!("video restore {}", stream.id));
     cut_off_by(2, "user set ana --role viewer").says(&["may no longer upload"]);
+}
+
+/// It runs in a network of its own, whose loopback device has a second address. What is sent to that
+/// address comes from it, as from another machine.
+const FROM_ANOTHER_MACHINE: &str = r#"
+    ip link set lo up && ip address add 192.0.2.1/32 dev lo || exit
+    vsd serve --bootstrap --data-dir "library-$1" --set "node.marker_dir=$PWD/marker-$1" \
+        --listen 192.0.2.1:7400 --set node.insecure=true --set "live.plain_rtmp=$1" >&2 &
+    trap "kill -9 $!" EXIT
+    export VSCTL_ENDPOINT=192.0.2.1:7400
+    until vsctl ls; do kill -0 $! || exit; sleep 0.2; done
+
+    url=$(vsctl live create Wedding -o json | grep -o -m 1 'rtmp://[^"]*/live/[^"]*')
+    ffmpeg -nostdin -v error -i "$2" -c copy -f flv "$url"
+"#;
+
+#[test]
+fn another_machine_may_send_plain_rtmp_only_if_a_setting_allows_it() {
+    const ISOLATED: &str = "PATH=$PATH:/usr/sbin unshare --net --map-root-user";
+
+    let node = Node::start(&[]);
+    if node.tools().shell(&format!("{ISOLATED} ip link")).code != 0 {
+        eprintln!("skipped: it needs the command `ip` and network namespaces");
+        return;
+    }
+
+    let send_with = |plain_rtmp: &str| {
+        let line = format!(r#"{ISOLATED} sh -c "$SCRIPT" sh {plain_rtmp} "$CLIP""#);
+        let mut command = node.tools().other_user(plain_rtmp).shell_command(&line);
+        program::run(command.env("SCRIPT", FROM_ANOTHER_MACHINE).env("CLIP", Clip::Short.path()))
+    };
+    let refused = send_with("false");
+    assert_ne!(
+        refused.says(&["Server error: other machines may not send RTMP without TLS"]).code,
+        0
+    );
+    let _ = send_with("true").ok();
 }
