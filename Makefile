@@ -7,7 +7,7 @@
 #   make test ONLY=moves::      the tests that have these words in their names
 #   make check                  format, lints, and the tests that start no cluster
 #   make lint / make fix        style and lints; fix also writes generated files
-#   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab
+#   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 200 seeds
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
 #   make opensearch             search against OpenSearch, which it installs
@@ -115,6 +115,7 @@ fix: need-lint
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
 	  --skip events::brokers:: --skip search:: --skip s3::
+	@$(CARGO) sim
 
 mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
@@ -162,9 +163,9 @@ fuzz: need
 	@VS_FUZZ_MINUTES=$(or $(MINUTES),10) && export VS_FUZZ_MINUTES && $(CARGO) $(BLACK_BOX) --nocapture formats::fuzz::
 
 # all but the store are measured with the programs that people use
-bench: need $(if $(filter live,$(or $(BENCH),live)),need-tests)
-	@$(if $(filter cluster redundancy gateway player live,$(or $(BENCH),redundancy)),$(RELEASE_CARGO) build --release --package vsctl --package vsplay --bins)
-	@for bench in $(or $(BENCH),store cluster redundancy gateway player live); do \
+bench: need $(if $(filter live encoding,$(or $(BENCH),live)),need-tests)
+	@$(if $(filter cluster redundancy gateway player live encoding,$(or $(BENCH),redundancy)),$(RELEASE_CARGO) build --release --package vsctl --package vsplay --bins)
+	@for bench in $(or $(BENCH),store cluster redundancy gateway player live encoding); do \
 	  $(RELEASE_CARGO) bench --package vsd --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
 	    $(if $(JSON),--json "$(abspath $(basename $(JSON)))-$$bench$(suffix $(JSON))") || exit 1; \
 	done

@@ -245,3 +245,15 @@ tests:
             exp_annotations:
               summary: "The nightly backup has failed, or none has ended for two days."
               runbook: "`vsctl backup schedule` shows its last error."
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_encode_backlog_seconds{job="vsd", instance="a"}', values: '7200x800'}
+    alert_rule_test:
+      - {alertname: VsdEncodingBacklog, eval_time: 11h}
+      - alertname: VsdEncodingBacklog
+        eval_time: 13h
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: ticket}
+            exp_annotations:
+              summary: "Renditions have been more than an hour behind for twelve hours."
+              runbook: "`vsctl job ls` shows the jobs. Add a worker, or turn renditions.background off."

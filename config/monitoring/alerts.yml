@@ -142,3 +142,10 @@ groups:
         annotations:
           summary: "The nightly backup has failed, or none has ended for two days."
           runbook: "`vsctl backup schedule` shows its last error."
+      - alert: VsdEncodingBacklog
+        expr: max by (job) (vsd_encode_backlog_seconds) > 3600
+        for: 12h
+        labels: {severity: ticket}
+        annotations:
+          summary: "Renditions have been more than an hour behind for twelve hours."
+          runbook: "`vsctl job ls` shows the jobs. Add a worker, or turn renditions.background off."

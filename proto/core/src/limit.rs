@@ -63,6 +63,9 @@ pub const EVENTS_VERSION: u32 = 11;
 pub const TIERS_VERSION: u32 = 12;
 /// The command version that has live streams and messages.
 pub const LIVE_VERSION: u32 = 13;
+
+/// The command version in which renditions are made piece by piece.
+pub const PIECES_VERSION: u32 = 14;
 /// Longest message beside a video, in characters.
 pub const MESSAGE_CHARS_MAX: usize = 500;
 

@@ -30,6 +30,9 @@ use crate::{
 pub const ORIGINAL_TRACK: &str = "original";
 /// Name of the hidden track with the recipes of a derived original.
 pub const REST_TRACK: &str = "rest";
+
+/// The codec of a hidden track with pieces of an unfinished rendition.
+pub const DRAFT_CODEC: &str = "pieces";
 /// The beginning of the note on a stream for which no track was made.
 pub const LEFT_OUT: &str = "kept in the original only";
 /// Name of the track with the poster image.
@@ -45,8 +48,8 @@ pub enum TrackKind {
     Subtitle,
     /// One image.
     Poster,
-    /// It is stored only because a derived original is rebuilt from it: the recipes, or a source
-    /// that a user has removed.
+    /// It is stored, but not listed: the recipes of a derived original, a source of that which a
+    /// user has removed, or a [draft](Track::is_draft).
     Hidden,
 }
 
@@ -413,6 +416,13 @@ impl Track {
     #[must_use]
     pub fn has_flag(&self, flag: TrackFlag) -> bool {
         self.details.flags.contains(&flag)
+    }
+
+    /// Whether it has pieces of an unfinished rendition, in the order in which they were made.
+    /// Clients are not told of such a track.
+    #[must_use]
+    pub fn is_draft(&self) -> bool {
+        self.kind == TrackKind::Hidden && self.codec == DRAFT_CODEC
     }
 
     /// Whether it is rebuilt from other tracks, and takes no space itself.

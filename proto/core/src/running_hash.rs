@@ -28,6 +28,12 @@ pub struct RunningHash {
     bytes: u64,
 }
 
+impl Default for RunningHash {
+    fn default() -> Self {
+        Self::of(&[])
+    }
+}
+
 impl RunningHash {
     pub fn of(beginning: &[u8]) -> Self {
         let mut hash = Self { state: INITIAL_STATE, tail: Vec::new(), bytes: 0 };

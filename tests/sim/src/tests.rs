@@ -1,7 +1,7 @@
 //! The simulator's tests. They are part of the library, so that `make test` compiles the simulator
 //! once.
 
-use std::{sync::Mutex, time::Duration};
+use std::{collections::BTreeSet, sync::Mutex, time::Duration};
 
 use crate::{
     case::{Act, Case, Shape},
@@ -14,7 +14,10 @@ use crate::{
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Seeds in every test run.
+/// Seeds in every test run, beside those that are known to catch a bug.
+const FIRST_SEEDS: u64 = 32;
+/// Seeds in `make long`.
+#[cfg(feature = "mutants")]
 const SEEDS: u64 = 200;
 /// Seeds that found bugs: an endless loop in the player, and failed deletes that took effect after
 /// a repair of the disk.
@@ -75,8 +78,10 @@ fn nothing_that_was_promised_is_broken() {
         }
         true
     };
-    each(0..SEEDS, 2, look);
-    for seed in FOUND {
+    each(0..FIRST_SEEDS, 2, look);
+
+    let catching: BTreeSet<_> = table_of_mutants().lines().filter_map(seed_of_row).collect();
+    for seed in catching.range(FIRST_SEEDS..).copied().chain(FOUND) {
         look(seed);
     }
     let failed = failed.into_inner().expect("no panic");
@@ -90,11 +95,12 @@ fn nothing_that_was_promised_is_broken() {
 fn every_common_mutant_is_caught() {
     use crate::{args::mutants, run::caught_by};
 
-    let guide = std::fs::read_to_string("../../man/guide/performance.md").expect("it is copied");
+    let guide = table_of_mutants();
     let mut missed = Vec::new();
 
     for mutant in mutants("common").expect("this build has mutants") {
-        let known = seed_in_guide(&guide, &format!("{mutant:?}")).filter(|seed| *seed < SEEDS);
+        let row = guide.lines().find(|line| line.starts_with(&format!("| `{mutant:?}` |")));
+        let known = row.and_then(seed_of_row).filter(|seed| *seed < SEEDS);
         if known.is_some_and(|seed| caught_by(mutant, seed..seed + 1, 1).is_some()) {
             continue;
         }
@@ -106,10 +112,13 @@ fn every_common_mutant_is_caught() {
     assert!(missed.is_empty(), "{missed:?} are not caught within {SEEDS} seeds");
 }
 
+fn table_of_mutants() -> String {
+    let guide = std::fs::read_to_string("../../man/guide/performance.md").expect("it is copied");
+    guide.split_once("| injected bug |").expect("it has the table").1.to_owned()
+}
+
 /// The last column of a mutant's row counts the seeds from 0 to the one that catches it.
-#[cfg(feature = "mutants")]
-fn seed_in_guide(guide: &str, mutant: &str) -> Option<u64> {
-    let row = guide.lines().find(|line| line.starts_with(&format!("| `{mutant}` |")))?;
+fn seed_of_row(row: &str) -> Option<u64> {
     let seeds: u64 = row.rsplit('|').nth(1)?.trim().parse().ok()?;
     seeds.checked_sub(1)
 }

@@ -125,8 +125,8 @@ impl ChunkLoad {
 
     /// Requires that every acknowledged chunk is there, byte for byte.
     pub fn check(&self, addr: &str) {
-        let chunks = self.chunks().clone();
-        for chunk in chunks {
+        // The clients wait meanwhile. Otherwise each check would leave more for the next one.
+        for chunk in self.chunks().iter() {
             let answer =
                 http::get(addr, &chunk.path()).unwrap_or_else(|| panic!("no answer for {chunk:?}"));
             let text = || String::from_utf8_lossy(&answer.body);

@@ -11,6 +11,7 @@ use std::{
 use serde_json::{Value, json};
 use vs_tests::{
     Cluster, Node, Output, Tools,
+    line::must,
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
     program,
@@ -19,6 +20,8 @@ use vs_tests::{
     storage::{Video, await_chunk_count, await_healthy, flip_bit, generate, is_derived, jobs},
     wait::poll_slowly,
 };
+
+use crate::media::encoding::{Gate, assert_follows_source, await_done, await_job, source_video};
 
 #[test]
 #[ignore = "needs earlier builds; run by `make mixed`"]
@@ -212,7 +215,7 @@ fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
 #[track_caller]
 fn try_to_go_back(cluster: &mut Cluster, at: usize, old: &Path) -> Output {
     poll_slowly("the node to know the version", || {
-        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&13.0)).then_some(())
+        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&14.0)).then_some(())
     });
     cluster.terminate(at);
     cluster.node_mut(at).set_program(old.to_owned());
@@ -246,7 +249,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         }))];
         switch(&mut cluster, 0, &new);
         let upgraded = cluster.tools(0).clone();
-        assert_eq!(await_versions(&upgraded, 8, &[13, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[14, 8, 8])["raised_at"], Value::Null);
         upgraded
             .vsctl(&["cluster", "upgrade", "status"])
             .ok()
@@ -259,7 +262,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         videos.push(store(1));
 
         [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        let status = await_versions(&upgraded, 8, &[13, 13, 13]);
+        let status = await_versions(&upgraded, 8, &[14, 14, 14]);
         assert!(status["can_go_back"] == true && status["raised_at"].is_string(), "{status}");
         videos.push(store(2));
         // all that the new release writes, the old one must read
@@ -270,16 +273,16 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         await_progress(&[&reads], &reader);
 
         [2, 1].into_iter().for_each(|at| switch(&mut cluster, at, &old));
-        assert_eq!(await_versions(&upgraded, 8, &[13, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[14, 8, 8])["raised_at"], Value::Null);
         switch(&mut cluster, 0, &old);
         videos.push(store(3));
         assert_eq!(tools.show(&videos[2].id)["title"], "Renamed");
         cluster.assert_replicas_agree();
 
         [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        await_versions(&upgraded, 8, &[13, 13, 13]);
+        await_versions(&upgraded, 8, &[14, 14, 14]);
         let _ = tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
-        assert_eq!(await_versions(&upgraded, 13, &[13, 13, 13])["can_go_back"], false);
+        assert_eq!(await_versions(&upgraded, 14, &[14, 14, 14])["can_go_back"], false);
 
         // Once the log has a new command, the release before takes that for damage.
         poll_slowly("a probe", || jobs(cluster.tools(1), "probe")?.pop());
@@ -315,7 +318,42 @@ fn the_way_back_ends_after_the_delay() {
     .ok();
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
-    assert_eq!(await_versions(cluster.tools(0), 13, &[13])["can_go_back"], false);
-    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 13"]);
+    assert_eq!(await_versions(cluster.tools(0), 14, &[14])["can_go_back"], false);
+    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 14"]);
     video.assert_reads(cluster.tools(0));
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn open_jobs_make_their_renditions_before_and_after_the_upgrade_is_finished() {
+    let gate = Gate::holding();
+    let mut cluster =
+        Cluster::start_with(1, &[&gate.setting()], |_, node| node.set_program(previous_vsd()));
+    let tools = cluster.tools(0).clone();
+    let upload = |seconds| {
+        tools.upload(&source_video(cluster.node(0), seconds), &["--renditions", "360p"]).id
+    };
+    let paused = upload(12);
+    let paused_job = await_job(&tools, "running");
+    must(&tools, &format!("job pause {paused_job}"));
+    let running = upload(13);
+    await_job(&tools, "running");
+
+    switch(&mut cluster, 0, &program::path("vsd"));
+    gate.set("pass");
+    await_job(&tools, "done");
+
+    // What this build has made so far, the release before plays.
+    switch(&mut cluster, 0, &previous_vsd());
+    assert_follows_source(cluster.node(0), &running, "360p");
+
+    switch(&mut cluster, 0, &program::path("vsd"));
+    poll_slowly("the upgrade", || {
+        (tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).code == 0).then_some(())
+    });
+    must(&tools, &format!("job resume {paused_job}"));
+    await_done(&tools, 2);
+    for id in [paused, running] {
+        assert_follows_source(cluster.node(0), &id, "360p");
+    }
 }

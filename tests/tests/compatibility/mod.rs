@@ -1,6 +1,8 @@
 //! Data and programs of earlier builds work with this one.
 
 mod buckets;
+mod drafts;
 mod live;
 mod mixed_builds;
+mod saved_node;
 mod stored_data;

@@ -797,7 +797,7 @@ fn hostile_text_is_escaped_in_pages_headers_and_playlists() {
 
             let pages =
                 ["/".to_owned(), "/status".to_owned(), watch.clone(), upload.replace("s/", "?id=")];
-            let files = ["stream", "master.m3u8", "source.m3u8", "manifest.mpd"]
+            let files = ["stream", "master.m3u8", "source.m3u8", "all.m3u8", "manifest.mpd"]
                 .map(|file| format!("{video}/{file}"));
             let echoes = [
                 "/?q=",

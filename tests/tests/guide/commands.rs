@@ -388,6 +388,7 @@ test_pages! {
     install: "man/guide/install.md",
     library: "man/guide/library.md",
     live: "man/guide/live.md",
+    renditions: "man/guide/renditions.md",
     tracks: "man/guide/tracks.md",
     monitoring: "man/guide/monitoring.md",
     operations: "man/guide/operations.md",

@@ -2,5 +2,8 @@
 //! made of them.
 
 mod collection;
+pub(crate) mod encoding;
 mod everyday;
+mod hardware;
+mod pieces;
 mod renditions;

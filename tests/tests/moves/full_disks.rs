@@ -259,6 +259,17 @@ fn drain_within_one_layout(cluster: &Cluster, tools: &Tools, at: usize) -> Optio
 }
 
 #[test]
+fn a_node_is_drained_only_if_the_others_have_space() {
+    let Some(disks) = Disks::new(&[128; 4]) else { return };
+    let (cluster, tools) = disks.start(4);
+    let mut library = Library::new(&disks, &tools, &[REPLICATED]);
+
+    library.fill(&cluster, 78);
+    assert_drains_once_there_is_space(cluster, library, [68.0, 50.0]);
+}
+
+#[test]
+#[ignore = "takes minutes; run by `make long`"]
 fn a_nearly_full_cluster_rebalances_and_drains_a_node_only_if_the_others_have_space() {
     let Some(disks) = Disks::new(&[128; 7]) else { return };
     let (mut cluster, tools) = disks.start(5);
@@ -283,20 +294,27 @@ fn a_nearly_full_cluster_rebalances_and_drains_a_node_only_if_the_others_have_sp
     library.assert_all_read();
 
     library.fill(&cluster, 85);
-    let drained = cluster.others(cluster.await_leader())[3];
+    assert_drains_once_there_is_space(cluster, library, [77.0, 60.0]);
+}
+
+/// A drain is refused at first. After a purge to the first percentage it may fit, and after one to the
+/// second it does.
+fn assert_drains_once_there_is_space(mut cluster: Cluster, mut library: Library<'_>, percents: [f64; 2]) {
+    let disks = library.disks;
+    let tools = library.tools.clone();
+    let fill = || disks.fill(cluster.size());
+    let drained = cluster.others(cluster.await_leader())[cluster.size() / 2];
+
     disks.await_reported(&cluster);
-    assert!(
-        !drain(&cluster, &tools, drained),
-        "six of seven nodes have no space for it: {} %",
-        disks.fill(7)
-    );
-    // after the first purge it may fit, after the second it does
-    let is_drained = [77.0, 60.0].into_iter().any(|percent| {
+    assert!(!drain(&cluster, &tools, drained), "the others have no space for it: {} %", fill());
+
+    let is_drained = percents.into_iter().any(|percent| {
         library.purge(&cluster, percent);
         disks.await_reported(&cluster);
         drain(&cluster, &tools, drained)
     });
-    assert!(is_drained, "there is enough space: {} %", disks.fill(7));
+    assert!(is_drained, "there is enough space: {} %", fill());
+
     await_chunk_count(&cluster, &[drained], 0);
     await_repair_idle(&tools);
     library.await_collected(&cluster);

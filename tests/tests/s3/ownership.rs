@@ -8,9 +8,12 @@ use vs_tests::{
     line::{must, vsctl},
     program::vsd,
     s3::{Mode, S3, S3Proxy, move_to},
+    storage::Video,
+    wait::poll_slowly,
 };
 
 use super::support::{await_object_count, await_status, store};
+use crate::media::encoding::{HEVC, generate, get, urls};
 
 #[test]
 fn adding_a_tier_says_what_is_wrong_and_takes_no_prefix_that_is_in_use() {
@@ -98,4 +101,44 @@ fn a_recovered_library_deletes_nothing_until_it_claims_the_tier_and_then_the_old
 fn assert_deletes_nothing(node: &Node, s3: &S3, objects: usize) {
     std::thread::sleep(std::time::Duration::from_secs(4));
     assert_eq!(s3.keys("tier/objects/").len(), objects, "{}", node.log());
+}
+
+#[test]
+fn a_draft_stays_on_the_nodes_and_its_loss_does_not_hide_its_video_in_the_tier() {
+    let Some(s3) = S3::start() else { return };
+    let mut node = Node::start(&[]);
+    let tools = &node.tools().clone();
+    s3.add_tier(tools);
+    tools.configure(&[("renditions.background", "off")]);
+    let video = Video::store(
+        tools,
+        &generate(&node, "hevc.mp4", "128x72:r=2", &format!("-an -t 10 {HEVC}")),
+        &[],
+    );
+    let last_piece = |node: &Node| urls(node, &video.id, "72p").pop().expect("it has pieces");
+    let piece = get(&node, &video.id, &last_piece(&node));
+
+    // These subtitles follow the draft in the list of tracks.
+    fs::write(tools.home().join("a.srt"), "1\n00:00:01,000 --> 00:00:02,000\nHello\n")
+        .expect("it is written");
+    must(tools, "track add @last a.srt");
+    must(tools, "cluster snapshot --save snapshot");
+    move_to(tools, &video, "cold");
+    assert!(get(&node, &video.id, &last_piece(&node)) == piece);
+    node.kill();
+
+    let mut loaded = Node::at(node.work_dir().join("loaded"), node.addr());
+    let snapshot = tools.home().join("snapshot");
+    let _ = vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &loaded.data_dir()).ok();
+    loaded.restart();
+    tools.await_available();
+    must(tools, &format!("tier set cold {}", s3.flags()));
+    must(tools, "tier claim cold --yes");
+    poll_slowly("the old node to count as down", || {
+        (vsctl(tools, "node rm n1 --lost --accept-loss --yes").code == 0).then_some(())
+    });
+
+    await_object_count(&s3, 0);
+    video.assert_reads(tools);
+    get(&loaded, &video.id, &last_piece(&loaded));
 }

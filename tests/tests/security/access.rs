@@ -380,7 +380,7 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
     let chunk = list_chunks(&library.node).pop().expect("the video has chunks");
     let chunk =
         format!("/chunk/{}/{}", chunk["asset"], chunk["hash"].as_str().expect("a hash is text"));
-    let mut paths = ["", "/stream", "/master.m3u8", "/manifest", "/thumbnail"]
+    let mut paths = ["", "/stream", "/master.m3u8", "/all.m3u8", "/manifest", "/thumbnail"]
         .map(|file| format!("/videos/{id}{file}"))
         .to_vec();
     paths.extend([format!("/watch/{id}"), chunk]);

@@ -202,6 +202,13 @@ pub(crate) fn cpu_time_ms(servers: &[u32]) -> BenchResult<f64> {
     Ok(spent)
 }
 
+/// CPU time of the children of a process that have ended.
+pub(crate) fn ended_children_cpu_ms(pid: u32) -> BenchResult<f64> {
+    let stat = fs::read_to_string(format!("/proc/{pid}/stat"))?;
+    let fields: Vec<_> = stat.rsplit_once(") ").ok_or("no fields")?.1.split(' ').collect();
+    Ok((fields[13].parse::<f64>()? + fields[14].parse::<f64>()?) * TICK_MS)
+}
+
 /// Bytes that a process wrote to disk.
 pub(crate) fn written_bytes(pid: u32) -> BenchResult<f64> {
     figure(&format!("/proc/{pid}/io"), "write_bytes:")

@@ -9,10 +9,10 @@ use vs_core::{
 use vs_wire::{WorkStatus, v1};
 use vsd_core::{
     access::{caller::Caller, routes::Need},
-    encode::worker::{DISK_PERCENT_MAX, node_short_of_space},
+    encode::holdups::{DISK_PERCENT_MAX, node_short_of_space},
     meta::{
         Command, JobAction, View,
-        table::{JobKind, JobNote, JobRecord, JobState, Response, Scope},
+        table::{JobKind, JobMark, JobNote, JobRecord, JobState, Response, Scope},
     },
 };
 
@@ -245,8 +245,10 @@ fn mean_rate(job: &JobRecord) -> Option<(u64, Option<u64>)> {
         return None;
     }
 
-    let ran_ms = job.updated_ms.saturating_sub(job.began_ms);
-    let rate = job.bytes_done.saturating_mul(1_000).checked_div(ran_ms).filter(|rate| *rate > 0)?;
+    let since = job.running_since.unwrap_or(JobMark { at_ms: job.began_ms, bytes_done: 0 });
+    let ran_ms = job.updated_ms.saturating_sub(since.at_ms);
+    let bytes = job.bytes_done.saturating_sub(since.bytes_done);
+    let rate = bytes.saturating_mul(1_000).checked_div(ran_ms).filter(|rate| *rate > 0)?;
     let left = job.bytes_total.saturating_sub(job.bytes_done);
     Some((rate, left.saturating_mul(1_000).checked_div(rate)))
 }

@@ -6,6 +6,7 @@ use tokio::sync::watch;
 use vs_core::id::NodeId;
 
 use crate::{
+    encode::workshop::NodeWorkshop,
     events::service::EventService,
     library::{reader::NodeReader, service::Library, unstored_chunks::UnstoredChunks},
     live::service::LiveService,
@@ -37,6 +38,7 @@ pub(crate) struct Services {
     pub(crate) store: Arc<ChunkStore>,
     pub(crate) node: NodeId,
     pub(crate) started_ms: u64,
+    pub(crate) workshop: Arc<NodeWorkshop>,
     /// True once the daemon stops. Streams then end, or they would keep their connections open.
     pub(crate) shutdown: watch::Receiver<bool>,
 }

@@ -116,6 +116,8 @@ impl Scrape {
             services.reader.metrics(to);
             services.library.positions.metrics(to);
             services.thumbnails.metrics(to);
+            services.workshop.metrics(to);
+            services.library.piece_waits.metrics(to);
             services.live.metrics(to);
             services.search.metrics(&index, to);
             counters.reserve.metrics(to);

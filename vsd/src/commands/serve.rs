@@ -29,13 +29,12 @@ use crate::{
     admin::services::Services,
     cluster::{chunks::ChunkSender, io::DaemonHost},
     config::{Config, node_spec},
-    encode::{EncodeTasks, original::WorkerTools, whisper::Whisper},
+    encode::{EncodeTasks, original::WorkerTools, whisper::Whisper, workshop::NodeWorkshop},
     events::{alarms, service::EventService, sinks::supervisor},
     faults::{
         faulty_disk::open_faulty,
         injector::{FaultInjector, fault_injector},
     },
-    ffmpeg::runner::FfmpegRunner,
     gateway::state::{chunk_cache_bytes, small_cache_bytes},
     gc::collector::GarbageCollector,
     join::{
@@ -310,12 +309,14 @@ impl RunningNode {
             Arc::new(NodeReader::new(store.clone(), tiers, chunks, chunk_cache_bytes(config)));
         let worker_tools = WorkerTools {
             host: uploader.shared_host(),
-            ffmpeg: Arc::new(FfmpegRunner::new(config.media.clone())),
+            ffmpeg: Arc::new(uploader.ffmpeg()),
             library: library.clone(),
             reader: reader.clone(),
         };
         let thumbnails = thumbnails(config, meta, &worker_tools, key);
-        let encoding = EncodeTasks::start(worker_tools, config);
+        let workshop =
+            Arc::new(NodeWorkshop::new(config, meta.clone(), worker_tools.ffmpeg.clone()));
+        let encoding = EncodeTasks::start(worker_tools, workshop.clone(), config);
 
         let services = Services {
             meta: meta.clone(),
@@ -329,6 +330,7 @@ impl RunningNode {
             events: EventService { meta: meta.clone() },
             tiers: TierService { meta: meta.clone(), host: uploader.shared_host() },
             library,
+            workshop,
             reader,
             uploader: uploader.clone(),
             node,

@@ -39,6 +39,7 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
         limits: _,
         search,
         speech,
+        worker,
         live,
     } = config;
     let mut found = Findings::default();
@@ -71,6 +72,11 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     found.require(is_below, "upload.spool_full_percent", "must not be above storage.full_percent");
     let why = format!("{} is not between 1 and 64", upload.concurrency);
     found.require((1..=64).contains(&upload.concurrency), "upload.concurrency", why);
+
+    found.require(worker.jobs <= 64, "worker.jobs", "must be at most 64");
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "/_-.:".contains(c);
+    let is_device = worker.device.starts_with('/') && worker.device.chars().all(is_plain);
+    found.require(is_device, "worker.device", "must be a path such as /dev/dri/renderD128");
 
     found.require(media.memory_max.0 >= 256 << 20, "media.memory_max", "must be at least 256MiB");
     let is_within = (Duration::from_secs(1)..=media.timeout.0).contains(&media.stall_timeout.0);

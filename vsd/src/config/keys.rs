@@ -28,6 +28,7 @@ pub struct Config {
     pub gateway: GatewayConfig,
     pub limits: LimitsConfig,
     pub search: SearchConfig,
+    pub worker: WorkerConfig,
     pub speech: SpeechConfig,
     pub live: LiveConfig,
 }
@@ -184,6 +185,33 @@ pub struct LiveConfig {
     pub webrtc_port: u16,
     /// Empty means none.
     pub public_address: String,
+}
+
+/// The section `[worker]`: how a worker makes renditions.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct WorkerConfig {
+    /// 0 means that the number of cores decides.
+    pub jobs: usize,
+    pub encoder: EncoderChoice,
+    pub device: String,
+}
+
+impl Default for WorkerConfig {
+    fn default() -> Self {
+        Self { jobs: 0, encoder: EncoderChoice::Auto, device: "/dev/dri/renderD128".to_owned() }
+    }
+}
+
+/// Which encoders are tried before x264.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum EncoderChoice {
+    Auto,
+    Nvenc,
+    Qsv,
+    Vaapi,
+    X264,
 }
 
 /// The section `[speech]`: whisper.cpp, with which a worker makes transcripts.

@@ -12,8 +12,8 @@ mod load;
 mod units;
 
 pub use keys::{
-    Config, LimitsConfig, LogConfig, LogFormat, MediaConfig, MetadataConfig, NodeConfig,
-    SearchConfig, SpeechConfig, StorageConfig, UploadConfig,
+    Config, EncoderChoice, LimitsConfig, LogConfig, LogFormat, MediaConfig, MetadataConfig,
+    NodeConfig, SearchConfig, SpeechConfig, StorageConfig, UploadConfig, WorkerConfig,
 };
 pub(crate) use keys::{node_spec, parse_network};
 pub(crate) use load::environment;

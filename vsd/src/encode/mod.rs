@@ -5,7 +5,9 @@
 //! as tasks.
 
 pub(crate) mod original;
+pub(crate) mod trials;
 pub(crate) mod whisper;
+pub(crate) mod workshop;
 
 use std::sync::Arc;
 
@@ -14,6 +16,7 @@ use vs_core::error::Failure;
 use vsd_core::{
     encode::{
         planner::{Planned, keep_planning},
+        renditions::scheduler::keep_making_pieces,
         worker::{Lane, keep_encoding},
     },
     meta::table::Role,
@@ -23,6 +26,7 @@ use vsd_core::{
 use crate::{cluster::io::DaemonHost, config::Config};
 use original::WorkerTools;
 use whisper::Whisper;
+use workshop::NodeWorkshop;
 
 /// The tasks of this node that index and encode.
 #[derive(Debug, Default)]
@@ -34,7 +38,7 @@ pub(crate) struct EncodeTasks {
 impl EncodeTasks {
     /// Starts the indexer, which every node runs. A node with the role `worker` also plans and
     /// does the jobs for workers.
-    pub(crate) fn start(tools: WorkerTools, config: &Config) -> Self {
+    pub(crate) fn start(tools: WorkerTools, workshop: Arc<NodeWorkshop>, config: &Config) -> Self {
         let running = Self::default();
 
         running.spawn(index_fragments(tools.host.clone()));
@@ -43,6 +47,7 @@ impl EncodeTasks {
                 let host = tools.host.clone();
                 running.spawn(async move { keep_planning(&*host, Planned::Transcripts).await });
             }
+            running.spawn(make_pieces(tools.host.clone(), workshop));
             running.spawn(work(tools, Whisper::new(config)));
         }
         running
@@ -63,6 +68,11 @@ impl EncodeTasks {
 async fn index_fragments(host: Arc<DaemonHost>) {
     let warn = |asset, failure: &Failure| tracing::warn!(%asset, %failure, "cannot index the fragments; will retry");
     Box::pin(keep_indexing(&*host, warn)).await;
+}
+
+async fn make_pieces(host: Arc<DaemonHost>, workshop: Arc<NodeWorkshop>) {
+    workshop.try_hardware().await;
+    Box::pin(keep_making_pieces(&*host, &*workshop)).await;
 }
 
 async fn work(tools: WorkerTools, whisper: Whisper) {

@@ -25,11 +25,14 @@ use tokio::{
     time::timeout,
 };
 use vs_core::error::{ErrorCode, Failure};
-use vsd_core::upload::{
-    ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion},
-    host::ProcessError,
-    probe::PROBE_ARGS,
-    track_plan::{MediaPlan, plan_media},
+use vsd_core::{
+    encode::encoder::Priority,
+    upload::{
+        ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion},
+        host::ProcessError,
+        probe::PROBE_ARGS,
+        track_plan::{MediaPlan, plan_media},
+    },
 };
 
 use super::recorded;
@@ -94,6 +97,7 @@ impl ChildProcess {
         args: &[String],
         pipes: usize,
         stdin: Stdio,
+        priority: Priority,
     ) -> std::io::Result<Self> {
         let mut outputs = Vec::new();
         let mut mappings = Vec::new();
@@ -108,10 +112,14 @@ impl ChildProcess {
         }
 
         let cpu_seconds = CPU_SECONDS_MAX.min(media.timeout.0.as_secs().saturating_mul(4));
+        let nice = match priority {
+            Priority::Low => "10",
+            Priority::Lowest => "19",
+        };
         let mut command = Command::new("setpriv");
         command
             // ends with the daemon, however that ends
-            .args(["--pdeathsig", "KILL", "nice", "-n", "10", "prlimit", "--fsize=0", "--core=0"])
+            .args(["--pdeathsig", "KILL", "nice", "-n", nice, "prlimit", "--fsize=0", "--core=0"])
             .arg(format!("--as={}", media.memory_max.0))
             .arg(format!("--cpu={cpu_seconds}"))
             .arg("--")
@@ -203,7 +211,7 @@ impl ChildProcess {
 }
 
 impl Drop for ChildProcess {
-    /// The child still runs only if its task was cancelled at shutdown; the runtime reaps it.
+    /// The child still runs only if its task was cancelled; the runtime reaps it.
     fn drop(&mut self) {
         if self.child.id().is_some() {
             self.signal(Signal::SIGKILL);
@@ -377,7 +385,7 @@ async fn run_to_end(
 ) -> Result<Vec<u8>, ProcessError> {
     let args: Vec<_> = args.iter().map(|&arg| arg.to_owned()).collect();
     let stdin = if input.is_some() { Stdio::piped() } else { Stdio::null() };
-    let started = ChildProcess::start(media, program, &args, 0, stdin);
+    let started = ChildProcess::start(media, program, &args, 0, stdin, Priority::Low);
     let mut child =
         started.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
 
@@ -448,9 +456,15 @@ mod tests {
             stall_timeout: crate::config::HumanDuration(Duration::from_millis(200)),
             ..MediaConfig::default()
         };
-        let mut child =
-            ChildProcess::start(&media, Path::new("sleep"), &["60".to_owned()], 0, Stdio::null())
-                .expect("started");
+        let mut child = ChildProcess::start(
+            &media,
+            Path::new("sleep"),
+            &["60".to_owned()],
+            0,
+            Stdio::null(),
+            Priority::Low,
+        )
+        .expect("started");
         let pid = child.child.id().expect("running");
         let deadline = ReadDeadline::new(&media);
         let read = deadline.read(child.stdout.read(&mut [0; 8])).await;
@@ -472,8 +486,15 @@ mod tests {
                 format!("ffmpeg -nostdin {common} -f {format} -i /dev/zero -t 0.1 -f null -");
             let args: Vec<_> =
                 ["-c", noise].into_iter().chain(line.split(' ')).map(str::to_owned).collect();
-            let mut child = ChildProcess::start(&media, Path::new("bash"), &args, 0, Stdio::null())
-                .expect("started");
+            let mut child = ChildProcess::start(
+                &media,
+                Path::new("bash"),
+                &args,
+                0,
+                Stdio::null(),
+                Priority::Low,
+            )
+            .expect("started");
             child.finish(Path::new("bash"), "/dev/zero", None).await
         };
         assert!(matches!(run("s16le").await, Ok(false)));
@@ -495,6 +516,7 @@ mod tests {
             &args,
             0,
             Stdio::null(),
+            Priority::Low,
         )
         .expect("started");
         let ended = child.finish(Path::new("bash"), "x", None).await;

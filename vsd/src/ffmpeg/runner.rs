@@ -15,7 +15,7 @@ use tokio_stream::StreamMap;
 use tokio_util::io::ReaderStream;
 use vs_core::error::Failure;
 use vsd_core::{
-    encode::encoder::Encoder,
+    encode::encoder::{Encoder, Priority},
     upload::{
         ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
         host::{ProcessError, Program},
@@ -33,15 +33,21 @@ const READ_BYTES: usize = 256 << 10;
 const STDIN: &str = "pipe:0";
 
 /// Starts ffmpeg processes, and remembers ffmpeg's version.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct FfmpegRunner {
     media: MediaConfig,
-    version: OnceCell<FfmpegVersion>,
+    priority: Priority,
+    version: Arc<OnceCell<FfmpegVersion>>,
 }
 
 impl FfmpegRunner {
     pub(crate) fn new(media: MediaConfig) -> Self {
-        Self { media, version: OnceCell::new() }
+        Self { media, priority: Priority::Low, version: Arc::default() }
+    }
+
+    /// The same ffmpeg under other limits.
+    pub(crate) fn limited(&self, media: MediaConfig, priority: Priority) -> Self {
+        Self { media, priority, version: self.version.clone() }
     }
 
     /// Probes the file at this URL and plans its tracks.
@@ -77,7 +83,8 @@ impl FfmpegRunner {
             .map(str::to_owned)
             .chain(args)
             .collect();
-        let started = ChildProcess::start(media, &media.ffmpeg, &args, outputs, stdin);
+        let started =
+            ChildProcess::start(media, &media.ffmpeg, &args, outputs, stdin, self.priority);
         let mut child = started.map_err(|error| program_missing(&media.ffmpeg, &error))?;
 
         let outputs = child

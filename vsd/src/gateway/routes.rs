@@ -174,6 +174,9 @@ fn playback_routes() -> Routes {
         Route::new("GET /videos/{id}/source.m3u8", Need::Play, streams::hls_of_source)
             .summary("HLS of the tracks of the file")
             .gives(HLS),
+        Route::new("GET /videos/{id}/all.m3u8", Need::Play, streams::hls_of_all)
+            .summary("HLS of the renditions beside HEVC and AC-3, for players that choose by codec")
+            .gives(HLS),
         Route::new("GET /videos/{id}/manifest.mpd", Need::Play, streams::dash_for_browsers)
             .summary("DASH of what browsers play, with all renditions")
             .gives(DASH),

@@ -7,19 +7,17 @@ use axum::{
     http::header,
     response::{IntoResponse, Response},
 };
+use futures::StreamExt;
 use vs_core::{
-    error::Failure,
+    error::{ErrorCode, Failure},
     manifest::{Track, TrackKind},
 };
-use vsd_core::{
-    access::caller::Caller,
-    stream::{
-        dash, hls,
-        presentation::{Audience, track_version},
-        retime::Retimer,
-        thumbnails::{storyboard, strip},
-        webvtt,
-    },
+use vsd_core::stream::{
+    dash, hls,
+    presentation::Audience,
+    retime::Retimer,
+    thumbnails::{storyboard, strip},
+    webvtt,
 };
 
 use super::{
@@ -33,14 +31,14 @@ use crate::{
         request::{InPath, Params},
         response::{HLS, typed},
     },
-    library::media::Media,
+    library::{media::Media, unfinished::UnfinishedRendition},
     storage::http::CACHE_FOR_EVER,
 };
 
 pub(super) const DASH: &str = "application/dash+xml";
 const VTT: &str = "text/vtt; charset=utf-8";
 
-/// `master.m3u8`: the tracks that browsers can decode, with all renditions. Until there is such a
+/// `master.m3u8`: the tracks that browsers can decode, with all renditions. If there is no such
 /// track, it offers one of the uploaded file.
 pub(super) async fn hls_for_browsers(
     State(gateway): Shared,
@@ -62,6 +60,16 @@ pub(super) async fn hls_of_source(
     master_playlist(&gateway, &call, &name, Audience::Source, watching).await
 }
 
+/// `all.m3u8`: both, so that each device takes the best that it decodes.
+pub(super) async fn hls_of_all(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(watching): Params<Watching>,
+) -> Reply {
+    master_playlist(&gateway, &call, &name, Audience::All, watching).await
+}
+
 /// A stream has the address that its recording will have.
 async fn master_playlist(
     gateway: &Gateway,
@@ -77,7 +85,7 @@ async fn master_playlist(
     }
 
     let media = gateway.open_found(found).await?;
-    Ok(typed(HLS, hls::master_playlist(media.playable()?, audience)))
+    Ok(typed(HLS, hls::master_playlist(&gateway.library().offered(&media)?, audience)))
 }
 
 /// `manifest.mpd`.
@@ -87,7 +95,7 @@ pub(super) async fn dash_for_browsers(
     InPath(name): InPath,
 ) -> Reply {
     let media = gateway.open(&call.caller, &name).await?;
-    Ok(typed(DASH, dash::manifest(media.playable()?, Audience::Browsers)))
+    Ok(typed(DASH, dash::manifest(&gateway.library().offered(&media)?, Audience::Browsers)))
 }
 
 /// `source.mpd`.
@@ -158,65 +166,126 @@ pub(super) async fn track_file(
     call: Call,
     InPath([video, track_name, version, file_name]): InPath<[String; 4]>,
 ) -> Reply {
-    let (media, at) = find_track(&gateway, &call.caller, &video, &track_name, &version).await?;
-    let track = &media.tracks[at];
-    let presentation = media.playable()?;
-    let stream = presentation.stream(&track_name);
-
-    let no_file = || not_found(&format!("file `{file_name}` in track {track_name}"));
-    let file = TrackFile::parse(&file_name).filter(|file| file.belongs_to(track.kind));
-    let mp4 = if track.kind == TrackKind::Audio { "audio/mp4" } else { "video/mp4" };
-
-    let response: Response = match (file.ok_or_else(no_file)?, stream) {
-        // Its target duration depends on the other tracks, so it is not kept for ever.
-        (TrackFile::Playlist, _) => {
-            return Ok(typed(HLS, hls::media_playlist(presentation, stream)));
-        }
-        (TrackFile::AllSubtitles, _) => typed(VTT, media.read_whole(track).await?),
-        (TrackFile::SubtitlePiece(number), _) => {
-            let all = media.read_whole(track).await?;
-            typed(VTT, webvtt::piece(&String::from_utf8_lossy(&all), number))
-        }
-        (_, None) => return Err(no_file().into()),
-        (TrackFile::Init, Some(_)) => {
-            let (_, init) = Retimer::new(&track.init);
-            typed(mp4, init)
-        }
-        (TrackFile::Piece(number), Some(stream)) => {
-            let range = stream.pieces.get(number as usize).ok_or_else(no_file)?.bytes.clone();
-            let length = range.end - range.start;
-            typed(mp4, gateway.send(&media, length, media.read_fragments(track, range)).await?)
-        }
-        (TrackFile::Storyboard, Some(stream)) => typed(VTT, storyboard(stream)),
-        (TrackFile::Strip(number), Some(stream)) => {
-            let recipe = strip(stream, number as usize).ok_or_else(no_file)?;
-            let pictures = &gateway.services.thumbnails.pictures;
-            typed("image/jpeg", pictures.strip(&media, track, number.to_string(), recipe).await?)
-        }
-    };
-    Ok(([(header::CACHE_CONTROL, CACHE_FOR_EVER)], response).into_response())
-}
-
-/// The video, and the position of the track among its tracks.
-async fn find_track(
-    gateway: &Gateway,
-    caller: &Caller,
-    video: &str,
-    name: &str,
-    version: &str,
-) -> Result<(Arc<Media>, usize), Failure> {
-    let is_meant = |track: &Track| track.name == name && track_version(track) == version;
+    let wanted = TrackRequest { gateway: &gateway, call: &call, track_name, version, file_name };
 
     // A player asks for many pieces, so this node's own state is tried first.
-    if let Ok(media) = gateway.open_in(gateway.library().local(), caller, video).await
-        && let Some(at) = media.tracks.iter().position(is_meant)
+    if let Ok(media) = gateway.open_in(gateway.library().local(), &call.caller, &video).await
+        && let Some(response) = wanted.answer(&media).await?
     {
-        return Ok((media, at));
+        return Ok(response);
     }
 
-    // The playlist may be of another gateway that is ahead of this one.
-    let media = gateway.open(caller, video).await?;
-    let at = media.tracks.iter().position(is_meant);
-    let at = at.ok_or_else(|| not_found(&format!("track `{name}` in this version")))?;
-    Ok((media, at))
+    // The playlist may be of another gateway that is ahead of this one, or the rendition has just
+    // become a track.
+    let response = wanted.answer(&gateway.open(&call.caller, &video).await?).await?;
+    Ok(response
+        .ok_or_else(|| not_found(&format!("track `{}` in this version", wanted.track_name)))?)
+}
+
+struct TrackRequest<'a> {
+    gateway: &'a Gateway,
+    call: &'a Call,
+    track_name: String,
+    version: String,
+    file_name: String,
+}
+
+impl TrackRequest<'_> {
+    /// `None` if `media` has no such track in this version.
+    async fn answer(&self, media: &Arc<Media>) -> Result<Option<Response>, Failure> {
+        let Ok(presentation) = media.playable() else { return Ok(None) };
+        let is_meant = |track: &&Track| {
+            track.name == self.track_name && presentation.version_of(track) == self.version
+        };
+        if let Some(track) = media.tracks.iter().find(is_meant) {
+            return self.of_stored(media, track).await.map(Some);
+        }
+
+        let found = self.gateway.library().unfinished(media, &self.track_name, &self.version)?;
+        let Some(rendition) = found.map(Box::new) else { return Ok(None) };
+        match Box::pin(self.of_unfinished(media, &rendition)).await {
+            Err(failure) if failure.code == ErrorCode::Fenced => Ok(None),
+            answered => answered.map(Some),
+        }
+    }
+
+    async fn of_stored(&self, media: &Arc<Media>, track: &Track) -> Result<Response, Failure> {
+        let presentation = media.playable()?;
+        let stream = presentation.stream(&track.name);
+
+        Ok(for_ever(match (self.file_of(track)?, stream) {
+            // Its target duration depends on the other tracks, so it is not kept for ever.
+            (TrackFile::Playlist, _) => {
+                return Ok(typed(HLS, hls::media_playlist(presentation, stream)));
+            }
+            (TrackFile::AllSubtitles, _) => typed(VTT, media.read_whole(track).await?),
+            (TrackFile::SubtitlePiece(number), _) => {
+                let all = media.read_whole(track).await?;
+                typed(VTT, webvtt::piece(&String::from_utf8_lossy(&all), number))
+            }
+            (_, None) => return Err(self.no_file()),
+            (TrackFile::Init, Some(_)) => {
+                let (_, init) = Retimer::new(&track.init);
+                typed(mp4_type(track), init)
+            }
+            (TrackFile::Piece(number), Some(stream)) => {
+                let range =
+                    &stream.pieces.get(number as usize).ok_or_else(|| self.no_file())?.bytes;
+                let bytes = media.read_fragments(track, range.clone());
+                typed(
+                    mp4_type(track),
+                    self.gateway.send(media, range.end - range.start, bytes).await?,
+                )
+            }
+            (TrackFile::Storyboard, Some(stream)) => typed(VTT, storyboard(stream)),
+            (TrackFile::Strip(number), Some(stream)) => {
+                let recipe = strip(stream, number as usize).ok_or_else(|| self.no_file())?;
+                let pictures = &self.gateway.services.thumbnails.pictures;
+                typed(
+                    "image/jpeg",
+                    Box::pin(pictures.strip(media, track, number.to_string(), recipe)).await?,
+                )
+            }
+        }))
+    }
+
+    async fn of_unfinished(
+        &self,
+        media: &Media,
+        rendition: &UnfinishedRendition<'_>,
+    ) -> Result<Response, Failure> {
+        let stream = &rendition.stream;
+        let mp4 = mp4_type(&stream.track);
+
+        match self.file_of(&stream.track)? {
+            TrackFile::Playlist => {
+                Ok(typed(HLS, hls::media_playlist(media.playable()?, Some(stream))))
+            }
+            TrackFile::Init => Ok(for_ever(typed(mp4, rendition.init(self.call).await?))),
+            TrackFile::Piece(number) if (number as usize) < stream.pieces.len() => {
+                let chunks = rendition.piece(self.call, number).await?;
+                let length = chunks.iter().map(|chunk| chunk.len() as u64).sum();
+                let bytes = futures::stream::iter(chunks).map(Ok).boxed();
+                Ok(for_ever(typed(mp4, self.gateway.send(media, length, bytes).await?)))
+            }
+            _ => Err(self.no_file()),
+        }
+    }
+
+    fn file_of(&self, track: &Track) -> Result<TrackFile, Failure> {
+        let file = TrackFile::parse(&self.file_name).filter(|file| file.belongs_to(track.kind));
+        file.ok_or_else(|| self.no_file())
+    }
+
+    fn no_file(&self) -> Failure {
+        not_found(&format!("file `{}` in track {}", self.file_name, self.track_name))
+    }
+}
+
+fn mp4_type(track: &Track) -> &'static str {
+    if track.kind == TrackKind::Audio { "audio/mp4" } else { "video/mp4" }
+}
+
+fn for_ever(response: Response) -> Response {
+    ([(header::CACHE_CONTROL, CACHE_FOR_EVER)], response).into_response()
 }

@@ -21,7 +21,7 @@ use vs_json::{
     video::TrackRow,
 };
 use vs_wire::{track_info, v1::Consistency};
-use vsd_core::{access::caller::Caller, stream::presentation::track_path};
+use vsd_core::access::caller::Caller;
 
 use super::{
     json::{Manifest, ManifestTrack, Page, Video, VideoDetail, Views},
@@ -203,7 +203,9 @@ pub(super) async fn manifest(State(gateway): Shared, call: Call, InPath(name): I
     let presentation = media.playable()?;
     let manifest = media.manifest();
 
-    let url = |track: &Track, file| format!("/videos/{}/{}/{file}", manifest.id, track_path(track));
+    let url = |track: &Track, file| {
+        format!("/videos/{}/{}/{file}", manifest.id, presentation.path_of(track))
+    };
     let describe = |track: &Track| {
         let has_playlist = !matches!(track.kind, TrackKind::Original | TrackKind::Poster);
         ManifestTrack {
@@ -218,7 +220,7 @@ pub(super) async fn manifest(State(gateway): Shared, call: Call, InPath(name): I
         version: manifest.version.0,
         scheme: scheme_name(manifest.video.scheme.as_ref())
             .unwrap_or_else(|| manifest.scheme.to_string()),
-        plays_in_browsers: presentation.plays_in_browsers(),
+        plays_in_browsers: gateway.library().offered(&media)?.plays_in_browsers(),
         storyboard_url: presentation.picture().map(|stream| url(&stream.track, "storyboard.vtt")),
         tracks: media.tracks.iter().map(describe).collect(),
     }))

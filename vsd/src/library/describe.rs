@@ -90,11 +90,17 @@ impl Library {
         let context = self.describe_context(&view, caller)?;
         let (mut video, asset) = self.describe(&view, &record, &context)?;
         if video.note.is_empty() && video.status() == VideoStatus::Ready {
-            video.note = Self::scheme_change(&view, &asset, &context.policy)?;
+            let mut notes = vec![Self::scheme_change(&view, &asset, &context.policy)?];
+            notes.extend(unfinished_renditions(&asset));
+            notes.retain(|note| !note.is_empty());
+            video.note = notes.join("; ");
         }
 
-        let (hidden, shown): (Vec<_>, Vec<_>) =
-            asset.tracks.iter().partition(|track| track.kind == TrackKind::Hidden);
+        let (hidden, shown): (Vec<_>, Vec<_>) = asset
+            .tracks
+            .iter()
+            .filter(|track| !track.is_draft())
+            .partition(|track| track.kind == TrackKind::Hidden);
         let detail = v1::VideoDetail {
             source: asset.source.as_ref().map(|source| source_to_wire(source, asset.bytes)),
             tracks: shown.into_iter().map(track_info).collect(),
@@ -279,4 +285,14 @@ fn damage_note(asset: &AssetRecord) -> String {
         ),
         None => format!("chunks are missing: {DAMAGE_ADVICE}"),
     }
+}
+
+/// A note on each rendition that is begun or has failed.
+fn unfinished_renditions(asset: &AssetRecord) -> impl Iterator<Item = String> {
+    asset.renditions.iter().filter_map(|(name, record)| match &record.failure {
+        Some(why) => Some(format!("{name} cannot be made: {why}")),
+        None => record
+            .has_draft()
+            .then(|| format!("{} % of {name} is made", asset.share_made(name, 100))),
+    })
 }

@@ -55,7 +55,10 @@ impl Library {
             .tracks
             .iter()
             .filter(|track| !matches!(track.kind, TrackKind::Poster | TrackKind::Hidden));
-        let hidden = asset.tracks.iter().filter(|track| track.kind == TrackKind::Hidden);
+        let hidden = asset
+            .tracks
+            .iter()
+            .filter(|track| track.kind == TrackKind::Hidden && !track.is_draft());
         let poster = asset.tracks.iter().find(|track| track.kind == TrackKind::Poster);
 
         let (growing, tracks): (Vec<_>, Vec<_>) = tracks.partition(|_| asset.is_open_stream());
@@ -96,7 +99,7 @@ impl Library {
         caller: &Caller,
         request: &v1::GetPartRequest,
     ) -> Result<Vec<u8>, Failure> {
-        // Parts never change and the reader checks their hash, so any state that has one will do.
+        // The reader checks the hash of a part, so any state that has one will do.
         if let Some(part) = part_in(&self.meta.local().view(), caller, request)? {
             return Ok(part);
         }

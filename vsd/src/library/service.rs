@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use vs_core::{error::Failure, id::VideoId};
 
-use super::{positions::Positions, views::ViewCounter};
+use super::{piece_waits::PieceWaits, positions::Positions, views::ViewCounter};
 use crate::{cluster::io::DaemonHost, meta::handle::Meta};
 
 /// The videos of the cluster, as this node serves them. It needs no storage of its own, and is
@@ -16,12 +16,19 @@ pub(crate) struct Library {
     pub(super) host: Arc<DaemonHost>,
     views: ViewCounter,
     pub(crate) positions: Arc<Positions>,
+    pub(crate) piece_waits: Arc<PieceWaits>,
 }
 
 impl Library {
     pub(crate) fn start(meta: Meta, host: Arc<DaemonHost>) -> Self {
         let positions = Arc::new(Positions::new(meta.clone()));
-        Self { positions, views: ViewCounter::start(meta.clone()), meta, host }
+        Self {
+            positions,
+            piece_waits: Arc::default(),
+            views: ViewCounter::start(meta.clone()),
+            meta,
+            host,
+        }
     }
 
     /// Counts a view, and returns once that is committed. The answer is the same for an unknown

@@ -59,7 +59,15 @@ impl Library {
         let tracks = if Transcript::is_named(&request.renditions) {
             Vec::from_iter(self.missing_transcript(&asset, &request.renditions)?)
         } else {
-            missing_renditions(&presentation, Rendition::parse_list(&request.renditions)?)
+            // Those that have failed are tried again.
+            let mut wanted = Rendition::parse_list(&request.renditions)?;
+            let failed = asset.renditions.iter().filter(|(_, record)| record.failure.is_some());
+            wanted.extend(
+                failed
+                    .filter_map(|(name, _)| Rendition::from_name(name))
+                    .filter(|it| !it.is_quick()),
+            );
+            missing_renditions(&presentation, wanted)
         };
         if tracks.is_empty() || request.dry_run {
             return Ok(v1::AddTrackResponse { tracks, job: None });

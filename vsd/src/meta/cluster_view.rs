@@ -537,14 +537,17 @@ fn node_infos(
 
 /// The addresses of the nodes with a role that are up.
 pub(crate) fn addrs_with_role(state: &v1::ClusterState, role: Role) -> Vec<String> {
-    let has_role = |node: &&v1::NodeInfo| node.roles.iter().any(|name| name == role.as_str());
-    state
-        .nodes
-        .iter()
-        .filter(has_role)
-        .filter(|node| node.status().is_up())
-        .map(|node| node.addr.clone())
-        .collect()
+    up_with_role(state, role).map(|node| node.addr.clone()).collect()
+}
+
+/// The ids of the same nodes.
+pub(crate) fn ids_with_role(state: &v1::ClusterState, role: Role) -> Vec<NodeId> {
+    up_with_role(state, role).map(|node| NodeId(node.id)).collect()
+}
+
+fn up_with_role(state: &v1::ClusterState, role: Role) -> impl Iterator<Item = &v1::NodeInfo> {
+    let has_role = move |node: &&v1::NodeInfo| node.roles.iter().any(|name| name == role.as_str());
+    state.nodes.iter().filter(has_role).filter(|node| node.status().is_up())
 }
 
 /// A node as it is registered, with the live values of `live`.

@@ -16,7 +16,11 @@ use vs_core::{
     unit::{human_bytes, human_duration},
 };
 use vs_wire::v1;
-use vsd_core::{maintenance::RunState, meta::table::Role, storage::Stats};
+use vsd_core::{
+    maintenance::RunState,
+    meta::{table::Role, table::renditions::EncoderKind},
+    storage::Stats,
+};
 
 use super::{
     check::{Check, list_or},
@@ -27,6 +31,7 @@ use crate::{
     admin::{problems::STORAGE_FAULT_REMEDY, services::Services},
     call::Call,
     config::Config,
+    encode::trials::{Outcome, Trial},
     ffmpeg::child::{output_of, program_exists},
     raft::quorum::probe_node,
     sealing::SEALING_FILE,
@@ -56,6 +61,9 @@ pub(super) async fn run(
     checks.push(scrub(config, services, call, fix).await);
     checks.extend(machine(services));
     checks.extend(media(config).await);
+    if config.node.roles.contains(&Role::Worker) {
+        checks.push(encoder(&services.workshop.trials().await));
+    }
     checks.extend(search_checks::run(config, services).await);
     for failure in services.live.port_failures() {
         checks
@@ -213,6 +221,28 @@ async fn media(config: &Config) -> [Check; 3] {
         )
         .fail_if(is_needed && !wrappers.is_empty(), "apt-get install util-linux coreutils"),
     ]
+}
+
+/// Which encoder makes renditions, and why those before it do not.
+fn encoder(trials: &[Trial]) -> Check {
+    let used = trials.iter().find_map(Trial::passed).map(|encoder| encoder.kind);
+    let passed_over = || trials.iter().take_while(|trial| trial.passed().is_none());
+
+    let mut lines =
+        Vec::from_iter(used.map(|kind| format!("{kind} has passed its trial and is used")));
+    lines.extend(passed_over().filter_map(|Trial { kind, outcome }| match outcome {
+        Outcome::NoDevice(device) => Some(format!("{kind} needs {device}")),
+        Outcome::Failed(why) => Some(format!("{kind} has failed ({why})")),
+        Outcome::Works(_) => None,
+    }));
+
+    let has_failed = passed_over().any(|trial| matches!(trial.outcome, Outcome::Failed(_)));
+    Check::new("encoder", lines.join("; "))
+        .fail_if(used.is_none(), "install a full build: `apt-get install ffmpeg`")
+        .warn_if(
+            has_failed && used == Some(EncoderKind::X264),
+            "install the driver, let vsd open the device, and restart it; or set worker.encoder to x264",
+        )
 }
 
 async fn security(config: &Config, services: &Services, call: &Call, fix: bool) -> [Check; 4] {

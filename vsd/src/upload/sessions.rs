@@ -175,6 +175,11 @@ impl Uploader {
         self.inner.host.clone()
     }
 
+    /// Workers share it, so that ffmpeg is asked for its version only once.
+    pub(crate) fn ffmpeg(&self) -> FfmpegRunner {
+        self.inner.ffmpeg.clone()
+    }
+
     /// Lets running steps end; unfinished uploads continue at the next start.
     pub(crate) async fn stop(&self) {
         self.inner.stop.cancel();

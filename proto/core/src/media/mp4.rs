@@ -6,6 +6,8 @@
 //!   `sidx` and `free` boxes.
 //! - At most one fragment is buffered, and it is at most [`FRAGMENT_BYTES_MAX`] long.
 
+use std::ops::Range;
+
 use bytes::{Bytes, BytesMut};
 
 use crate::{
@@ -56,6 +58,54 @@ pub struct Fragment {
     pub hidden_us: u64,
     /// The duration of its first frame.
     pub frame_us: u64,
+}
+
+/// One picture, or one frame of audio.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Sample {
+    /// When it is shown, in ticks of the track.
+    pub time: i64,
+    /// Whether it is the first of a fragment that starts with [`FragmentStart::Key`].
+    pub is_key: bool,
+    pub data: Bytes,
+}
+
+impl Fragment {
+    /// Its samples in decoding order. `None` unless they follow each other in its `mdat`.
+    #[must_use]
+    pub fn samples(&self, header: &Header) -> Option<Vec<Sample>> {
+        Some(self.decoded_samples(header)?.into_iter().map(|(_, sample)| sample).collect())
+    }
+
+    /// The same, each with the ticks in which it is decoded. The edit list does not apply to those.
+    #[must_use]
+    pub fn decoded_samples(&self, header: &Header) -> Option<Vec<(Range<u64>, Sample)>> {
+        let traf = find(find(&self.bytes, b"moof")?, b"traf")?;
+        let defaults = Defaults::read(find(traf, b"tfhd")?, header);
+        let mut decoded_at = decode_time(traf)?;
+        let mut data = find(&self.bytes, b"mdat")?;
+
+        let mut samples = Vec::new();
+        for (_, trun) in boxes(traf).filter(|(kind, _)| kind == b"trun") {
+            for entry in RunTable::read(trun)?.entries(&defaults) {
+                // Without empty samples, their number is limited by the size of the fragment.
+                let bytes = data.split_off(..entry.size as usize).filter(|it| !it.is_empty())?;
+                let sample = Sample {
+                    time: header
+                        .shift
+                        .checked_add_unsigned(decoded_at)?
+                        .checked_add(entry.offset)?,
+                    is_key: samples.is_empty() && self.start == FragmentStart::Key,
+                    data: self.bytes.slice_ref(bytes),
+                };
+
+                let next_at = decoded_at.checked_add(entry.duration.into())?;
+                samples.push((decoded_at..next_at, sample));
+                decoded_at = next_at;
+            }
+        }
+        Some(samples)
+    }
 }
 
 /// Splits a stream into its init segment and its fragments.
@@ -303,13 +353,7 @@ impl Moof {
     fn read(moof: &[u8], header: &Header) -> Result<Self, Mp4Error> {
         let traf = find(moof, b"traf").ok_or(Mp4Error::Broken("moof"))?;
         let defaults = Defaults::read(find(traf, b"tfhd").ok_or(Mp4Error::Broken("tfhd"))?, header);
-        let tfdt = find(traf, b"tfdt").ok_or(Mp4Error::Broken("tfdt"))?;
-        let start = if tfdt.first() == Some(&1) {
-            tfdt.get(4..12).map(be_u64)
-        } else {
-            u32_at(tfdt, 4).map(u64::from)
-        };
-        let start = start.ok_or(Mp4Error::Broken("tfdt"))?;
+        let start = decode_time(traf).ok_or(Mp4Error::Broken("tfdt"))?;
 
         let mut duration = 0u64;
         let mut end = 0;
@@ -342,6 +386,16 @@ impl Moof {
     }
 }
 
+/// When the first sample of a fragment is decoded.
+fn decode_time(traf: &[u8]) -> Option<u64> {
+    let tfdt = find(traf, b"tfdt")?;
+    if tfdt.first() == Some(&1) {
+        tfdt.get(4..12).map(be_u64)
+    } else {
+        u32_at(tfdt, 4).map(u64::from)
+    }
+}
+
 /// A bit in the flags of a sample.
 const SAMPLE_IS_NON_SYNC: u32 = 0x1_0000;
 
@@ -364,6 +418,7 @@ const TRUN_TIME_OFFSET: u32 = 0x800;
 #[derive(Debug)]
 struct Defaults {
     duration: u32,
+    size: u32,
     flags: u32,
 }
 
@@ -384,9 +439,9 @@ impl Defaults {
         next_field(TFHD_BASE_DATA_OFFSET, 8);
         next_field(TFHD_DESCRIPTION_INDEX, 4);
         let duration = next_field(TFHD_DURATION, 4).unwrap_or(header.default_duration);
-        next_field(TFHD_SIZE, 4);
+        let size = next_field(TFHD_SIZE, 4).unwrap_or(0);
         let flags = next_field(TFHD_FLAGS, 4).unwrap_or(header.default_flags);
-        Self { duration, flags }
+        Self { duration, size, flags }
     }
 }
 
@@ -411,58 +466,85 @@ struct FirstSample {
 
 impl Run {
     fn read(trun: &[u8], defaults: &Defaults) -> Option<Self> {
+        let table = RunTable::read(trun)?;
+        let mut first = table.entries(defaults).next().map(|entry| FirstSample {
+            flags: table.first_flags.unwrap_or(entry.flags),
+            duration: entry.duration,
+            earliest: entry.offset,
+        });
+
+        // A table without rows can name any number of samples, so they are not gone through.
+        if table.rows.is_empty() {
+            let duration = u64::from(table.samples) * u64::from(defaults.duration);
+            return Some(Self { duration, end: i64::try_from(duration).ok()?, first });
+        }
+
+        let mut duration = 0;
+        let mut latest = 0;
+        let mut end = 0;
+        for entry in table.entries(defaults) {
+            let shown = entry.offset.checked_add_unsigned(duration)?;
+            if let Some(first) = &mut first {
+                first.earliest = first.earliest.min(shown);
+            }
+            duration += u64::from(entry.duration);
+            latest = shown.max(latest);
+            end = latest.saturating_add(entry.duration.into());
+        }
+        Some(Self { duration, end, first })
+    }
+}
+
+/// The content of a `trun`.
+struct RunTable<'a> {
+    /// Which fields it has.
+    present: u32,
+    samples: u32,
+    first_flags: Option<u32>,
+    rows: &'a [u8],
+}
+
+struct RunEntry {
+    duration: u32,
+    size: u32,
+    flags: u32,
+    /// How much later the sample is shown than it is decoded.
+    offset: i64,
+}
+
+impl<'a> RunTable<'a> {
+    fn read(trun: &'a [u8]) -> Option<Self> {
         let present = u32_at(trun, 0)?;
         let samples = u32_at(trun, 4)?;
+
         let mut at = 8;
         if present & TRUN_DATA_OFFSET != 0 {
             at += 4;
         }
-        let mut explicit_first = None;
+        let mut first_flags = None;
         if present & TRUN_FIRST_SAMPLE_FLAGS != 0 {
-            explicit_first = u32_at(trun, at);
+            first_flags = u32_at(trun, at);
             at += 4;
         }
 
-        // The entry of a sample has four bytes for each of these fields that is present.
-        let fields =
-            [TRUN_DURATION, TRUN_SIZE, TRUN_FLAGS, TRUN_TIME_OFFSET].map(|bit| present & bit != 0);
-        let place = |field: usize| 4 * fields[..field].iter().filter(|field| **field).count();
-        let stride = place(fields.len());
-        if stride == 0 {
-            // There are no entries, so all samples have the default duration.
-            let flags = explicit_first.unwrap_or(defaults.flags);
-            let first = (samples > 0).then_some(FirstSample {
-                flags,
-                duration: defaults.duration,
-                earliest: 0,
-            });
-            let duration = u64::from(samples) * u64::from(defaults.duration);
-            return Some(Self { duration, end: i64::try_from(duration).ok()?, first });
-        }
+        let columns = present & (TRUN_DURATION | TRUN_SIZE | TRUN_FLAGS | TRUN_TIME_OFFSET);
+        let row_bytes = 4 * columns.count_ones() as usize;
+        let rows = trun.get(at..)?.get(..row_bytes.checked_mul(samples as usize)?)?;
+        Some(Self { present, samples, first_flags, rows })
+    }
 
-        let samples = usize::try_from(samples).ok()?;
-        let entries = trun.get(at..)?.chunks_exact(stride).take(samples);
-        if entries.len() != samples {
-            return None;
-        }
+    fn entries(&self, defaults: &Defaults) -> impl Iterator<Item = RunEntry> {
+        let mut cells = self.rows.chunks_exact(4).map(be_u32);
+        let mut next =
+            move |column: u32| if self.present & column == 0 { None } else { cells.next() };
 
-        let mut run = Self { duration: 0, end: 0, first: None };
-        let mut latest = 0;
-        for entry in entries {
-            let field = |field: usize| fields[field].then(|| u32_at(entry, place(field))).flatten();
-            let duration = field(0).unwrap_or(defaults.duration);
-            // The offset is signed since version 1 of the box. Those of version 0 are small.
-            let offset = i64::from(field(3).unwrap_or(0).cast_signed());
-            let shown = i64::try_from(run.duration).ok()?.saturating_add(offset);
-            let flags = explicit_first.or(field(2)).unwrap_or(defaults.flags);
-
-            let first = run.first.get_or_insert(FirstSample { flags, duration, earliest: shown });
-            first.earliest = first.earliest.min(shown);
-            run.duration += u64::from(duration);
-            latest = shown.max(latest);
-            run.end = latest.saturating_add(duration.into());
-        }
-        Some(run)
+        (0..self.samples).map(move |_| RunEntry {
+            duration: next(TRUN_DURATION).unwrap_or(defaults.duration),
+            size: next(TRUN_SIZE).unwrap_or(defaults.size),
+            flags: next(TRUN_FLAGS).unwrap_or(defaults.flags),
+            // It is signed since version 1 of the box. Those of version 0 are small.
+            offset: next(TRUN_TIME_OFFSET).unwrap_or(0).cast_signed().into(),
+        })
     }
 }
 
@@ -571,7 +653,13 @@ mod tests {
             let at = at.min(stream.len() - 1);
             let end = (at + noise.len()).min(stream.len());
             stream[at..end].copy_from_slice(&noise[..end - at]);
-            let _ = Splitter::default().push(&stream);
+
+            let header = Header::of_init(&init()).expect("it is valid");
+            for piece in Splitter::default().push(&stream).unwrap_or_default() {
+                if let Mp4Piece::Fragment(fragment) = piece {
+                    let _ = fragment.samples(&header);
+                }
+            }
         }
     }
 }

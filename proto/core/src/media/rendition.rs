@@ -13,6 +13,9 @@ pub const LADDER: [(u32, u64); 4] = [(360, 500), (480, 1_000), (720, 2_500), (1_
 pub enum Rendition {
     /// `a0-aac`: an audio track as AAC, with two channels at most.
     Aac { source: String },
+    /// `360p-quick`: H.264 that stands in while a larger size is too slow to wait for. It is made
+    /// only where somebody watches, and never becomes a track.
+    Quick { lines: u32 },
     /// `720p`: the first video track as H.264, within a frame of 16:9 that has this many lines.
     H264 { lines: u32 },
 }
@@ -25,7 +28,24 @@ impl Rendition {
             let is_audio_track = source.strip_prefix('a')?.parse::<u8>().is_ok();
             return is_audio_track.then(|| Self::Aac { source: source.to_owned() });
         }
+        if let Some(lines) = name.strip_suffix("p-quick") {
+            return Some(Self::Quick { lines: lines.parse().ok()? });
+        }
         Some(Self::H264 { lines: name.strip_suffix('p')?.parse().ok()? })
+    }
+
+    /// `None` for audio.
+    #[must_use]
+    pub fn lines(&self) -> Option<u32> {
+        match *self {
+            Self::Aac { .. } => None,
+            Self::Quick { lines } | Self::H264 { lines } => Some(lines),
+        }
+    }
+
+    #[must_use]
+    pub fn is_quick(&self) -> bool {
+        matches!(self, Self::Quick { .. })
     }
 
     /// Reads `none`, `auto` or a list such as `720p,480`.
@@ -60,6 +80,7 @@ impl fmt::Display for Rendition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Aac { source } => write!(f, "{source}-aac"),
+            Self::Quick { lines } => write!(f, "{lines}p-quick"),
             Self::H264 { lines } => write!(f, "{lines}p"),
         }
     }

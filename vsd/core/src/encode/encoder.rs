@@ -69,3 +69,11 @@ pub(super) async fn feed<N: NodeHost>(
 pub(super) fn invalid(why: impl ToString) -> Failure {
     Failure::new(ErrorCode::MediaRejected, why.to_string())
 }
+
+/// How much of the processors a child gets while they are busy. The node itself comes before both.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Priority {
+    /// Somebody may be waiting for it, as for an upload.
+    Low,
+    Lowest,
+}

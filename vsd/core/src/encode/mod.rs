@@ -5,9 +5,11 @@
 //! (`meta/apply/tracks.rs` has the rules).
 
 pub mod encoder;
+pub mod holdups;
 pub mod ladder;
 pub mod new_track;
 pub mod planner;
+pub mod renditions;
 pub mod reprocess;
 mod revision;
 pub mod transcript;

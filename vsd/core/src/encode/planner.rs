@@ -116,6 +116,10 @@ async fn plan_renditions(node: &impl NodeHost, id: AssetId) -> Result<bool, Unav
             return Ok(false);
         }
 
+        if !is_made_in_background(&view, &asset)? {
+            return Ok(false);
+        }
+
         let Some(presentation) = Presentation::load(&view, &asset)? else { return Ok(false) };
         let wanted =
             asset.options.renditions.iter().filter_map(|name| Rendition::from_name(name)).collect();
@@ -202,8 +206,9 @@ async fn plan_transcript(node: &impl NodeHost, id: AssetId) -> Result<bool, Unav
 
         // What browsers need comes first, because a video takes one new track at a time.
         let Some(presentation) = Presentation::load(&view, &asset)? else { return Ok(false) };
-        let awaits_renditions =
-            !asset.has_automatic_job && !missing_renditions(&presentation, Vec::new()).is_empty();
+        let awaits_renditions = !asset.has_automatic_job
+            && is_made_in_background(&view, &asset)?
+            && !missing_renditions(&presentation, Vec::new()).is_empty();
         let mut waiting = view.jobs(None, PAGE_ITEMS_MAX)?;
         waiting.retain(|job| job.state == JobState::Waiting && transcript_of(job).is_some());
         if awaits_renditions || waiting.len() >= WAITING_TRANSCRIPTS_MAX {
@@ -216,6 +221,12 @@ async fn plan_transcript(node: &impl NodeHost, id: AssetId) -> Result<bool, Unav
     let response =
         node.propose(Command::EncodeRequest { asset: id, renditions, is_automatic: false }).await?;
     Ok(response.into_result().is_ok())
+}
+
+/// Whether the asset gets a job for its renditions. Otherwise only what is watched is made.
+fn is_made_in_background(view: &View<'_>, asset: &AssetRecord) -> Result<bool, Unavailable> {
+    Ok(view.setting(SettingName::RenditionsBackground)? == 1
+        || !asset.options.renditions.is_empty())
 }
 
 /// Whether the asset is finished, and one of its videos is not in the trash.

@@ -146,7 +146,11 @@ impl Revision<'_> {
         conversion: &Conversion,
     ) -> Option<Track> {
         match Rendition::from_name(&old.name) {
-            Some(Rendition::H264 { .. }) => self.has_same_picture(tracks).then(|| old.clone()),
+            // Drafts grow meanwhile, so `apply` carries them over.
+            _ if old.is_draft() => None,
+            Some(Rendition::Quick { .. } | Rendition::H264 { .. }) => {
+                self.has_same_picture(tracks).then(|| old.clone())
+            }
             Some(Rendition::Aac { source }) => match self.asset.track(&source) {
                 Some(before) => {
                     let now = tracks.iter().find(|track| has_same_frames(track, before))?;

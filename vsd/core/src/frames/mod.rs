@@ -1,4 +1,4 @@
-//! Encoded frames of a live stream: their formats, and the containers around them.
+//! Encoded frames of live streams and renditions: their formats, and the containers around them.
 //!
 //! Nothing here decodes a picture or a sample. It reads headers, all of which are untrusted.
 

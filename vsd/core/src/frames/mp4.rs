@@ -40,7 +40,13 @@ pub fn init(video: Option<&VideoFormat>, audio: Option<&AudioFormat>) -> Bytes {
     movie(&traks, tracks.iter().map(|track| track.id))
 }
 
-/// The same from the init segments of video and then audio. `None` unless [`init`] has written them.
+/// The init segment of a video track whose fragments show every picture `delay` ticks too late.
+pub fn delayed_video_init(format: &VideoFormat, timescale: u32, delay: u32) -> Bytes {
+    let track = Track { timescale, delay, ..Track::video(format) };
+    movie(&track.trak(), VIDEO_TRACK..=VIDEO_TRACK)
+}
+
+/// One init segment from those of video and then audio. `None` unless [`init`] has written them.
 #[must_use]
 pub fn joined_init(inits: &[&[u8]]) -> Option<Bytes> {
     let mut traks = Vec::new();
@@ -80,6 +86,8 @@ fn movie(traks: &[u8], ids: impl Iterator<Item = u32>) -> Bytes {
 struct Track {
     id: u32,
     timescale: u32,
+    /// What its edit list takes from all times. With 0 it has no such list.
+    delay: u32,
     volume: u32,
     size: [u32; 2],
     handler: &'static [u8; 4],
@@ -107,6 +115,7 @@ impl Track {
         Self {
             id: VIDEO_TRACK,
             timescale: VIDEO_TIMESCALE,
+            delay: 0,
             volume: 0,
             size: [width * ONE, height * ONE],
             handler: b"vide",
@@ -133,6 +142,7 @@ impl Track {
         Self {
             id: AUDIO_TRACK,
             timescale: rate,
+            delay: 0,
             volume: FULL_VOLUME,
             size: [0, 0],
             handler: b"soun",
@@ -157,7 +167,11 @@ impl Track {
         let hdlr = boxed(b"hdlr", &[&[0; 8], self.handler, &[0; 13]]);
         let identity = [IS_ENABLED, 0, 0, self.id, 0, 0, 0, 0, 0, self.volume];
         let tkhd = table(b"tkhd", &[&identity[..], &IDENTITY_MATRIX, &self.size].concat());
-        boxed(b"trak", &[&tkhd, &boxed(b"mdia", &[&mdhd, &hdlr, &minf])])
+        let edts = match self.delay {
+            0 => Vec::new(),
+            delay => boxed(b"edts", &[&table(b"elst", &[0, 1, 0, delay, ONE])]),
+        };
+        boxed(b"trak", &[&tkhd, &edts, &boxed(b"mdia", &[&mdhd, &hdlr, &minf])])
     }
 }
 
@@ -192,6 +206,21 @@ pub fn audio_fragment(frames: &[Frame], format: &AudioFormat) -> Vec<u8> {
     fragment(AUDIO_TRACK, format.rate(), frames, durations)
 }
 
+/// A frame whose times are ticks of its track.
+#[derive(Clone, Copy, Debug)]
+pub struct TimedSample<'a> {
+    pub duration: u32,
+    /// How much later it is shown than it is decoded.
+    pub delay: i64,
+    pub is_independent: bool,
+    pub data: &'a [u8],
+}
+
+/// A fragment of pictures, of which the first is decoded at the tick `start`.
+pub fn timed_video_fragment(timescale: u32, start: u64, samples: &[TimedSample<'_>]) -> Vec<u8> {
+    write_fragment(VIDEO_TRACK, to_us(start, timescale), start, samples)
+}
+
 /// It is empty without frames.
 fn fragment(
     track: u32,
@@ -199,33 +228,48 @@ fn fragment(
     frames: &[Frame],
     durations: impl Iterator<Item = u32>,
 ) -> Vec<u8> {
+    let Some(first) = frames.first() else { return Vec::new() };
+
+    let samples = frames.iter().zip(durations).map(|(frame, duration)| TimedSample {
+        duration,
+        delay: i64::from(frame.delay_us) * i64::from(timescale) / 1_000_000,
+        is_independent: frame.kind != FrameKind::Delta,
+        data: &frame.data,
+    });
+    write_fragment(
+        track,
+        first.time_us,
+        to_ticks(first.time_us, timescale),
+        &Vec::from_iter(samples),
+    )
+}
+
+fn write_fragment(track: u32, start_us: u64, start: u64, frames: &[TimedSample<'_>]) -> Vec<u8> {
     const BASE_IS_MOOF: u32 = 0x2_0000;
     const HAS_OFFSET_AND_ALL_COLUMNS: u32 = 0xf01;
     const INDEPENDENT: u32 = 0x0200_0000;
     const DEPENDENT: u32 = 0x0101_0000;
     const HEADER_BYTES: usize = 8;
 
-    let Some(first) = frames.first() else { return Vec::new() };
     let mut rows = Vec::new();
-    for (frame, duration) in frames.iter().zip(durations) {
-        rows.put_u32(duration);
+    for frame in frames {
+        rows.put_u32(frame.duration);
         rows.put_u32(word(frame.data.len()));
-        rows.put_u32(if frame.kind == FrameKind::Delta { DEPENDENT } else { INDEPENDENT });
-        rows.put_int(i64::from(frame.delay_us) * i64::from(timescale) / 1_000_000, 4);
+        rows.put_u32(if frame.is_independent { INDEPENDENT } else { DEPENDENT });
+        rows.put_int(frame.delay, 4);
     }
 
     // Sequence numbers only have to rise. Taken from the time, they are the same on every node.
-    let mfhd = table(b"mfhd", &[0, word(first.time_us / 1_000 + 1)]);
+    let mfhd = table(b"mfhd", &[0, word(start_us / 1_000 + 1)]);
     let tfhd = table(b"tfhd", &[BASE_IS_MOOF, track]);
-    let tfdt =
-        boxed(b"tfdt", &[&words(&[VERSION_1]), &to_ticks(first.time_us, timescale).to_be_bytes()]);
+    let tfdt = boxed(b"tfdt", &[&words(&[VERSION_1]), &start.to_be_bytes()]);
     let moof = |data_at: usize| {
         let head =
             words(&[VERSION_1 | HAS_OFFSET_AND_ALL_COLUMNS, word(frames.len()), word(data_at)]);
         boxed(b"moof", &[&mfhd, &boxed(b"traf", &[&tfhd, &tfdt, &boxed(b"trun", &[&head, &rows])])])
     };
 
-    let samples: Vec<_> = frames.iter().map(|frame| &frame.data[..]).collect();
+    let samples: Vec<_> = frames.iter().map(|frame| frame.data).collect();
     [moof(moof(0).len() + HEADER_BYTES), boxed(b"mdat", &samples)].concat()
 }
 

@@ -18,6 +18,19 @@ pub(super) fn hevc_type(unit: &[u8]) -> u8 {
     unit.first().map_or(0, |header| header >> 1 & 0x3f)
 }
 
+/// Whether no other picture depends on this one, in HEVC with this many temporal layers
+/// (ITU-T H.265, table 7-1).
+pub(crate) fn is_disposable_hevc(frame: &[u8], layers: u8) -> bool {
+    const DELIMITER_AND_SEI: [u8; 3] = [35, 39, 40];
+    const UNREFERENCED_IN_LAYER: [u8; 5] = [0, 2, 4, 6, 8];
+
+    split_at_lengths(frame).all(|unit| {
+        let is_top_layer = unit.get(1).is_some_and(|byte| byte & 7 == layers);
+        DELIMITER_AND_SEI.contains(&hevc_type(unit))
+            || (UNREFERENCED_IN_LAYER.contains(&hevc_type(unit)) && is_top_layer)
+    })
+}
+
 /// The units of a frame, up to the first one that is cut off.
 pub(super) fn split_at_lengths(mut frame: &[u8]) -> impl Iterator<Item = &[u8]> {
     std::iter::from_fn(move || {

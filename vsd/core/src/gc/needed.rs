@@ -94,11 +94,17 @@ impl<'a> NodeRetention<'a> {
 
         match asset.state {
             AssetState::Dead => Ok(NeededChunks::Nothing),
+            AssetState::Live if self.is_getting_pieces(id)? => Ok(NeededChunks::All),
             AssetState::Live if self.has_exact_list(&asset) => {
                 self.exact_list(&asset).map(NeededChunks::Only)
             }
             AssetState::Open | AssetState::Live => Ok(NeededChunks::All),
         }
+    }
+
+    /// Whether a worker may have written the chunks of a piece that it has not committed yet.
+    fn is_getting_pieces(&self, asset: AssetId) -> Result<bool, TableError> {
+        Ok(self.view.encodings_of(asset)?.iter().any(|encoding| !encoding.leases.is_empty()))
     }
 
     /// Whether the needed chunks of a live asset can be listed.

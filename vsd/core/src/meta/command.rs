@@ -27,6 +27,7 @@ use super::{
     events_command::EventsCommand,
     library_command::LibraryCommand,
     live_command::{ChatCommand, StreamCommand},
+    piece_command::PieceCommand,
     restore_command::RestoreCommand,
     table::{
         accounts::VideoAccess,
@@ -34,8 +35,10 @@ use super::{
         clients::ClientId,
         clock::LeaderTerm,
         dirs::DirSpec,
+        jobs::is_zero,
         jobs::{JobKind, JobRecord},
         nodes::NodeSpec,
+        renditions::{EncoderId, RenditionKey},
         settings::SettingName,
         uploads::{OnDuplicate, Redundancy, TrackOptions},
     },
@@ -280,6 +283,9 @@ pub enum Command {
         version: Version,
         epoch: Epoch,
         term: LeaderTerm,
+        /// How many pieces the asset's drafts had got when it was verified.
+        #[serde(default, skip_serializing_if = "is_zero")]
+        pieces_added: u64,
     },
     /// A chunk of the asset cannot be rebuilt, or can again.
     AssetDamaged {
@@ -345,6 +351,15 @@ pub enum Command {
     TrackRemove {
         asset: AssetId,
         track: String,
+    },
+    Piece {
+        rendition: RenditionKey,
+        command: Box<PieceCommand>,
+    },
+    /// These encoders have passed their trial on a worker.
+    WorkerSet {
+        node: NodeId,
+        encoders: Vec<EncoderId>,
     },
     /// Sets the title, the language tag and the flags of a track.
     TrackDescribe {
@@ -431,6 +446,10 @@ impl Command {
         Self::Stream { video, command: Box::new(command) }
     }
 
+    pub fn piece(rendition: &RenditionKey, command: PieceCommand) -> Self {
+        Self::Piece { rendition: rendition.clone(), command: Box::new(command) }
+    }
+
     /// The command version that a node needs to apply it (`formats.md#command-versions`).
     #[must_use]
     pub fn version(&self) -> u32 {
@@ -440,6 +459,7 @@ impl Command {
             Self::NodeRejoin { .. } => 4,
 
             Self::SettingSet { name, .. } | Self::SettingReset { name } => name.command_version(),
+            Self::Piece { .. } | Self::WorkerSet { .. } => 14,
             Self::Stream { .. } | Self::Chat { .. } => 13,
             // Other commands can name a tier only after one of these has added it.
             Self::Tier(_) => 12,

@@ -30,6 +30,7 @@ use super::{
         nodes::Nodes,
         notes::Notes,
         parts::{IndexPages, MisplacedRows, PartBytes, Parts},
+        renditions::{Encodings, Workers},
         security::Security,
         settings::Settings,
         sinks::Sinks,
@@ -65,7 +66,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 46] = [
+const TABLES: [(u8, CheckRecord); 48] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -108,6 +109,8 @@ const TABLES: [(u8, CheckRecord); 46] = [
     table_check::<Progresses>(),
     table_check::<ProgressByVideo>(),
     table_check::<ViewerLanguages>(),
+    table_check::<Encodings>(),
+    table_check::<Workers>(),
     table_check::<Streams>(),
     table_check::<OpenStreams>(),
     table_check::<Chats>(),

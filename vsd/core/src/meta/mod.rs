@@ -15,7 +15,7 @@
 //! - A listed video's asset is live, and every part of every track of a live asset is in the
 //!   tables.
 //! - The content of a track does not change: a replacement version has the same segments of the
-//!   same chunks. The tracks of a live stream only grow.
+//!   same chunks. The tracks of a live stream and of a draft only grow.
 //! - The layouts that place an asset, and by which its pending version is written, are in the
 //!   tables.
 //! - A writer with an older ballot changes nothing, and neither does a leader of an older term.
@@ -46,12 +46,14 @@
 //! | `23` | [`table::assets`], by content | SHA-256 of content and options | asset |
 //! | `24` | [`table::assets`], cleanup | asset | last part that was checked |
 //! | `25` | [`table::parts`], fragment indexes | asset, SHA-256 of the track, number | page |
+//! | `26` | [`table::renditions`] | asset, name | [`Encoding`](table::renditions::Encoding) |
 //! | `30` | [`table::uploads`] | upload | [`UploadRecord`](table::UploadRecord) |
 //! | `40` | [`table::layouts`] | epoch | layout |
 //! | `41` | [`table::layouts`], references | epoch | assets placed by it, and pending versions |
 //! | `42` | [`table::nodes`] | node | [`NodeRecord`](table::NodeRecord) |
 //! | `43` | [`table::dirs`] | directory | [`DirRecord`](table::DirRecord) |
 //! | `44` | [`table::jobs`] | job | [`JobRecord`](table::JobRecord) |
+//! | `45` | [`table::renditions`], workers | node | [`WorkerRecord`](table::renditions::WorkerRecord) |
 //! | `50` | [`table::settings`] | name | value |
 //! | `51` | [`table::clients`] | client | [`ClientRecord`](table::ClientRecord) |
 //! | `52` | [`table::aging`] | kind u8, since when, id | - |
@@ -80,6 +82,7 @@ pub(crate) mod access_command;
 pub mod apply;
 pub(crate) mod command;
 pub(crate) mod compare;
+pub(crate) mod draft_end;
 pub(crate) mod events_command;
 pub(crate) mod fsck;
 pub(crate) mod incarnation;
@@ -87,6 +90,7 @@ pub(crate) mod kv;
 pub(crate) mod layout_cache;
 pub(crate) mod library_command;
 mod live_command;
+mod piece_command;
 pub(crate) mod restore_command;
 pub mod table;
 pub(crate) mod table_def;
@@ -105,6 +109,7 @@ pub use kv::{KvPair, KvStore, MemKvStore, TableError, Txn};
 pub use layout_cache::LayoutCache;
 pub use library_command::LibraryCommand;
 pub use live_command::{ChatCommand, NewStream, StoredSlice, StreamCommand, TrackSlice};
+pub use piece_command::{DraftPlace, PieceChunks, PieceCommand, RunRequest, StoredPiece};
 pub use restore_command::{RestoreCommand, RestoredMedia, RestoredVideo};
 pub use tier_command::TierCommand;
 pub use view::{SettingValue, VideoMatch, View};

@@ -38,6 +38,7 @@ use super::{
         nodes::{NodeRecord, Nodes},
         notes::{Notes, OperatorNotes},
         parts::{self, IndexPages, MisplacedRows, Parts},
+        renditions::{ENCODINGS_MAX, Encoding, Encodings, RenditionKey, WorkerRecord, Workers},
         security::{Security, SecurityRecord},
         settings::{self, SettingName},
         sinks::{SINKS_MAX, SinkRecord, Sinks},
@@ -475,6 +476,34 @@ impl<'a> View<'a> {
     /// Jobs in the order in which they began, including those that ended lately.
     pub fn jobs(&self, after: Option<JobId>, limit: u32) -> Read<Vec<JobRecord>> {
         self.list::<Jobs>(after, limit)
+    }
+
+    pub fn encoding(&self, key: &RenditionKey) -> Read<Option<Encoding>> {
+        load::<Encodings>(self.tables, &key.row_id())
+    }
+
+    /// The renditions that are watched or being made.
+    pub fn encodings(&self) -> Read<Vec<Encoding>> {
+        self.encodings_under(&[Encodings::TAG])
+    }
+
+    pub fn encodings_of(&self, asset: AssetId) -> Read<Vec<Encoding>> {
+        self.encodings_under(&key::<Encodings>(&asset))
+    }
+
+    fn encodings_under(&self, prefix: &[u8]) -> Read<Vec<Encoding>> {
+        let rows = page::<Encodings>(self.tables, prefix, None, ENCODINGS_MAX)?;
+        Ok(rows.into_iter().map(|(_, encoding)| encoding).collect())
+    }
+
+    /// Whether the asset is likely to get more pieces, each of which would end a migration.
+    pub(crate) fn is_being_encoded(&self, asset: AssetId) -> Read<bool> {
+        let now = self.cluster_time()?;
+        Ok(self.encodings_of(asset)?.iter().any(|encoding| encoding.is_active(now)))
+    }
+
+    pub fn worker(&self, node: NodeId) -> Read<WorkerRecord> {
+        Ok(load::<Workers>(self.tables, &node)?.unwrap_or_default())
     }
 
     /// The value of a setting, or its default if it is not set.

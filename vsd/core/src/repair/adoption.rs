@@ -76,7 +76,7 @@ impl<S: NodeHost> Repairer<S> {
         tier: &TierRecord,
         asset: &AssetRecord,
     ) -> Result<bool, MigrationError> {
-        if asset.stored_tracks().all(|track| track.tier() == Some(tier.id)) {
+        if asset.tierable_tracks().all(|track| track.tier() == Some(tier.id)) {
             return Ok(false);
         }
 

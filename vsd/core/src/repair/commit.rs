@@ -75,7 +75,7 @@ impl<S: NodeHost> Repairer<S> {
         let Some(subject) = AssetPlacement::new(&now, &state.view(), &asset)? else {
             return Ok(false);
         };
-        // The queries take long, and need no snapshot because parts never change.
+        // The queries take long, and need no snapshot because parts never lose a chunk.
         drop(state);
 
         let to = subject.target_index(&now);
@@ -133,6 +133,7 @@ impl<S: NodeHost> Repairer<S> {
             version: asset.version,
             epoch: target.epoch,
             term: context.term,
+            pieces_added: asset.pieces_added,
         };
         match self.host.propose(placed).await?.into_result() {
             Ok(_) => {

@@ -40,6 +40,7 @@ use crate::{
         view::FullNodeReport,
     },
     meta::{
+        PieceCommand,
         command::{Command, JobAction},
         table::{
             jobs::{JobKind, JobRecord, JobState},
@@ -281,7 +282,9 @@ impl<S: NodeHost> Repairer<S> {
         self.has_urgent_repairs
             .store(survey.is_urgent() && term.is_allowed(TaskKind::Repair), Relaxed);
 
-        self.confirm_losses(&survey.lost).boxed().await?;
+        let mut with_losses = survey.lost.clone();
+        with_losses.extend(survey.lost_drafts.keys().map(|key| key.asset));
+        self.confirm_losses(&with_losses).boxed().await?;
         if !survey.tasks.is_empty() {
             pass = self.execute(term, &context, &survey, survey_time).boxed().await?;
         }
@@ -318,7 +321,13 @@ impl<S: NodeHost> Repairer<S> {
         self.host.sleep(LOSS_CONFIRM_DELAY).await;
         let Some((context, state)) = self.load_context().await? else { return Ok(()) };
         let some = &assets[..assets.len().min(LOSSES_PER_PASS_MAX)];
-        for asset in Survey::recheck_losses(&self.host, &context, &state, some).await? {
+        let confirmed = Survey::recheck_losses(&self.host, &context, &state, some).await?;
+
+        // Drafts come first, since a lost one would make the adoption of its damaged asset fail.
+        for (key, generation) in confirmed.lost_drafts {
+            self.host.propose(Command::piece(&key, PieceCommand::Lost { generation })).await?;
+        }
+        for asset in confirmed.lost {
             self.set_damaged(&context, asset, true).await?;
         }
         Ok(())

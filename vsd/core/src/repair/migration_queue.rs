@@ -208,6 +208,9 @@ impl<S: NodeHost> Repairer<S> {
 
         let desired =
             inputs.desired_scheme(&asset)?.filter(|desired| inputs.may_start(&asset, desired));
+        if desired.is_some() && inputs.view.is_being_encoded(asset.id)? {
+            return Ok(None);
+        }
         let job = inputs.job_of(asset.id);
         Ok(desired.map(|desired| NextMigration::Migrate(Box::new(asset), desired, job)))
     }

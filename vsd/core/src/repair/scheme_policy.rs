@@ -117,7 +117,7 @@ impl DesiredScheme {
     /// Whether the asset needs no migration.
     #[must_use]
     pub fn is_met_by(&self, asset: &AssetRecord) -> bool {
-        let is_in_place = asset.stored_tracks().all(|track| track.tier() == self.tier);
+        let is_in_place = asset.tierable_tracks().all(|track| track.tier() == self.tier);
         self.reason == SchemeReason::Cancelled || (self.scheme == asset.scheme && is_in_place)
     }
 }

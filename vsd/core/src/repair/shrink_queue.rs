@@ -249,6 +249,7 @@ impl<S: NodeHost> Repairer<S> {
 
         shrinkable_bytes(asset).is_some()
             && asset.pending.is_none()
+            && self.host.local_state().view().is_being_encoded(asset.id) == Ok(false)
             && !asset.has_misplaced_replicas()
             && is_placed_on_running_nodes
             && !self.has_urgent_repairs.load(Relaxed)

@@ -25,7 +25,10 @@ use crate::{
     },
     meta::{
         kv::TableError,
-        table::assets::{AssetRecord, AssetState},
+        table::{
+            assets::{AssetRecord, AssetState},
+            renditions::{RenditionKey, rendition_of_draft},
+        },
         view::View,
     },
 };
@@ -98,6 +101,8 @@ pub(crate) struct Survey {
     pub(crate) readable_again: Vec<AssetId>,
     /// Assets that are not marked as damaged and have lost chunks.
     pub(crate) lost: Vec<AssetId>,
+    /// Drafts that have lost chunks, with their generations. That is no damage of their assets.
+    pub(crate) lost_drafts: BTreeMap<RenditionKey, u32>,
     /// When the survey ended, in wall time.
     pub(crate) made_at_ms: u64,
     recently_failed: HashSet<(AssetId, Hash)>,
@@ -216,13 +221,13 @@ async fn search_all_nodes(
 }
 
 impl Survey {
-    /// Which of these assets still have lost chunks.
+    /// Surveys these assets again, to see which still have lost chunks.
     pub(crate) async fn recheck_losses<S: NodeHost>(
         host: &S,
         context: &PassContext,
         state: &S::State,
         assets: &[AssetId],
-    ) -> Result<Vec<AssetId>, TableError> {
+    ) -> Result<Self, TableError> {
         let mut survey = Self::default();
         for asset in assets {
             let Some(asset) = state.view().asset(*asset)? else { continue };
@@ -230,7 +235,7 @@ impl Survey {
                 survey.inspect_asset(host, context, state, &subject).await?;
             }
         }
-        Ok(survey.lost)
+        Ok(survey)
     }
 
     /// Surveys all assets. Tasks that failed recently give way to others.
@@ -305,8 +310,16 @@ impl Survey {
                 )
             };
             let mut plans: Vec<_> = placements.iter().map(plan_group).collect();
-            seen.is_lost |=
-                search_all_nodes(host, context, asset.id, &placements, &mut plans).await;
+            if search_all_nodes(host, context, asset.id, &placements, &mut plans).await {
+                let (track_at, _) = name;
+                match rendition_of_draft(&asset.tracks[track_at]) {
+                    Some(rendition) => {
+                        let key = RenditionKey { asset: asset.id, name: rendition.to_owned() };
+                        self.lost_drafts.insert(key, asset.rendition(rendition).generation);
+                    }
+                    None => seen.is_lost = true,
+                }
+            }
 
             if let Some(newest) = layouts.last() {
                 for (node, chunk) in groups.iter().flat_map(|group| group.replica_locations(newest))

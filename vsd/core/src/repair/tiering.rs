@@ -3,6 +3,8 @@
 //! Invariants:
 //! - A version is committed only after each of its new objects was read back and hashed (DUR-2).
 //! - Memory holds [`OBJECTS_AT_ONCE`] objects, however long the video is.
+//! - Drafts stay on the nodes. They come and go, and [adoption](super::adoption) has to find the same
+//!   numbers for the objects of the other tracks.
 
 use std::{collections::VecDeque, pin::pin};
 
@@ -82,12 +84,18 @@ impl<S: NodeHost> Migration<'_, S> {
             ObjectWriter { repairer, nodes, target, next_id, written: Vec::new(), adopts };
 
         let mut tracks = Vec::new();
-        for old in asset.tracks {
+        for (at, old) in asset.tracks.into_iter().enumerate() {
             tracks.push(if old.is_derived() || old.tier() == Some(tier) {
                 self.copy_parts(old).await?
+            } else if old.is_draft() {
+                self.write_track(at).boxed().await?
             } else {
                 self.send_track(&mut writer, old).await?
             });
+        }
+
+        if tracks.iter().any(Track::is_draft) {
+            self.verify_written().boxed().await?;
         }
 
         // Hours may have passed since the first object was read back.

@@ -9,7 +9,7 @@ use vs_core::{
 
 use super::{
     pieces::peak_bps,
-    presentation::{Audience, Presentation, Stream, language_of, track_path},
+    presentation::{Audience, Presentation, Stream, language_of},
 };
 
 const CHANNEL_COUNT_SCHEME: &str = "urn:mpeg:dash:23003:3:audio_channel_configuration:2011";
@@ -50,7 +50,7 @@ pub fn manifest(presentation: &Presentation, audience: Audience) -> String {
              bandwidth=\"{}\"><BaseURL>{}/all.vtt</BaseURL></Representation>\n</AdaptationSet>\n",
             track.name,
             (track.bytes * 8_000).div_ceil(ms.max(1)),
-            track_path(track)
+            presentation.path_of(track)
         );
     }
     text + "</Period>\n</MPD>\n"
@@ -96,8 +96,9 @@ fn frame_rate(fps_milli: u32) -> String {
 }
 
 /// The element of one video or audio track, with the timeline of its pieces.
-fn representation(Stream { track, pieces, codec, .. }: &Stream, target_s: u64) -> String {
-    let path = track_path(track);
+fn representation(stream: &Stream, target_s: u64) -> String {
+    let Stream { track, pieces, codec, .. } = stream;
+    let path = stream.path();
     let picture = track.picture();
     let mut format = match track.kind {
         TrackKind::Video => format!("width=\"{}\" height=\"{}\"", picture.width, picture.height),

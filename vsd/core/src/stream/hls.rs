@@ -8,7 +8,7 @@ use vs_core::{
 
 use super::{
     pieces::{mean_bps, peak_bps},
-    presentation::{Audience, Presentation, Stream, language_of, track_path},
+    presentation::{Audience, Presentation, Stream, Unfinished, language_of},
     webvtt,
 };
 
@@ -33,7 +33,9 @@ pub fn master_playlist(presentation: &Presentation, audience: Audience) -> Strin
     let mut audio = presentation.audio(audience);
     // Without a video track, the first audio track is the only variant.
     if variants.is_empty() {
-        variants.extend(std::mem::take(&mut audio).first());
+        audio.clear();
+        let with_one_codec = if audience == Audience::All { Audience::Browsers } else { audience };
+        variants.extend(presentation.audio(with_one_codec).first());
     }
 
     let mut text = HEAD.to_owned();
@@ -47,7 +49,7 @@ pub fn master_playlist(presentation: &Presentation, audience: Audience) -> Strin
         let is_member =
             |(stream, _): &(&&Stream, &String)| stream.codec.name == group.streams[0].codec.name;
         for (at, (stream, label)) in audio.iter().zip(&audio_labels).filter(is_member).enumerate() {
-            text += &media_line("AUDIO", &group.id, &stream.track, label, at == 0);
+            text += &media_line(presentation, "AUDIO", &group.id, &stream.track, label, at == 0);
         }
     }
 
@@ -55,15 +57,26 @@ pub fn master_playlist(presentation: &Presentation, audience: Audience) -> Strin
     let subtitles = &presentation.subtitles;
     let default_at = subtitles.iter().position(|track| track.has_flag(TrackFlag::Default));
     for (at, (track, label)) in subtitles.iter().zip(labels(subtitles)).enumerate() {
-        text += &media_line("SUBTITLES", SUBTITLE_GROUP, track, &label, Some(at) == default_at);
+        text += &media_line(
+            presentation,
+            "SUBTITLES",
+            SUBTITLE_GROUP,
+            track,
+            &label,
+            Some(at) == default_at,
+        );
     }
 
     if groups.is_empty() {
-        text.extend(variants.iter().map(|variant| variant_lines(presentation, variant, None)));
+        text.extend(
+            variants.iter().map(|variant| variant_lines(presentation, audience, variant, None)),
+        );
     }
     for group in &groups {
         text.extend(
-            variants.iter().map(|variant| variant_lines(presentation, variant, Some(group))),
+            variants
+                .iter()
+                .map(|variant| variant_lines(presentation, audience, variant, Some(group))),
         );
     }
     text
@@ -90,6 +103,7 @@ fn audio_groups<'a>(audio: &[&'a Stream]) -> Vec<AudioGroup<'a>> {
 /// The entry of one quality together with one group of audio tracks.
 fn variant_lines(
     presentation: &Presentation,
+    audience: Audience,
     variant: &Stream,
     audio: Option<&AudioGroup<'_>>,
 ) -> String {
@@ -110,17 +124,39 @@ fn variant_lines(
     if !presentation.subtitles.is_empty() {
         groups += &format!(",SUBTITLES=\"{SUBTITLE_GROUP}\"");
     }
+    let choice =
+        if audience == Audience::All { attributes_to_choose_by(variant) } else { String::new() };
 
     format!(
         "#EXT-X-STREAM-INF:BANDWIDTH={peak},AVERAGE-BANDWIDTH={mean},CODECS=\"{codecs}\"\
-         {}{groups}\n{}/index.m3u8\n",
+         {}{choice}{groups}\n{}/index.m3u8\n",
         picture_attributes(&variant.track),
-        track_path(&variant.track),
+        variant.path(),
     )
 }
 
+/// Players ignore attributes that they do not know, and the page avoids waiting by those with `X-`.
+fn attributes_to_choose_by(variant: &Stream) -> String {
+    let mut text = String::new();
+    if variant.track.kind == TrackKind::Video && variant.track.picture().hdr.is_none() {
+        text += ",VIDEO-RANGE=SDR";
+    }
+    if let Some(Unfinished { speed_percent, made_until_us }) = variant.unfinished {
+        text += &format!(",X-MADE-UNTIL={}", made_until_us / 1_000_000);
+        text.extend(speed_percent.map(|percent| format!(",X-SPEED-PERCENT={percent}")));
+    }
+    text
+}
+
 /// The `EXT-X-MEDIA` line of a track.
-fn media_line(kind: &str, group: &str, track: &Track, label: &str, is_default: bool) -> String {
+fn media_line(
+    presentation: &Presentation,
+    kind: &str,
+    group: &str,
+    track: &Track,
+    label: &str,
+    is_default: bool,
+) -> String {
     let yes_or_no = |is_set| if is_set { "YES" } else { "NO" };
     let default = yes_or_no(is_default);
     let autoselect = yes_or_no(is_default || !track.has_flag(TrackFlag::Commentary));
@@ -142,7 +178,7 @@ fn media_line(kind: &str, group: &str, track: &Track, label: &str, is_default: b
         "#EXT-X-MEDIA:TYPE={kind},GROUP-ID=\"{group}\",NAME=\"{label}\",LANGUAGE=\"{}\",\
          DEFAULT={default},AUTOSELECT={autoselect}{attributes},URI=\"{}/index.m3u8\"\n",
         language_of(track),
-        track_path(track),
+        presentation.path_of(track),
     )
 }
 

@@ -4,7 +4,7 @@
 
 use std::ops::{Range, RangeInclusive};
 
-use vs_core::media::index::FragmentStart;
+use vs_core::{manifest::Segment, media::index::FragmentStart};
 
 /// How long a piece should be.
 const PIECE_US: RangeInclusive<u64> = 4_000_000..=6_000_000;
@@ -66,6 +66,17 @@ pub(crate) fn cut(mut keys: &[Boundary], aligned: &[Piece]) -> Vec<Piece> {
         keys = &rest[best..];
     }
     pieces
+}
+
+/// The pieces of a track whose segments were made as pieces.
+pub(crate) fn one_for_each(segments: &[Segment]) -> Vec<Piece> {
+    let mut end = 0;
+    let piece = |segment: &Segment| {
+        let start = end;
+        end += segment.bytes();
+        Piece { bytes: start..end, start_us: segment.start_us, duration_us: segment.duration_us }
+    };
+    segments.iter().map(piece).collect()
 }
 
 /// The peak segment bit rate of RFC 8216, 4.1: of any run of pieces that lasts 0.5 to 1.5 target

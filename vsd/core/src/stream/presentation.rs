@@ -1,10 +1,10 @@
 //! The tracks of a video as players are offered them.
 
-use std::ops::Range;
+use std::{cmp::Reverse, ops::Range};
 
 use vs_core::{
     hash::Hash,
-    manifest::{Track, TrackKind},
+    manifest::{Segment, Track, TrackKind},
     media::{
         index::{FragmentStart, PAGE_SEGMENTS},
         menu::{audio_rank, labels},
@@ -15,7 +15,7 @@ use vs_core::{
 
 use super::{
     codec::Codec,
-    pieces::{Boundary, Piece, cut},
+    pieces::{Boundary, Piece, cut, one_for_each},
     webvtt,
 };
 use crate::{
@@ -30,14 +30,28 @@ const KEY_GAP_US_MAX: u64 = 20_000_000;
 /// thumbnails.
 const PACKAGING_REVISION: u8 = 1;
 
+/// Making pieces keeps up with a viewer from this speed on, where 100 is real time.
+const FAST_ENOUGH_PERCENT: u64 = 125;
+
 /// Who a playlist is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Audience {
-    /// The tracks that browsers decode, with all renditions. Until there is such a track, one of
-    /// the uploaded file is offered instead.
+    /// The tracks that browsers decode, with all renditions. If there is no such track, one of the
+    /// uploaded file is offered instead.
     Browsers,
     /// The tracks of the file, for players that decode anything.
     Source,
+    /// Both, for players that choose by the codec.
+    All,
+}
+
+/// How far a rendition is whose pieces are made on request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Unfinished {
+    /// How fast it is made, where 100 is real time; `None` until a worker has measured that.
+    pub speed_percent: Option<u64>,
+    /// All pieces before this time are stored.
+    pub made_until_us: u64,
 }
 
 /// A video or audio track, in pieces.
@@ -50,6 +64,9 @@ pub struct Stream {
     pub(crate) boundaries: Vec<Boundary>,
     /// Whether every piece begins with an IDR picture.
     pub(crate) is_independent: bool,
+    /// The version in its URLs.
+    pub version: String,
+    pub unfinished: Option<Unfinished>,
 }
 
 /// All playable tracks of a video, from which its playlists and its DASH manifest are written.
@@ -88,6 +105,8 @@ impl Stream {
         Self {
             // An unknown codec has an empty name, and counts as one that browsers cannot decode.
             codec: Codec::of(&track).unwrap_or_default(),
+            version: track_version(&track),
+            unfinished: None,
             track,
             pieces,
             boundaries,
@@ -99,6 +118,17 @@ impl Stream {
     #[must_use]
     pub fn plays_in_browsers(&self) -> bool {
         self.codec.is_in_browsers && self.is_independent
+    }
+
+    /// Whether browsers with the right decoder play it, and can tell so from the name of its codec.
+    fn plays_on_some_devices(&self) -> bool {
+        ["hevc", "ac3", "eac3"].contains(&self.track.codec.as_str()) && !self.codec.name.is_empty()
+    }
+
+    /// The folder of its URLs, below that of its video.
+    #[must_use]
+    pub fn path(&self) -> String {
+        format!("tracks/{}/{}", self.track.name, self.version)
     }
 
     /// Which rendition it is; none for a track of the uploaded file.
@@ -138,11 +168,21 @@ impl Presentation {
         let mut presentation = Self { streams: Vec::new(), subtitles };
 
         for track in asset.tracks.iter().filter(|track| track.kind.is_audio_or_video()) {
-            let Some(boundaries) = load_boundaries(view, asset, track)? else { return Ok(None) };
+            let Some(segments) = load_segments(view, asset, track)? else { return Ok(None) };
+            let Some(boundaries) = load_boundaries(view, asset, track, &segments)? else {
+                return Ok(None);
+            };
+
             // Later video tracks are cut where the first one is, so that players can switch.
             let aligned = presentation.picture().filter(|_| track.kind == TrackKind::Video);
-            let stream =
+            let mut stream =
                 Stream::new(track.clone(), boundaries, aligned.map_or(&[], |first| &first.pieces));
+
+            // Whoever has begun to watch the draft goes on with the same URLs.
+            if asset.rendition(&track.name).is_finished {
+                stream.pieces = one_for_each(&segments);
+                stream.version = rendition_version(view, asset, &track.name)?;
+            }
             presentation.streams.push(stream);
         }
         Ok(Some(presentation))
@@ -164,25 +204,57 @@ impl Presentation {
         self.streams.iter().filter(move |stream| stream.track.kind == kind)
     }
 
-    /// The video tracks that this audience is offered, the best quality first.
+    /// The version in the URLs of a stored track.
+    #[must_use]
+    pub fn version_of(&self, track: &Track) -> String {
+        self.stream(&track.name)
+            .map_or_else(|| track_version(track), |stream| stream.version.clone())
+    }
+
+    /// The folder of a track's URLs, below that of its video.
+    #[must_use]
+    pub fn path_of(&self, track: &Track) -> String {
+        format!("tracks/{}/{}", track.name, self.version_of(track))
+    }
+
+    /// The video tracks that this audience is offered. Players begin with the first, which is the best
+    /// that they do not have to wait for.
     #[must_use]
     pub fn video(&self, audience: Audience) -> Vec<&Stream> {
+        let Some(source) = self.picture() else { return Vec::new() };
         let renditions =
             self.of_kind(TrackKind::Video).filter(|stream| stream.rendition().is_some());
-        let mut offered: Vec<_> = renditions.filter(|_| audience == Audience::Browsers).collect();
-        offered.sort_by_key(|stream| stream.rendition());
+        let mut offered: Vec<_> = renditions.filter(|_| audience != Audience::Source).collect();
 
         // Renditions are upright, and a browser keeps the rotation that it has started with. So a
         // rotated source is not offered beside them.
-        let fits = |source: &&Stream| {
-            offered.is_empty() || (source.plays_in_browsers() && !is_turned(&source.track.init))
+        let is_turned = is_turned(&source.track.init);
+        if is_turned
+            && source.plays_in_browsers()
+            && offered.iter().all(|it| it.unfinished.is_some())
+        {
+            offered.clear();
+        }
+
+        // Finished ones come first, then those that the workers keep up with, and the largest of each.
+        let missing_speed = |it: Unfinished| {
+            FAST_ENOUGH_PERCENT.saturating_sub(it.speed_percent.unwrap_or(u64::MAX))
         };
-        offered.extend(self.picture().filter(fits));
-        offered.reverse();
+        offered.sort_by_key(|stream| {
+            (stream.unfinished.map(missing_speed), Reverse(stream.rendition()))
+        });
+
+        if offered.is_empty()
+            || (source.plays_in_browsers() && !is_turned)
+            || (audience == Audience::All && source.plays_on_some_devices())
+        {
+            offered.insert(0, source);
+        }
         offered
     }
 
-    /// One stream for each audio track of the file. The first one is the default.
+    /// One stream for each audio track of the file, or two for [`Audience::All`]. The first one is the
+    /// default.
     #[must_use]
     pub fn audio(&self, audience: Audience) -> Vec<&Stream> {
         let is_made_of_another = |stream: &Stream| match stream.rendition() {
@@ -193,19 +265,27 @@ impl Presentation {
             self.of_kind(TrackKind::Audio).filter(|stream| !is_made_of_another(stream)).collect();
         offered.sort_by_key(|stream| audio_rank(&stream.track));
 
+        if audience == Audience::Source {
+            return offered;
+        }
+
         // Browsers get the AAC rendition in place of its source. Tracks that they cannot play are
         // left out, unless that leaves none.
-        if audience == Audience::Browsers {
-            for stream in &mut offered {
-                *stream = self
-                    .stream(&Rendition::Aac { source: stream.track.name.clone() }.to_string())
-                    .unwrap_or(stream);
+        let mut playable = Vec::new();
+        for &source in &offered {
+            if audience == Audience::All && source.plays_on_some_devices() {
+                playable.push(source);
             }
-            if offered.iter().any(|stream| stream.plays_in_browsers()) {
-                offered.retain(|stream| stream.plays_in_browsers());
+            let aac =
+                self.stream(&Rendition::Aac { source: source.track.name.clone() }.to_string());
+            let is_aac_finished = aac.is_some_and(|aac| aac.unfinished.is_none());
+            if source.plays_in_browsers() && !is_aac_finished {
+                playable.push(source);
+            } else {
+                playable.extend(aac);
             }
         }
-        offered
+        if playable.is_empty() { offered } else { playable }
     }
 
     /// The names of these audio streams in menus. A rendition has that of the track that it stands
@@ -213,9 +293,14 @@ impl Presentation {
     pub(crate) fn audio_labels(&self, audio: &[&Stream]) -> Vec<String> {
         let source_of = |stream: &Stream| match stream.rendition()? {
             Rendition::Aac { source } => self.stream(&source),
-            Rendition::H264 { .. } => None,
+            Rendition::Quick { .. } | Rendition::H264 { .. } => None,
         };
-        labels(audio.iter().map(|stream| &source_of(stream).unwrap_or(stream).track))
+        let sources: Vec<_> =
+            audio.iter().map(|stream| &source_of(stream).unwrap_or(stream).track).collect();
+
+        let same_source = || sources.chunk_by(|a, b| a.name == b.name);
+        let names = labels(same_source().map(|tracks| tracks[0]));
+        same_source().zip(names).flat_map(|(tracks, name)| vec![name; tracks.len()]).collect()
     }
 
     /// Tells which tracks browsers cannot play until they have a rendition, if there are any.
@@ -232,8 +317,9 @@ impl Presentation {
             format!("{} track {} ({})", track.kind.as_str(), track.name, track.codec)
         };
         let names = refused.iter().map(name).collect::<Vec<_>>().join(", ");
-        (!refused.is_empty())
-            .then(|| format!("most browsers play {names} only after a worker has made a rendition"))
+        (!refused.is_empty()).then(|| {
+            format!("most browsers play {names} only as a rendition, which a worker makes")
+        })
     }
 
     /// Whether browsers can play all tracks that they are offered.
@@ -259,12 +345,12 @@ impl Presentation {
     }
 }
 
-/// Where each fragment of a track begins; none if a part or a page of its index is missing.
-fn load_boundaries(
+/// None if a part is missing.
+fn load_segments(
     view: &View<'_>,
     asset: &AssetRecord,
     track: &Track,
-) -> Result<Option<Vec<Boundary>>, TableError> {
+) -> Result<Option<Vec<Segment>>, TableError> {
     let mut segments = Vec::new();
     for no in 0..track.parts.len() {
         let Some(part) = view.verified_part(asset.id, asset.version, track, no)? else {
@@ -272,7 +358,16 @@ fn load_boundaries(
         };
         segments.extend(part.segments);
     }
+    Ok(Some(segments))
+}
 
+/// Where each fragment of a track begins; none if a page of its index is missing.
+fn load_boundaries(
+    view: &View<'_>,
+    asset: &AssetRecord,
+    track: &Track,
+    segments: &[Segment],
+) -> Result<Option<Vec<Boundary>>, TableError> {
     let mut index = Vec::new();
     for no in 0..track.segments.div_ceil(PAGE_SEGMENTS) {
         let Some(page) = view.index_page(asset.id, track, no)? else { return Ok(None) };
@@ -303,10 +398,21 @@ pub fn track_version(track: &Track) -> String {
     )
 }
 
-/// The folder of a track's URLs, below that of its video.
-#[must_use]
-pub fn track_path(track: &Track) -> String {
-    format!("tracks/{}/{}", track.name, track_version(track))
+/// The same for a rendition that is made piece by piece, whose content is not known in advance. Pieces
+/// can be lost with the log or with the library, so a recovery and a restore change it too.
+pub fn rendition_version(
+    view: &View<'_>,
+    asset: &AssetRecord,
+    name: &str,
+) -> Result<String, TableError> {
+    let incarnation = view.cluster()?.map_or(0, |cluster| cluster.incarnation);
+    let generation = asset.rendition(name).generation;
+    let source = asset.source_of(name).map_or(0, |source| source.sha256.leading_u64());
+    let identity = format!(
+        "{} {} {incarnation} {source} {name} {generation} {PACKAGING_REVISION}",
+        asset.upload, asset.id
+    );
+    Ok(format!("{:016x}", Hash::of(identity.as_bytes()).leading_u64()))
 }
 
 /// The language as a tag of BCP 47, which needs no escaping. An unknown code is its own tag.

@@ -21,10 +21,7 @@ use super::{
     retime::Retimer,
     webvtt,
 };
-use crate::{
-    encode::ladder::{key_times_us, missing_renditions, plan},
-    upload::ffmpeg_args::FfmpegVersion,
-};
+use crate::encode::{ladder::missing_renditions, renditions::plan::Plan};
 
 const SECOND: u64 = 1_000_000;
 
@@ -149,7 +146,9 @@ proptest! {
     #[test]
     fn a_rendition_has_close_keys_and_is_cut_where_its_source_is(fragments in fragments(), off_us in -999i64..999) {
         let source = stream(video("v0"), &fragments, &[]);
-        let times = [key_times_us(&source), vec![source.track.duration_us]].concat();
+        let plan = Plan::of(&presentation(vec![source.clone()]), "360p").expect("it has a source");
+        let keys = (0..plan.piece_count()).flat_map(|piece| plan.key_times_us(piece));
+        let times: Vec<_> = keys.chain([source.track.duration_us]).collect();
         let mut made: Vec<_> = times.windows(2).map(|pair| (pair[1] - pair[0], 9, Key)).collect();
         assert!(times[0] == 0 && made.iter().all(|(us, ..)| (1..=5 * SECOND).contains(us)), "{times:?}");
         // another time base rounds differently
@@ -241,7 +240,7 @@ proptest! {
         let auto = Rendition::parse_list("auto").expect("valid");
         let mut sizes = BTreeSet::new();
         for name in missing_renditions(&all, auto.clone()) {
-            let (made, _) = plan(&Rendition::from_name(&name).expect("valid"), &all.streams[0], FfmpegVersion::parse(""));
+            let made = Plan::of(&all, &name).expect("it has a source").track;
             assert!(made.width <= width && made.height <= height && (made.width | made.height) & 1 == 0, "{made:?}");
             assert!(sizes.insert((made.width, made.height)), "{name} repeats a size");
             all.streams.push(short(Track { init: init(0, 0), ..made }));

@@ -20,7 +20,7 @@ const VIDEO_ENCODER: &str = "-c:v libx264 -preset veryfast -crf 20 -pix_fmt yuv4
                              expr:eq(n_forced,0)+gt(floor(t/2),floor(prev_forced_t/2))";
 /// Fragments start on keyframes and are shorter than 2 s. AC-3 needs the delayed `moov`, which also
 /// keeps edit lists correct.
-pub(crate) const MUXER: &str = "-strict experimental -movflags \
+const MUXER: &str = "-strict experimental -movflags \
                                 +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
                                 -frag_duration 1900000 -max_muxing_queue_size 4096 -f mp4";
 
@@ -109,12 +109,12 @@ pub fn pass_args(
         .collect()
 }
 
-/// The end of a filter chain that tone-maps, and the arguments that name its colours.
-pub(crate) fn sdr_args(hdr: Option<Hdr>) -> String {
-    let tags = "-colorspace bt709 -color_primaries bt709 -color_trc bt709";
-    hdr.map_or(String::new(), |hdr| {
-        format!(",{},scale=out_color_matrix=bt709:out_range=tv {tags}", hdr.tone_map_filter())
-    })
+/// The arguments that name the colours of a picture that was tone-mapped.
+pub(crate) const SDR_TAGS: &str = "-colorspace bt709 -color_primaries bt709 -color_trc bt709";
+
+/// The filters that tone-map.
+pub(crate) fn sdr_filter(hdr: Hdr) -> String {
+    format!("{},scale=out_color_matrix=bt709:out_range=tv", hdr.tone_map_filter())
 }
 
 /// The arguments that select the stream of a track, and mix its channels.
@@ -151,7 +151,8 @@ fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> St
         (_, TrackKind::Video) => {
             let timing = version.keep_frame_times();
             let deinterlace = deinterlace_filter(track.width, track.height);
-            let colours = sdr_args(plan.hdr);
+            let colours =
+                plan.hdr.map_or(String::new(), |hdr| format!(",{} {SDR_TAGS}", sdr_filter(hdr)));
             format!(
                 "{VIDEO_ENCODER} {timing} -vf {deinterlace},pad=ceil(iw/2)*2:ceil(ih/2)*2{colours}"
             )

@@ -135,6 +135,7 @@ fn live(sim: &mut TestMeta, history: &History) -> AssetId {
             version: Version(1),
             epoch,
             term: LeaderTerm::new(0, NodeId(0)),
+            pieces_added: 0,
         });
     }
 
@@ -283,7 +284,8 @@ fn after_lost_log_entries_everything_is_kept_until_placed_again() {
             asset,
             version: Version(1),
             epoch,
-            term: LeaderTerm::new(0, NodeId(0))
+            term: LeaderTerm::new(0, NodeId(0)),
+            pieces_added: 0
         }),
         Response::Done
     );

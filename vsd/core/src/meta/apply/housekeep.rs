@@ -8,6 +8,7 @@ use vs_core::id::{AssetId, UploadId, VideoId};
 
 use super::{
     context::{ApplyContext, ApplyError, ApplyResult},
+    drafts::next_stale_encoding,
     journal::expired_events,
     stream_upkeep::next_chore,
 };
@@ -24,6 +25,7 @@ use crate::meta::{
         layouts,
         parts::{IndexPages, MisplacedRows, PartId, Parts},
         rejection::Reason,
+        renditions::Encodings,
         response::Response,
         streams::{StreamRecord, StreamState},
         uploads::{UploadEnd, UploadPhase, UploadRecord, Uploads},
@@ -61,9 +63,14 @@ impl ApplyContext<'_, '_> {
             }
         }
 
+        for encoding in self.view().encodings_of(asset.id)? {
+            self.txn.delete::<Encodings>(&encoding.key.row_id());
+        }
+
         asset.state = AssetState::Dead;
         asset.clear_misplaced();
         asset.tracks.clear();
+        asset.renditions.clear();
         self.txn.put::<Assets>(&asset.id, &asset);
         self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());
         Ok(self.event(EventKind::AssetDead { asset: asset.id })?)
@@ -120,6 +127,7 @@ pub fn is_housekeeping_due(tables: &dyn KvStore) -> Result<bool, TableError> {
     }
     Ok(first_cleanup(tables, AssetId::default())?.is_some()
         || !expired_events(View::new(tables), 1)?.is_empty()
+        || next_stale_encoding(View::new(tables))?.is_some()
         || next_chore(View::new(tables))?.is_some())
 }
 
@@ -129,7 +137,9 @@ pub fn is_housekeeping_due(tables: &dyn KvStore) -> Result<bool, TableError> {
 /// When the tables cannot be read.
 pub fn has_pending_expiry(tables: &dyn KvStore) -> Result<bool, TableError> {
     let is_live = |stream: &StreamRecord| stream.state() == StreamState::Live;
-    Ok(aging::has_entries(tables)? || View::new(tables).open_streams()?.iter().any(is_live))
+    Ok(aging::has_entries(tables)?
+        || !View::new(tables).encodings()?.is_empty()
+        || View::new(tables).open_streams()?.iter().any(is_live))
 }
 
 /// The first asset that waits for cleanup, starting at `from`.
@@ -147,6 +157,10 @@ impl ApplyContext<'_, '_> {
         // Ending a long stream is a whole step's work, so there is one of these at a time.
         if let Some((chore, stream)) = next_chore(self.view())? {
             self.do_chore(chore, stream)?;
+            records += 1;
+        }
+        if let Some(encoding) = next_stale_encoding(self.view())? {
+            self.expire_encoding(encoding)?;
             records += 1;
         }
         while records < limit && self.expire_one()? {

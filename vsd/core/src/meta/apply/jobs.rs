@@ -128,6 +128,7 @@ impl ApplyContext<'_, '_> {
             (JobKind::Drain | JobKind::Remove, None)
             | (JobKind::Encode | JobKind::Reprocess | JobKind::Probe, _) => {
                 self.stop_encoding(&job)?;
+                self.discard_drafts_of(&job)?;
                 self.change_job(job, JobState::Cancelled, JobNote::Cancelled)?;
             }
         }

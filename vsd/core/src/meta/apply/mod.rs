@@ -16,6 +16,7 @@ pub(crate) mod clients;
 pub(crate) mod cluster;
 pub(crate) mod context;
 mod derived;
+mod drafts;
 pub(crate) mod duplicates;
 pub(crate) mod housekeep;
 pub(crate) mod jobs;
@@ -27,6 +28,7 @@ pub(crate) mod node_goals;
 pub(crate) mod nodes;
 mod notes;
 pub(crate) mod parts;
+mod pieces;
 pub(crate) mod placed;
 pub(crate) mod publish;
 mod recording;
@@ -198,8 +200,8 @@ impl ApplyContext<'_, '_> {
             VideoRestore { video } => self.video_restore(*video),
             VideoPurge { video } => self.video_purge(*video),
 
-            AssetPlaced { asset, version, epoch, term } => {
-                self.asset_placed(*asset, *version, *epoch, *term)
+            AssetPlaced { asset, version, epoch, term, pieces_added } => {
+                self.asset_placed(*asset, *version, *pieces_added, *epoch, *term)
             }
             AssetDamaged { asset, version, damaged, term } => {
                 self.asset_damaged(*asset, *version, *damaged, *term)
@@ -224,6 +226,8 @@ impl ApplyContext<'_, '_> {
                 self.track_abort(*asset, *version, failure.as_deref())
             }
             TrackRemove { asset, track } => self.track_remove(*asset, track),
+            Piece { rendition, command } => self.piece_command(rendition, command),
+            WorkerSet { node, encoders } => self.worker_set(*node, encoders),
             TrackDescribe { asset, track, details } => self.track_describe(*asset, track, details),
             ReprocessRequest { asset, is_automatic } => self.open_reprocess(*asset, *is_automatic),
             TracksReplace(replacement) => self.tracks_replace(replacement),

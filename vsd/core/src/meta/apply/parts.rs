@@ -193,7 +193,7 @@ impl TrackTotals {
 
 /// Whether a part names the right parity for its chunks: stripes numbered from `first_stripe`, each
 /// parity chunk as long as the longest data chunk.
-fn has_its_parity(part: &Part, scheme: Scheme, first_stripe: u64) -> bool {
+pub(super) fn has_its_parity(part: &Part, scheme: Scheme, first_stripe: u64) -> bool {
     if !scheme.is_erasure_coded() || part.is_derived() {
         return part.parity.is_empty();
     }

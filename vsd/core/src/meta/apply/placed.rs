@@ -23,6 +23,7 @@ impl ApplyContext<'_, '_> {
         &mut self,
         id: AssetId,
         version: Version,
+        pieces_added: u64,
         epoch: Epoch,
         term: LeaderTerm,
     ) -> ApplyResult {
@@ -33,6 +34,9 @@ impl ApplyContext<'_, '_> {
         let was_misplaced = asset.has_misplaced_replicas();
         if asset.placement_epoch == epoch && !was_misplaced {
             return Ok(Response::Done);
+        }
+        if asset.pieces_added != pieces_added {
+            return reject(Reason::DraftChanged);
         }
         self.check_target_layout(&asset, asset.scheme, epoch)?;
 

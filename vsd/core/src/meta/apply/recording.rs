@@ -123,7 +123,7 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    fn store_last_part(
+    pub(super) fn store_last_part(
         &mut self,
         asset: &AssetRecord,
         track: &mut Track,

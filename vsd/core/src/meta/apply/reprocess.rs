@@ -89,13 +89,17 @@ impl ApplyContext<'_, '_> {
 
         // Only the tracks that stay take their parts along. A new one has its own under that name.
         let mut asset = old.clone();
-        asset.tracks.retain(|old| tracks.iter().any(|new| has_same_parts(old, new)));
+        asset
+            .tracks
+            .retain(|old| old.is_draft() || tracks.iter().any(|new| has_same_parts(old, new)));
         self.raise_version(&mut asset, *version)?;
 
         self.check_original(&asset, original, old_original.sha256, old_original.bytes)?;
         asset.tracks = vec![original.clone()];
         self.check_added_tracks(&asset, others)?;
         asset.tracks.extend_from_slice(others);
+        asset.tracks.extend(old.tracks.iter().filter(|track| track.is_draft()).cloned());
+        self.discard_outdated_renditions(old, &mut asset);
         asset.forget_loss_outside_tiers();
         self.check_ingredients(asset.id, asset.version, &asset.tracks)?;
         Ok(asset)
@@ -109,7 +113,7 @@ impl ApplyContext<'_, '_> {
     ) -> Result<(), ApplyError> {
         let is_there =
             |old: &Track| tracks.iter().any(|new| new.name == old.name && new.sha256 == old.sha256);
-        for gone in old.tracks.iter().filter(|track| !is_there(track)) {
+        for gone in old.tracks.iter().filter(|track| !track.is_draft() && !is_there(track)) {
             self.forget_aac_rendition(old.id, &gone.name)?;
             self.note_snapshots_outdated()?;
         }

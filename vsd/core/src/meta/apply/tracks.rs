@@ -29,8 +29,8 @@ use crate::meta::{
         layouts,
         parts::{MisplacedRows, Parts, is_track_name},
         rejection::{Reason, Subject},
+        renditions::RenditionKey,
         response::Response,
-        settings::SettingName,
     },
     table_def::{key, page},
 };
@@ -56,6 +56,7 @@ impl ApplyContext<'_, '_> {
             return Ok(Response::Done);
         }
         asset.has_automatic_job |= is_automatic;
+        asset.renditions.values_mut().for_each(|record| record.failure = None);
         asset.wants_transcript &= !renditions.iter().any(|name| Transcript::is_named(name));
         self.txn.put::<Assets>(&id, &asset);
 
@@ -111,18 +112,13 @@ impl ApplyContext<'_, '_> {
         let mut asset = self.require_live_asset(id)?;
         self.check_finished(&asset)?;
 
-        // Old rows of misplaced replicas must be cleaned up first. They would become valid again
-        // with the first new one.
-        if !asset.has_misplaced_replicas()
-            && !page::<MisplacedRows>(self.txn, &key::<MisplacedRows>(&id), None, 1)?.is_empty()
-        {
-            return reject(Reason::AssetMoving { asset: id });
-        }
+        self.check_misplaced_cleaned_up(&asset)?;
 
         if let Some(job) = job {
             let job = self.require_job(job)?;
-            if !job.kind.is_for_workers() || job.asset != Some(id) || job.state != JobState::Waiting
-            {
+            // A job that runs without this lease has been making pieces.
+            let is_free = matches!(job.state, JobState::Waiting | JobState::Running);
+            if !job.kind.is_for_workers() || job.asset != Some(id) || !is_free {
                 return reject(Reason::JobNotWaiting { job: job.id });
             }
             if job.kind == JobKind::Encode && has_renditions(&asset, &job) {
@@ -152,6 +148,15 @@ impl ApplyContext<'_, '_> {
         layouts::add_epoch_ref(self.txn, epoch)?;
         self.txn.put::<Assets>(&id, &asset);
         Ok(Response::Pending { asset: id, version, ballot: asset.ballot, scheme, epoch })
+    }
+
+    /// Old rows of misplaced replicas would become valid again with the first new one.
+    pub(super) fn check_misplaced_cleaned_up(&self, asset: &AssetRecord) -> Result<(), ApplyError> {
+        let rows = page::<MisplacedRows>(self.txn, &key::<MisplacedRows>(&asset.id), None, 1)?;
+        if !asset.has_misplaced_replicas() && !rows.is_empty() {
+            return reject(Reason::AssetMoving { asset: asset.id });
+        }
+        Ok(())
     }
 
     pub(crate) fn track_renew(
@@ -193,6 +198,7 @@ impl ApplyContext<'_, '_> {
         {
             asset.tracks.retain(|old| old.kind != TrackKind::Poster);
         }
+        self.finish_rendition(&mut asset, track);
         self.raise_version(&mut asset, version)?;
         self.check_new_tracks(&asset, std::slice::from_ref(track))?;
         asset.tracks.push(track.clone());
@@ -249,6 +255,12 @@ impl ApplyContext<'_, '_> {
     pub(crate) fn track_remove(&mut self, id: AssetId, name: &str) -> ApplyResult {
         let mut asset = self.require_changeable_asset(id)?;
         self.check_finished(&asset)?;
+        let rendition = asset.rendition(name);
+        if rendition.has_draft() || rendition.failure.is_some() {
+            return self.draft_remove(asset, name);
+        }
+
+        let old = asset.clone();
         let is_meant = |track: &Track| track.name == name && track.kind != TrackKind::Hidden;
         let Some(at) = asset.tracks.iter().position(is_meant) else {
             return reject(if is_track_name(name) {
@@ -269,11 +281,23 @@ impl ApplyContext<'_, '_> {
         }
 
         self.forget_aac_rendition(id, name)?;
+        self.discard_outdated_renditions(&old, &mut asset);
 
         let version = asset.highest_version.next();
         self.raise_version(&mut asset, version)?;
         self.txn.put::<Assets>(&id, &asset);
         self.txn.put::<Cleanup>(&id, &CleanupCursor::default());
+        Ok(Response::Done)
+    }
+
+    fn draft_remove(&mut self, mut asset: AssetRecord, name: &str) -> ApplyResult {
+        let key = RenditionKey { asset: asset.id, name: name.to_owned() };
+        if let Some(job) = self.jobs_of_rendition(&key)?.first() {
+            return reject(Reason::RenditionHasJob { job: job.id });
+        }
+
+        self.discard_rendition(&mut asset, name);
+        self.store_changed_drafts(asset)?;
         Ok(Response::Done)
     }
 
@@ -314,8 +338,10 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    /// Drops what a job was writing.
+    /// Drops what a job was writing. Pieces that are stored stay.
     pub(crate) fn stop_encoding(&mut self, job: &JobRecord) -> Result<(), ApplyError> {
+        self.revoke_leases(job)?;
+
         let is_written = |asset: &AssetRecord| {
             asset.track_lease().is_some_and(|lease| lease.job == Some(job.id))
         };
@@ -323,6 +349,11 @@ impl ApplyContext<'_, '_> {
             Some(asset) => self.drop_pending(asset),
             None => Ok(()),
         }
+    }
+
+    pub(super) fn has_room_for_worker_job(&self) -> Result<bool, ApplyError> {
+        Ok(self.open_worker_jobs()?.len() < WORKER_JOBS_MAX
+            && self.open_jobs()?.len() < JOBS_OPEN_MAX)
     }
 
     pub(crate) fn open_worker_jobs(&self) -> Result<Vec<JobRecord>, ApplyError> {
@@ -352,7 +383,7 @@ impl ApplyContext<'_, '_> {
 
     /// Refuses an asset that should move to the current layout, which a pending version would
     /// prevent.
-    fn check_staying(&self, asset: &AssetRecord) -> Result<(), ApplyError> {
+    pub(super) fn check_staying(&self, asset: &AssetRecord) -> Result<(), ApplyError> {
         let current = self.view().current_epoch()?.unwrap_or_default();
         let is_stopped =
             self.view().cluster()?.is_some_and(|cluster| cluster.moves_stopped_until >= current);
@@ -374,11 +405,7 @@ impl ApplyContext<'_, '_> {
     }
 
     fn new_lease(&self, node: NodeId, job: Option<JobId>) -> Result<TrackLease, ApplyError> {
-        Ok(TrackLease {
-            node,
-            job,
-            until: self.now.plus_ms(self.view().setting(SettingName::UploadLease)?),
-        })
+        Ok(TrackLease { node, job, until: self.lease_end()? })
     }
 
     /// The asset, if tracks can be added to it or removed from it.

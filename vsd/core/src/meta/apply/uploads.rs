@@ -165,6 +165,8 @@ impl ApplyContext<'_, '_> {
             is_not_derivable: false,
             assignment: None,
             lost_object: None,
+            renditions: BTreeMap::new(),
+            pieces_added: 0,
             wants_transcript: self.view().setting(SettingName::TranscriptsAuto)? == 1,
         })
     }

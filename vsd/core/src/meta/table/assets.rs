@@ -9,17 +9,21 @@
 //! replaced writers and of dropped versions, and misplaced replicas that are in their place by now.
 //! Housekeeping removes those in bounded steps, and then the entry.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, Epoch, JobId, NodeId, TierId, UploadId, Version},
     layout::Scheme,
     manifest::{ManifestHead, ObjectId, Track, TrackKind},
-    media::details::Chapter,
+    media::{details::Chapter, rendition::Rendition},
 };
 
 use super::{
     clock::ClusterTime,
+    jobs::is_zero,
+    renditions::{RenditionRecord, rendition_of_draft},
     tiers::TierAssignment,
     uploads::{Redundancy, TrackOptions},
 };
@@ -206,6 +210,12 @@ pub struct AssetRecord {
     /// An object in its tier that is missing or changed. The asset is damaged while it has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lost_object: Option<ObjectId>,
+    /// The renditions that were begun piece by piece, by name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub renditions: BTreeMap<String, RenditionRecord>,
+    /// How many pieces its drafts have ever got. They come without a new version.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub pieces_added: u64,
 }
 
 impl AssetRecord {
@@ -238,6 +248,48 @@ impl AssetRecord {
     /// The writer of the track that is being added.
     pub(crate) fn track_lease(&self) -> Option<TrackLease> {
         self.pending?.lease
+    }
+
+    /// Whether the leader is writing it again, by another scheme or to a tier.
+    pub(crate) fn is_being_migrated(&self) -> bool {
+        self.pending.is_some_and(|pending| pending.lease.is_none())
+    }
+
+    #[must_use]
+    pub fn rendition(&self, name: &str) -> RenditionRecord {
+        self.renditions.get(name).cloned().unwrap_or_default()
+    }
+
+    /// The track that the rendition of this name is made of.
+    #[must_use]
+    pub fn source_of(&self, rendition: &str) -> Option<&Track> {
+        match Rendition::from_name(rendition)? {
+            Rendition::Aac { source } => {
+                self.track(&source).filter(|it| it.kind == TrackKind::Audio)
+            }
+            _ => self.tracks.iter().find(|track| track.kind == TrackKind::Video),
+        }
+    }
+
+    pub(crate) fn draft_track(&self, rendition: &str) -> Option<&Track> {
+        self.tracks.iter().find(|track| rendition_of_draft(track) == Some(rendition))
+    }
+
+    /// How much of a rendition is made, as a part of `whole`.
+    #[must_use]
+    pub fn share_made(&self, rendition: &str, whole: u64) -> u64 {
+        if self.track(rendition).is_some() {
+            return whole;
+        }
+        let record = self.rendition(rendition);
+        whole.saturating_mul(record.stored.count().into()) / u64::from(record.pieces.max(1))
+    }
+
+    /// The progress of these renditions: the bytes of their sources that are done, and all of them.
+    pub(crate) fn bytes_encoded(&self, renditions: &[String]) -> (u64, u64) {
+        let bytes = |name: &String| self.source_of(name).map_or(0, |source| source.bytes);
+        let done = renditions.iter().map(|name| self.share_made(name, bytes(name))).sum();
+        (done, renditions.iter().map(bytes).sum())
     }
 
     /// Whether any replica is missing or on a handoff node.
@@ -320,6 +372,11 @@ impl AssetRecord {
         }
     }
 
+    /// The tracks that go with it to a tier.
+    pub fn tierable_tracks(&self) -> impl Iterator<Item = &Track> {
+        self.stored_tracks().filter(|track| !track.is_draft())
+    }
+
     pub fn tiered_tracks(&self) -> impl Iterator<Item = &Track> {
         self.tracks.iter().filter(|track| track.tiered.is_some())
     }
@@ -381,8 +438,9 @@ impl AssetRecord {
     /// The part of [`track_bytes`](Self::track_bytes) that is stored only for the original.
     #[must_use]
     pub fn original_bytes(&self) -> u64 {
-        let is_for_original =
-            |track: &&Track| matches!(track.kind, TrackKind::Original | TrackKind::Hidden);
+        let is_for_original = |track: &&Track| {
+            matches!(track.kind, TrackKind::Original | TrackKind::Hidden) && !track.is_draft()
+        };
         self.stored_tracks().filter(is_for_original).map(|track| track.bytes).sum()
     }
 
@@ -527,6 +585,8 @@ mod tests {
             is_not_derivable: false,
             assignment: None,
             lost_object: None,
+            renditions: BTreeMap::new(),
+            pieces_added: number,
             wants_transcript: false,
         }
     }

@@ -9,7 +9,7 @@ use std::{borrow::Cow, fmt};
 use serde::{Deserialize, Serialize};
 use vs_core::id::{AssetId, JobId, NodeId};
 
-use super::coded::stored_as_text;
+use super::{coded::stored_as_text, renditions::EncoderKind};
 use crate::meta::table_def::TableDef;
 
 /// Most jobs that have not ended.
@@ -99,6 +99,13 @@ pub enum JobNote {
     TrackAdded {
         track: String,
     },
+    EncoderChanged {
+        track: String,
+        encoder: EncoderKind,
+    },
+    PiecesLost {
+        track: String,
+    },
     /// A sentence, or a code that only a newer build knows.
     #[serde(skip)]
     Text(String),
@@ -119,6 +126,12 @@ impl fmt::Display for JobNote {
             }
             Self::TakenBy { node } => write!(f, "taken by {node}"),
             Self::TrackAdded { track } => write!(f, "{track} is ready"),
+            Self::EncoderChanged { track, encoder } => {
+                write!(f, "{track} begins again with {encoder}")
+            }
+            Self::PiecesLost { track } => {
+                write!(f, "{track} begins again, because a piece is lost")
+            }
             Self::Text(text) => f.write_str(text),
         }
     }
@@ -163,6 +176,16 @@ pub struct JobRecord {
     /// The names of the tracks that it encodes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub renditions: Vec<String>,
+    /// From where the speed of an encode job is measured, since it may have waited before.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub running_since: Option<JobMark>,
+}
+
+/// The progress of a job at a wall time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JobMark {
+    pub at_ms: u64,
+    pub bytes_done: u64,
 }
 
 impl JobRecord {
@@ -187,6 +210,7 @@ impl JobRecord {
             depends_on: None,
             log: Vec::new(),
             renditions: Vec::new(),
+            running_since: None,
         }
     }
 
@@ -217,7 +241,7 @@ impl JobRecord {
 }
 
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde asks for it")]
-fn is_zero(count: &u64) -> bool {
+pub(crate) fn is_zero(count: &u64) -> bool {
     *count == 0
 }
 
@@ -239,6 +263,7 @@ mod tests {
     fn job(id: u64, number: u64, what: String) -> (JobId, JobRecord) {
         let record = JobRecord {
             renditions: vec!["720p".to_owned()],
+            running_since: Some(JobMark { at_ms: number, bytes_done: number }),
             id: JobId(id),
             kind: [JobKind::Drain, JobKind::Remove, JobKind::Migrate]
                 [usize::from(number.to_le_bytes()[0]) % 3],

@@ -21,6 +21,7 @@ pub mod nodes;
 pub mod notes;
 pub mod parts;
 pub(crate) mod rejection;
+pub mod renditions;
 pub(crate) mod response;
 pub mod sealed;
 pub mod security;
@@ -46,7 +47,8 @@ pub use dirs::{DirRecord, DirSpec, DirState};
 pub use events::{EVENTS_MAX, Event, EventKind};
 pub use folders::{FolderRename, FolderRule, FolderRules};
 pub use jobs::{
-    JOB_LOG_LINES_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobNote, JobRecord, JobState,
+    JOB_LOG_LINES_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobMark, JobNote, JobRecord,
+    JobState,
 };
 pub use nodes::{NODES_MAX, NodeRecord, NodeSpec, Role};
 pub use rejection::{Reason, Rejection, Subject};

@@ -84,6 +84,15 @@ reasons! {
     NodeNotRemoved { node: NodeId } = Conflict,
         "{node} is a member: only a removed node can be hidden";
 
+    // renditions
+    RenditionFinished = Fenced, "the rendition is finished";
+    RenditionFailed { why: String } = MediaRejected, "the rendition cannot be made: {why}";
+    RenditionHasJob { job: JobId } = Conflict, "job {job} is making this rendition: cancel that instead";
+    PiecesTaken = Conflict, "the pieces are stored, or another worker is making them";
+    PieceMismatch = Conflict, "the pieces do not fit the rendition";
+    DraftChanged = Conflict, "the video has got another piece or another place meanwhile";
+    LeaseEnded = Fenced, "the lease on the pieces has ended";
+
     // live streams and messages
     NoStream = NotFound, "the video is not a live stream";
     StreamEnded = Conflict, "the stream has ended";
@@ -403,6 +412,8 @@ subjects! {
     Authorities = "file of certificates";
     Sinks = "sinks";
     Tiers = "tiers";
+    Encodings = "renditions that are watched or being made";
+    Leases = "runs of ffmpeg for one rendition";
     OpenStreams = "streams that are scheduled or live";
     Takes = "connections of a publisher in one stream";
     Message = "message";

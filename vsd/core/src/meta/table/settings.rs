@@ -121,12 +121,15 @@ settings! {
         "how much is read a second for that, at most";
     LiveGrace = "live.grace", Milliseconds, default 60 * SECOND, SECOND => HOUR,
         "how long a live stream waits for its publisher to come back before it ends";
+    RenditionsBackground = "renditions.background", Switch, default 1, 0 => 1,
+        "whether the renditions that browsers need are made whole, and not only where they are watched";
 }
 
 impl SettingName {
     /// The command version that brought it.
     pub(crate) fn command_version(self) -> u32 {
         match self {
+            Self::RenditionsBackground => 14,
             Self::LiveGrace => 13,
             Self::TierAuto
             | Self::TierAfter

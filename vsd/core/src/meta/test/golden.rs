@@ -173,7 +173,7 @@ fn repair_entries() -> Vec<CommandEntry> {
     let done = JobRecord { state: JobState::Done, ..job.clone() };
 
     let mut commands = vec![
-        Command::AssetPlaced { asset, version, epoch, term },
+        Command::AssetPlaced { asset, version, epoch, term, pieces_added: 0 },
         Command::AssetDamaged { asset, version, damaged: true, term },
         Command::VersionBegin { asset, scheme: Scheme::ERASURE_CODED, epoch, term },
         Command::PartPut { asset, version, ballot: Ballot(1), part: coded_part.encode().0 },
@@ -402,6 +402,14 @@ fn commands_of_all_releases_still_decode() {
         "it is what this build writes"
     );
     assert_eq!(unframed(streams), live::entries());
+
+    let renditions = include_bytes!("../golden/commands-v18.bin");
+    assert_eq!(
+        pieces::entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        renditions,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(renditions), pieces::entries());
 }
 
 #[test]

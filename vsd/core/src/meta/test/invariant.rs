@@ -43,7 +43,8 @@ pub(crate) fn check(tables: &MemKvStore) {
     misplaced_replicas_are_counted(tables, &assets);
     leftovers_have_a_cleanup(tables, &assets);
     jobs_of_nodes_follow_their_desired_state(tables);
-    an_encode_job_runs_exactly_while_it_has_a_lease(tables, &assets);
+    a_worker_job_runs_only_with_a_lease_or_an_encoding(tables, &assets);
+    drafts_match_their_records(tables, &assets);
 
     assert_eq!(
         counters::peek_next(tables, Counter::OpenClients),
@@ -201,7 +202,29 @@ pub(crate) fn jobs_of_nodes_follow_their_desired_state(tables: &MemKvStore) {
     }
 }
 
-fn an_encode_job_runs_exactly_while_it_has_a_lease(
+fn drafts_match_their_records(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {
+    for asset in assets.values() {
+        for (name, record) in &asset.renditions {
+            let segments = asset.draft_track(name).map_or(0, |track| track.segments);
+            assert_eq!(
+                segments,
+                if record.is_finished { 0 } else { record.stored.count() },
+                "{name}"
+            );
+            assert!(segments == 0 || asset.track(name).is_none(), "{name} is a draft and a track");
+        }
+    }
+
+    for encoding in View::new(tables).encodings().expect("readable") {
+        let mut taken = assets[&encoding.key.asset].rendition(&encoding.key.name).stored;
+        for piece in encoding.leases.iter().flat_map(|lease| lease.pieces.clone()) {
+            assert!(!taken.contains(piece), "piece {piece} is made twice");
+            taken.insert(piece..piece + 1);
+        }
+    }
+}
+
+fn a_worker_job_runs_only_with_a_lease_or_an_encoding(
     tables: &MemKvStore,
     assets: &BTreeMap<AssetId, AssetRecord>,
 ) {
@@ -224,6 +247,14 @@ fn an_encode_job_runs_exactly_while_it_has_a_lease(
             job.asset.and_then(|id| assets.get(&id)).is_some_and(AssetRecord::is_finished),
             "job {id} has no asset"
         );
+
+        let encodings =
+            View::new(tables).encodings_of(job.asset.unwrap_or_default()).expect("readable");
+        let makes_pieces =
+            encodings.iter().any(|encoding| job.renditions.contains(&encoding.key.name));
+        if makes_pieces && !leases.contains_key(id) {
+            continue;
+        }
         assert_eq!(
             leases.remove(id),
             (job.state == JobState::Running).then_some((job.asset, job.node)),

@@ -94,7 +94,7 @@ fn commands_of_a_replaced_leader_are_fenced() {
         [
             Command::JobPut { job: job(1, JobState::Done), term },
             Command::AssetDamaged { asset, version, damaged: true, term },
-            Command::AssetPlaced { asset, version, epoch, term },
+            Command::AssetPlaced { asset, version, epoch, term, pieces_added: 0 },
             Command::VersionBegin { asset, scheme: Scheme::ERASURE_CODED, epoch, term },
             Command::VersionCommit { asset, version: next, tracks: vec![], term },
             Command::VersionAbort { asset, version: next, term },

@@ -117,6 +117,7 @@ pub(crate) fn commands(view: View<'_>, act: &LeaderAct) -> Vec<Command> {
             version: asset.version,
             epoch: epoch(back),
             term: term(late),
+            pieces_added: asset.pieces_added,
         }),
         LeaderAct::Damaged { nth, damaged } => finished(nth).map(|asset| Command::AssetDamaged {
             asset: asset.id,

@@ -253,6 +253,7 @@ fn node_is_drained_then_removed() {
         version: Version(1),
         epoch,
         term: LeaderTerm::new(0, NodeId(0)),
+        pieces_added: 0,
     };
     assert_eq!(meta.run(placed), Response::Done);
 
@@ -360,6 +361,7 @@ fn chunks_of_a_lost_node_are_given_up_only_on_request() {
         version: Version(1),
         epoch: Epoch(3),
         term: LeaderTerm::new(0, NodeId(0)),
+        pieces_added: 0,
     };
     assert_eq!(meta.run(placed), Response::Done, "the remaining replicas are placed again");
     invariant::check(&meta.tables);
@@ -422,6 +424,7 @@ fn cancelled_job_stays_cancelled_until_retried() {
         version: Version(1),
         epoch: Epoch(2),
         term: LeaderTerm::new(0, NodeId(0)),
+        pieces_added: 0,
     });
     assert!(matches!(meta.run(version(Epoch(2))), Response::Pending { .. }));
     open(&mut meta, of(JobKind::Migrate));

@@ -17,6 +17,7 @@ fn placed(asset: AssetId, version: u64, epoch: u64) -> Command {
         version: Version(version),
         epoch: Epoch(epoch),
         term: LeaderTerm::new(0, NodeId(0)),
+        pieces_added: 0,
     }
 }
 
@@ -358,7 +359,8 @@ fn erasure_coded_asset_keeps_enough_members_to_read() {
     next.nodes.extend(leaving);
     assert_eq!(meta.run(Command::LayoutSet { layout: next }), Response::Done);
 
-    let placed = Command::AssetPlaced { asset, version: FIRST, epoch: epoch.next(), term };
+    let placed =
+        Command::AssetPlaced { asset, version: FIRST, epoch: epoch.next(), term, pieces_added: 0 };
     assert_eq!(
         code(&meta.run(placed)),
         Some(ErrorCode::Conflict),

@@ -15,8 +15,8 @@ use crate::{
 };
 
 /// The first of each in [`with_video`].
-const ASSET: AssetId = AssetId(1);
-const JOB: JobId = JobId(1);
+pub(crate) const ASSET: AssetId = AssetId(1);
+pub(crate) const JOB: JobId = JobId(1);
 
 #[derive(Clone, Debug)]
 pub(crate) enum TrackAct {
@@ -26,6 +26,7 @@ pub(crate) enum TrackAct {
     Write { name: &'static str, content: u8, behind: u64, commits: bool },
     Abort { behind: u64, fails: bool },
     Remove { name: &'static str },
+    Piece { name: &'static str, act: pieces::PieceAct },
 }
 
 pub(crate) fn track_act() -> impl Strategy<Value = TrackAct> {
@@ -40,6 +41,8 @@ pub(crate) fn track_act() -> impl Strategy<Value = TrackAct> {
             .prop_map(|(name, content, behind, commits)| TrackAct::Write { name, content, behind, commits }),
         1 => (behind(), any::<bool>()).prop_map(|(behind, fails)| TrackAct::Abort { behind, fails }),
         3 => name().prop_map(|name| TrackAct::Remove { name }),
+        9 => (name(), pieces::piece_act()).prop_map(|(name, act)| TrackAct::Piece { name, act }),
+        1 => pieces::piece_act().prop_map(|act| TrackAct::Piece { name: "360p-quick", act }),
     ]
 }
 
@@ -83,6 +86,7 @@ pub(crate) fn commands(view: View<'_>, act: &TrackAct) -> Vec<Command> {
             version: version(behind),
             failure: fails.then(|| "no".to_owned()),
         },
+        TrackAct::Piece { name, act } => return pieces::commands(view, record, name, act),
         TrackAct::Remove { name } => Command::TrackRemove { asset, track: name.to_owned() },
     };
     vec![one]
@@ -106,7 +110,7 @@ fn encoding() -> TestMeta {
     meta
 }
 
-fn request(asset: AssetId, names: &[&str], is_automatic: bool) -> Command {
+pub(crate) fn request(asset: AssetId, names: &[&str], is_automatic: bool) -> Command {
     Command::EncodeRequest {
         asset,
         renditions: names.iter().map(|&name| name.to_owned()).collect(),
@@ -130,11 +134,11 @@ fn abort(version: u64, failure: Option<&str>) -> Command {
     }
 }
 
-fn remove(name: &str) -> Command {
+pub(crate) fn remove(name: &str) -> Command {
     Command::TrackRemove { asset: ASSET, track: name.to_owned() }
 }
 
-fn control(action: JobAction) -> Command {
+pub(crate) fn control(action: JobAction) -> Command {
     Command::JobControl { job: JOB, action }
 }
 
@@ -144,6 +148,7 @@ fn placed(version: u64, epoch: u64) -> Command {
         version: Version(version),
         epoch: Epoch(epoch),
         term: LeaderTerm::new(0, NodeId(0)),
+        pieces_added: 0,
     }
 }
 
@@ -161,7 +166,7 @@ fn add(meta: &mut TestMeta, name: &'static str, content: u8) {
 }
 
 #[track_caller]
-fn accept(meta: &mut TestMeta, commands: impl IntoIterator<Item = Command>) {
+pub(crate) fn accept(meta: &mut TestMeta, commands: impl IntoIterator<Item = Command>) {
     for command in commands {
         let answer = meta.run(command.clone());
         assert_eq!(code(&answer), None, "{command:?}: {answer:?}");
@@ -170,15 +175,15 @@ fn accept(meta: &mut TestMeta, commands: impl IntoIterator<Item = Command>) {
 }
 
 #[track_caller]
-fn refuse(meta: &mut TestMeta, command: Command, reason: Reason) {
+pub(crate) fn refuse(meta: &mut TestMeta, command: Command, reason: Reason) {
     assert_eq!(meta.run(command), Response::Rejected(reason.into()));
 }
 
-fn job_state(meta: &TestMeta) -> JobState {
+pub(crate) fn job_state(meta: &TestMeta) -> JobState {
     meta.view().job(JOB).expect("readable").expect("known").state
 }
 
-fn needed(meta: &TestMeta, node: u64) -> NeededChunks {
+pub(crate) fn needed(meta: &TestMeta, node: u64) -> NeededChunks {
     NodeRetention::new(meta.view(), NodeId(node))
         .and_then(|node| node.needed_chunks(ASSET))
         .expect("readable")

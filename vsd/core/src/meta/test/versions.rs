@@ -142,6 +142,7 @@ fn version_begin_needs_a_finished_asset() {
         version: Version(1),
         epoch: Epoch(5),
         term: LeaderTerm::new(0, NodeId(0)),
+        pieces_added: 0,
     };
     assert_eq!(code(&meta.run(placed)), Some(ErrorCode::Conflict), "pending");
     let remove = removal(1);

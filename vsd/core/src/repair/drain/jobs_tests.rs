@@ -195,7 +195,13 @@ fn placed(view: View<'_>) -> Vec<Command> {
     let finished =
         view.assets(None, 99).expect("readable").into_iter().filter(AssetRecord::is_finished);
     finished
-        .map(|asset| Command::AssetPlaced { asset: asset.id, version: Version(1), epoch, term })
+        .map(|asset| Command::AssetPlaced {
+            asset: asset.id,
+            version: Version(1),
+            epoch,
+            term,
+            pieces_added: 0,
+        })
         .collect()
 }
 

@@ -105,9 +105,11 @@ export function offerQualities(stream) {
   const describe = ({ width, height, averageBitrate }) =>
     `${width}×${height}, ${(averageBitrate / 1e6).toFixed(1)} Mbit/s`;
 
-  const qualities = stream.hls.levels.map(describe);
+  const { qualities } = stream;
   if (qualities.length < 2) return;
-  addMenu('Quality', ['Automatic', ...qualities], (at) => stream.chooseQuality(at - 1));
+  addMenu('Quality', ['Automatic', ...qualities.map(describe)], (at) =>
+    stream.chooseQuality(qualities[at - 1]),
+  );
 }
 
 /** @param {HTMLVideoElement} video */

@@ -40,13 +40,18 @@ function startOf(film) {
  */
 function streamWithMenus(film, signal) {
   const { audio } = preferredLanguages(film);
-  const stream = new Stream(video, film, startOf(film), (all) => inLanguage(all, audio) ?? all[0]);
-  signal.addEventListener('abort', () => stream.hls.destroy());
+  const stream = new Stream(
+    video,
+    film,
+    startOf(film),
+    (all) => inLanguage(all, audio) ?? all[0],
+    signal,
+  );
 
   need('#choices', HTMLElement).replaceChildren();
-  stream.hls.once(Hls.Events.MANIFEST_PARSED, (_, { audioTracks, subtitleTracks }) => {
+  stream.hls.once(Hls.Events.MANIFEST_PARSED, (_, { subtitleTracks }) => {
     // A player empties its lists when it is destroyed.
-    offerLanguages(stream, [...audioTracks], [...subtitleTracks]);
+    offerLanguages(stream, stream.audioTracks, [...subtitleTracks]);
     offerQualities(stream);
     offerSpeeds(video);
     offerChapters(video, film, signal);
@@ -74,7 +79,7 @@ function show(player) {
   // This comes before the stream, so that its last report does too.
   rememberWatching(video, film, signal);
   if (Hls.isSupported()) streamWithMenus(film, signal);
-  else video.src = `${film.base}/master.m3u8#t=${startOf(film)}`;
+  else video.src = `${film.base}/all.m3u8#t=${startOf(film)}`;
 
   followWithNext(video, upNext, signal, (next) => {
     show(next);

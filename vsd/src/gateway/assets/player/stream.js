@@ -2,8 +2,18 @@
 
 import { need, RETRY_MS } from '../dom.js';
 import { Gateways } from './gateways.js';
+import {
+  bufferedUntil,
+  hasAc3,
+  isHevc,
+  isUnfinished,
+  levelInTime,
+  levelsToPlay,
+  trackOf,
+  updateProgress,
+} from './qualities.js';
 
-/** @import { default as HlsPlayer, ErrorData, MediaPlaylist } from 'hls.js' */
+/** @import { default as HlsPlayer, ErrorData, Level, MediaPlaylist } from 'hls.js' */
 
 /**
  * What the server says of a video.
@@ -27,6 +37,10 @@ import { Gateways } from './gateways.js';
 export const Hls = /** @type {typeof HlsPlayer} */ (Reflect.get(window, 'Hls'));
 
 const NO_ANSWER = 'The library does not answer. Trying again…';
+const NOT_MADE = 'The library cannot deliver this part just now. Trying again…';
+/** A video that changes more often than this is gone. */
+const CHANGE_MS_MIN = 10_000;
+const PROGRESS_POLL_MS = 20_000;
 
 /** @param {string} text An empty one hides the message. */
 export function showTrouble(text) {
@@ -45,12 +59,22 @@ export function showRefusal(film) {
   showTrouble(`This browser cannot play the video. ${advice}`);
 }
 
-/** One video and the tracks that are chosen. Its player is replaced when the audio codec changes. */
+/** One video and the tracks that are chosen. Its player is replaced when a codec changes. */
 export class Stream {
   /** @type {MediaPlaylist | undefined} */
   audio;
-  /** -1 is automatic. */
-  #qualityAt = -1;
+  /** @type {MediaPlaylist[]} One for each language, in the best codec that this browser has. */
+  audioTracks = [];
+  /** @type {Level[]} */
+  qualities = [];
+  /** @type {string | undefined} The name of a track. Without one, the quality is automatic. */
+  #quality;
+  /** HEVC or AC-3 has failed here, or is too much for the network. */
+  #avoidsSource = false;
+  #hasStalled = false;
+  #changedAtMs = -Infinity;
+  /** @type {XMLHttpRequest | undefined} */
+  #audioRequest;
   /** -1 is off. */
   #subtitlesAt = -1;
 
@@ -59,19 +83,37 @@ export class Stream {
    * @param {Film} film
    * @param {number} start In seconds.
    * @param {(audio: MediaPlaylist[]) => MediaPlaylist | undefined} pickAudio
+   * @param {AbortSignal} signal
    */
-  constructor(video, film, start, pickAudio) {
+  constructor(video, film, start, pickAudio, signal) {
     this.video = video;
     this.film = film;
     this.gateways = new Gateways(film.gateways);
     this.pickAudio = pickAudio;
+
+    // This has to come before hls.js hears of a seek.
+    video.addEventListener('seeking', () => this.#keepPace(video.currentTime), { signal });
+    video.addEventListener('seeking', () => this.#askForAudio(video.currentTime), { signal });
+    video.addEventListener('error', () => video.error && this.#giveUpSource(), { signal });
+    signal.addEventListener('abort', () => this.hls.destroy());
     this.hls = this.#load(start);
+
+    const poll = setInterval(() => this.#askForProgress(), PROGRESS_POLL_MS);
+    signal.addEventListener('abort', () => clearInterval(poll));
   }
 
-  /** @param {number} at */
-  chooseQuality(at) {
-    this.#qualityAt = at;
-    this.hls.nextLevel = at;
+  /** @param {Level | undefined} quality */
+  chooseQuality(quality) {
+    this.#quality = quality && trackOf(quality);
+    if (quality && isHevc(quality)) this.#avoidsSource = false;
+
+    const [fitting] = levelsToPlay(this.#usable(this.qualities), this.#quality);
+    if (!this.hls.levels.includes(fitting)) {
+      this.#reload();
+      return;
+    }
+    this.hls.nextLevel = this.#chosenAt();
+    this.#keepPace(this.video.currentTime);
   }
 
   /** @param {number} at */
@@ -83,16 +125,17 @@ export class Stream {
 
   /** @param {MediaPlaylist} audio */
   chooseAudio(audio) {
-    const isSameCodec = audio.groupId === this.audio?.groupId;
-    this.audio = audio;
-    if (isSameCodec) {
-      this.hls.setAudioOption({ name: audio.name });
-      return;
-    }
+    const before = this.audio;
+    this.audio = this.audioTracks.find(({ name }) => name === audio.name) ?? audio;
+    if (this.audio.groupId === before?.groupId) this.hls.setAudioOption({ name: audio.name });
+    else this.#reload();
+  }
 
+  #reload() {
     const { paused, currentTime } = this.video;
+    const start = currentTime || Math.max(this.hls.config.startPosition, 0);
     this.hls.destroy();
-    this.hls = this.#load(currentTime);
+    this.hls = this.#load(start);
     if (!paused) this.video.addEventListener('canplay', () => play(this.video), { once: true });
   }
 
@@ -110,16 +153,23 @@ export class Stream {
     hls.subtitleDisplay = this.#subtitlesAt >= 0;
     hls.on(Hls.Events.MANIFEST_PARSED, (_, { audioTracks }) => {
       this.#applyChoices(hls, audioTracks);
+      this.#keepPace(start);
       this.#addSeekBarTracks();
     });
     hls.on(Hls.Events.SUBTITLE_TRACKS_UPDATED, () => {
       // Right after this event hls.js selects a track itself, so ours has to come later.
       if (this.#subtitlesAt >= 0) queueMicrotask(() => this.chooseSubtitles(this.#subtitlesAt));
     });
-    hls.on(Hls.Events.FRAG_BUFFERED, () => this.video.error || showTrouble(''));
-    hls.on(Hls.Events.ERROR, (_, error) => error.fatal && this.#recover(hls, error));
+    hls.on(Hls.Events.FRAG_BUFFERED, () => {
+      if (!this.video.error) showTrouble('');
+      this.#keepPace(this.video.currentTime || start);
+    });
+    hls.on(Hls.Events.ERROR, (_, error) => {
+      // hls.js goes on using a player during this event, so it is replaced only afterwards.
+      queueMicrotask(() => hls === this.hls && this.#meetError(hls, error));
+    });
 
-    const src = `${this.film.base}/master.m3u8`;
+    const src = `${this.film.base}/all.m3u8`;
     this.video.replaceChildren();
     hls.loadSource(src);
     hls.attachMedia(this.video);
@@ -139,14 +189,100 @@ export class Stream {
    * @param {MediaPlaylist[]} audioTracks
    */
   #applyChoices(hls, audioTracks) {
-    this.audio ??= this.pickAudio(audioTracks);
-    if (this.audio) {
-      const { name, groupId } = this.audio;
-      const ofOtherGroups = hls.levels.filter((level) => !level.hasAudioGroup(groupId));
-      for (const level of ofOtherGroups) hls.removeLevel(hls.levels.indexOf(level));
-      hls.config.audioPreference = { name };
+    const usable = this.#usable(hls.levels);
+    const decoded = audioTracks.filter(({ groupId }) =>
+      usable.some((it) => it.hasAudioGroup(groupId)),
+    );
+    this.audioTracks = decoded.filter(
+      (track) => track === decoded.find(({ name }) => name === track.name),
+    );
+    this.audio =
+      this.audioTracks.find(({ name }) => name === this.audio?.name) ??
+      this.pickAudio(this.audioTracks);
+    if (this.audio) hls.config.audioPreference = { name: this.audio.name };
+
+    this.qualities = hls.levels.filter(
+      (level) => !this.audio || level.hasAudioGroup(this.audio.groupId),
+    );
+    const played = levelsToPlay(this.#usable(this.qualities), this.#quality);
+    for (const level of hls.levels.filter((level) => !played.includes(level))) {
+      hls.removeLevel(hls.levels.indexOf(level));
     }
-    if (this.#qualityAt >= 0) hls.loadLevel = this.#qualityAt;
+    if (this.#chosenAt() >= 0) this.#pinLevel(this.#chosenAt());
+  }
+
+  /** @param {Level[]} levels */
+  #usable(levels) {
+    const converted = levels.filter((level) => !isHevc(level) && !hasAc3(level));
+    return this.#avoidsSource && converted.length > 0 ? converted : levels;
+  }
+
+  #chosenAt() {
+    return this.hls.levels.findIndex((level) => trackOf(level) === this.#quality);
+  }
+
+  /** @param {number} at */
+  #pinLevel(at) {
+    this.hls.startLevel = at;
+    this.hls.loadLevel = at;
+  }
+
+  /**
+   * Chooses the size of the next piece, if that has to be made first.
+   *
+   * @param {number} timeS
+   */
+  #keepPace(timeS) {
+    const { levels, manualLevel } = this.hls;
+    if (this.#chosenAt() >= 0 || !levels.some(isUnfinished)) return;
+
+    const nextS = bufferedUntil(this.video.buffered, timeS);
+    const at = levelInTime(levels, {
+      nextS,
+      bufferedS: nextS - timeS,
+      levelAt: manualLevel,
+      hasStalled: this.#hasStalled,
+    });
+    if (at !== manualLevel) this.#pinLevel(at);
+  }
+
+  /**
+   * After a seek, hls.js may ask for the audio only once it has the video. The workers can make both at
+   * once, and hls.js then finds the audio in the browser's cache.
+   *
+   * @param {number} timeS
+   */
+  #askForAudio(timeS) {
+    this.#audioRequest?.abort();
+    const { levels, audioTracks, audioTrack } = this.hls;
+    const piece = audioTracks[audioTrack]?.details?.fragments.find(({ end }) => timeS < end);
+    if (!piece || !levels.some(isUnfinished)) return;
+
+    this.#audioRequest = new XMLHttpRequest();
+    this.gateways.open(this.#audioRequest, piece.url);
+    this.#audioRequest.send();
+  }
+
+  async #askForProgress() {
+    const { levels } = this.hls;
+    if (this.video.paused || !levels.some(isUnfinished)) return;
+
+    try {
+      const answer = await this.gateways.fetch(`${this.film.base}/all.m3u8`);
+      updateProgress(levels, await answer.text());
+    } catch {
+      // The player goes on by the old figures, and reports a library that does not answer.
+    }
+  }
+
+  /** Turns from HEVC and AC-3 to the renditions. Returns whether that has changed anything. */
+  #giveUpSource() {
+    const playsSource = this.hls.levels.some((level) => isHevc(level) || hasAc3(level));
+    if (this.#avoidsSource || !playsSource) return false;
+
+    this.#avoidsSource = true;
+    this.#reload();
+    return true;
   }
 
   /** The seek bar takes its pictures and its chapters from text tracks. */
@@ -178,15 +314,49 @@ export class Stream {
    * @param {HlsPlayer} hls
    * @param {ErrorData} error
    */
+  #meetError(hls, error) {
+    const { BUFFER_STALLED_ERROR, BUFFER_ADD_CODEC_ERROR } = Hls.ErrorDetails;
+    const isStall = error.details === BUFFER_STALLED_ERROR && !this.video.seeking;
+    this.#hasStalled ||= isStall;
+
+    const isTooLarge =
+      isStall &&
+      !this.#quality &&
+      hls.levels.some((level) => isHevc(level) && level.bitrate > hls.bandwidthEstimate);
+    const isRefused =
+      error.details === BUFFER_ADD_CODEC_ERROR ||
+      (error.fatal && error.type !== Hls.ErrorTypes.NETWORK_ERROR);
+    if ((isTooLarge || isRefused) && this.#giveUpSource()) return;
+
+    // A rendition gets other URLs when it begins again with another encoder.
+    if (error.response?.code === 404 && performance.now() > this.#changedAtMs + CHANGE_MS_MIN) {
+      this.#changedAtMs = performance.now();
+      this.#reload();
+    } else if (error.fatal) {
+      this.#recover(hls, error);
+    } else if (
+      error.response?.code === 503 &&
+      this.video.readyState < this.video.HAVE_FUTURE_DATA
+    ) {
+      showTrouble(NOT_MADE);
+    }
+  }
+
+  /**
+   * @param {HlsPlayer} hls
+   * @param {ErrorData} error
+   */
   #recover(hls, { type, response }) {
     if (type !== Hls.ErrorTypes.NETWORK_ERROR) {
       showRefusal(this.film);
+    } else if (response?.code === 422) {
+      showTrouble('The library cannot convert the video. Try a player such as VLC.');
     } else if (response?.code === 404) {
       showTrouble('The video has changed. Load the page again.');
     } else if (response?.code === 401 || response?.code === 403) {
       showTrouble('You were logged out, or the link has ended. Load the page again.');
     } else {
-      showTrouble(NO_ANSWER);
+      showTrouble(response?.code === 503 ? NOT_MADE : NO_ANSWER);
       setTimeout(() => {
         // A player that was replaced meanwhile has no URL.
         if (!hls.url) return;

@@ -35,6 +35,7 @@ const ASSETS: &[(&str, &[u8])] = assets![
     "player/memory.js",
     "player/menus.js",
     "player/next.js",
+    "player/qualities.js",
     "player/stream.js",
     "player/gateways.js",
     "streams/chat.js",

@@ -7,7 +7,7 @@ use vs_core::{
     unit::format_length,
 };
 use vs_wire::v1;
-use vsd_core::stream::presentation::{Audience, Presentation, track_path};
+use vsd_core::stream::presentation::{Audience, Presentation};
 
 use crate::{call::Call, gateway::web::parts::urls};
 
@@ -51,7 +51,7 @@ impl Player<'_> {
             media-controller #player.upright[film.is_upright] nohotkeys gesturesdisabled
                 data-film=(serde_json::json!(film)) {
                 video slot="media" controls playsinline preload="none" poster=(film.poster) {
-                    source src={ (film.base) "/master.m3u8" } type="application/vnd.apple.mpegurl";
+                    source src={ (film.base) "/all.m3u8" } type="application/vnd.apple.mpegurl";
                 }
                 (controls())
             }
@@ -74,7 +74,7 @@ impl Player<'_> {
             poster: urls::thumbnail(call, &self.video.id),
             gateways: self.gateways,
             storyboard: smallest
-                .map(|track| format!("{base}/{}/storyboard.vtt", track_path(track))),
+                .map(|track| format!("{base}/{}/storyboard.vtt", self.presentation.path_of(track))),
             chapters: self.chapters.iter().map(chapter).collect(),
             position_ms: if is_begun(position_ms, duration_ms) { position_ms } else { 0 },
             duration_ms,

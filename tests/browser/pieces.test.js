@@ -1,0 +1,48 @@
+// HEVC with AC-3 in a browser that decodes neither, before any of it is converted.
+import assert from 'node:assert/strict';
+import { FULL_ONLY, Node, clock, remux } from './nodes.js';
+import { scenario, visit, watch } from './players.js';
+
+/** A library that converts only what is watched, with two minutes whose picture shows its second. */
+async function libraryWithHevc() {
+  const node = await Node.create();
+  await node.vsctl('settings', 'set', 'renditions.background', 'off');
+
+  const source = await clock('clock.mp4', 120, '-y');
+  const args = `-y -i ${source} -c:v libx265 -preset ultrafast -x265-params log-level=none:keyint=52 -c:a ac3 -ar 32000`;
+  return { node, id: await node.upload(await remux('hevc.mkv', args)) };
+}
+
+for (const [player, options] of [['hls.js', {}], ['dash.js', FULL_ONLY]]) {
+  scenario(`${player} plays and seeks in what is converted on request`, options, async () => {
+    const { node, id } = await libraryWithHevc();
+
+    await watch(player, node, id, async (page) => {
+      const { time, number } = await page.evaluate(async () => {
+        video.currentTime = 95;
+        await probe.playTo(95.5);
+        await probe.until(() => probe.hears(440));
+        return probe.picture();
+      });
+      assert(time >= 95 && Math.abs(time - number - 0.5) < 1, `at ${time} s the picture shows ${number}`);
+
+      // One unbroken range shows that the pieces join.
+      await page.evaluate(() => probe.until(() => probe.loaded().some(([from, to]) => from <= 96 && to > 112)));
+    });
+  });
+}
+
+scenario('a browser that claims HEVC gets it, and the rendition once that fails', FULL_ONLY, () => visit({}, async (page) => {
+  const { node, id } = await libraryWithHevc();
+  const tracks = [];
+  page.on('request', (request) => tracks.push(...(request.url().match(/(?<=tracks\/)[^/]+(?=.*m3u8)/) ?? [])));
+  await page.addInitScript(() => { MediaSource.isTypeSupported = () => true; });
+
+  await page.goto(`${node.url}/watch/${id}`);
+  await page.locator('video').evaluate((video) => new Promise((resolve) => {
+    video.addEventListener('canplay', () => video.play().then(resolve));
+  }));
+
+  assert.deepEqual(tracks.slice(0, 2).sort(), ['a0', 'v0']);
+  assert.equal(await page.locator('.note:visible').count(), 0);
+}));

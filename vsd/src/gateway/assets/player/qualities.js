@@ -1,0 +1,101 @@
+// Chooses among the qualities of `all.m3u8`. hls.js goes by bandwidth alone, and does not know that a
+// piece of an unfinished rendition has to be made first.
+
+/** @import { Level } from 'hls.js' */
+
+/** From this speed on, where 100 is real time, the workers keep up with a viewer. */
+const FAST_ENOUGH_PERCENT = 125;
+/** From this speed on, a piece comes so soon that playing can begin with it. */
+const INSTANT_PERCENT = 400;
+/** A larger size needs this much in the buffer to begin, and less to go on. */
+const RISE_S = 16;
+const STAY_S = 7;
+const PIECE_S = 5;
+
+/** @param {Level} level Such as `v0` or `720p`. */
+export const trackOf = (level) => level.uri.split('/').at(-3);
+
+/** @param {Level} level */
+export const isHevc = (level) => level.videoCodec?.startsWith('hvc1') ?? false;
+
+/** @param {Level} level */
+export const hasAc3 = (level) => ['ac-3', 'ec-3'].includes(level.audioCodec ?? '');
+
+/** @param {Level} level */
+export const isUnfinished = (level) => 'X-MADE-UNTIL' in level.attrs;
+
+/**
+ * The levels that one player may change between: the uploaded HEVC, or else all that are stored, or else
+ * those that are made on request.
+ *
+ * @param {Level[]} levels
+ * @param {string | undefined} chosen The track that has to be among them.
+ */
+export function levelsToPlay(levels, chosen) {
+  const families = [
+    levels.filter(isHevc),
+    levels.filter((level) => !isHevc(level) && !isUnfinished(level)),
+    levels.filter(isUnfinished),
+  ].filter((family) => family.length > 0);
+
+  const withChosen = families.find((family) => family.some((level) => trackOf(level) === chosen));
+  return withChosen ?? families.at(0) ?? [];
+}
+
+/**
+ * Takes from a newer `all.m3u8` how far and how fast the workers are. hls.js loads that only once.
+ *
+ * @param {Level[]} levels
+ * @param {string} playlist
+ */
+export function updateProgress(levels, playlist) {
+  const lines = playlist.split('\n');
+  for (const { uri, attrs } of levels) {
+    const tag = lines[lines.findIndex((line) => line && uri.endsWith(line)) - 1];
+    if (!tag) continue;
+
+    attrs['X-MADE-UNTIL'] = tag.match(/X-MADE-UNTIL=(\d+)/)?.[1] ?? 'Infinity';
+    attrs['X-SPEED-PERCENT'] = tag.match(/X-SPEED-PERCENT=(\d+)/)?.[1];
+  }
+}
+
+/**
+ * Where a player is.
+ *
+ * @typedef {object} Progress
+ * @property {number} nextS The time of the next piece that it loads.
+ * @property {number} bufferedS How long it can play without that.
+ * @property {number} levelAt
+ * @property {boolean} hasStalled
+ */
+
+/**
+ * The position of the largest unfinished level whose next piece will come in time.
+ *
+ * @param {Level[]} levels The smallest is first.
+ * @param {Progress} progress
+ */
+export function levelInTime(levels, { nextS, bufferedS, levelAt, hasStalled }) {
+  const largest = levels.findLastIndex(({ attrs }, at) => {
+    const speed = Number(attrs['X-SPEED-PERCENT'] ?? FAST_ENOUGH_PERCENT);
+    const isAtHand = speed >= INSTANT_PERCENT || nextS + PIECE_S <= Number(attrs['X-MADE-UNTIL']);
+    const hasTime = bufferedS >= (at <= levelAt ? STAY_S : RISE_S);
+
+    // After a stall it may be the network that is too slow.
+    return isAtHand ? hasTime || !hasStalled : hasTime && speed >= FAST_ENOUGH_PERCENT;
+  });
+  return Math.max(largest, 0);
+}
+
+/**
+ * Until when a video can play from a time on without loading.
+ *
+ * @param {TimeRanges} buffered
+ * @param {number} timeS
+ */
+export function bufferedUntil(buffered, timeS) {
+  for (let at = 0; at < buffered.length; at += 1) {
+    if (buffered.start(at) <= timeS + 0.5 && timeS < buffered.end(at)) return buffered.end(at);
+  }
+  return timeS;
+}
