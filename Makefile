@@ -9,6 +9,7 @@
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 200 seeds
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
+#   make deployment             the samples for nginx and Prometheus with those servers, which it installs
 #   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
 #   make opensearch             search against OpenSearch, which it installs
 #   make s3                     tiers and backups against MinIO, SeaweedFS and Garage, which it installs
@@ -28,7 +29,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: deb packages check-config release help demo install mixed brokers opensearch s3 speech encoders test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
+.PHONY: deb packages check-config release help demo install mixed deployment brokers opensearch s3 speech encoders test check browsers lint fix long sim mutants coverage model fuzz nightly bench need need-lint need-tests build test-build clean
 
 # Every target shares one RocksDB, which .dev/rocksdb.sh fetches or compiles once for this user. Programs that leave the
 # build folder get the static one, so that they need nothing from the cache when they run.
@@ -114,12 +115,16 @@ fix: need-lint
 
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
-	  --skip events::brokers:: --skip search:: --skip s3::
+	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus::
 	@$(CARGO) sim
 
 mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
 	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS && $(CARGO) $(BLACK_BOX) --ignored compatibility::mixed_builds::
+
+deployment: need-tests test-build
+	@.dev/servers.sh install nginx && .dev/servers.sh install prometheus
+	@$(CARGO) $(BLACK_BOX) --ignored operations::nginx:: operations::prometheus::
 
 brokers: test-build
 	@.dev/servers.sh install rabbitmq-server && .dev/servers.sh install python

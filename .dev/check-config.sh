@@ -20,7 +20,7 @@ cp monitoring/*.yml "$work"
 touch "$work/metrics.token"
 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout "$work/privkey.pem" -out "$work/fullchain.pem" 2>/dev/null
 cp "$work/fullchain.pem" "$work/authority.pem"
-sed "s|/etc/letsencrypt/live/films.example.org|$work|; s|/var/log/nginx|$work|; s|listen 443|listen 127.0.0.1:18443|" deploy/nginx.conf > "$work/site"
+sed "s|/etc/letsencrypt/live/films.example.org|$work|; s|/var/log/nginx|$work|; s|/var/cache|$work|; s|listen 443|listen 127.0.0.1:18443|" deploy/nginx.conf > "$work/site"
 temporary=$(for kind in client_body proxy fastcgi uwsgi scgi; do printf '%s_temp_path %s; ' "$kind" "$work"; done)
 echo "pid $work/pid; events {} http { access_log off; $temporary include $work/site; }" > "$work/nginx.conf"
 (echo "global(workDirectory=\"$work\")"; cat monitoring/rsyslog.conf) > "$work/rsyslog.conf"

@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # Installs and runs the outside programs that tests and benchmarks need.
-# They come from conda-forge, PyPI and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
+# They come from conda-forge, Debian, PyPI and Hugging Face, are kept in ~/.cache/v-stack/servers, and listen on loopback only.
 #
-#   servers.sh install PACKAGE         one of conda-forge, or whisper-model or python; prints the folder
+#   servers.sh install PACKAGE         one of conda-forge, or nginx, whisper-model or python; prints the folder
 #   servers.sh rabbitmq DATA PORT      takes PORT to PORT+3; TLS is on PORT+3 if DATA has server.pem and server.key
 #   servers.sh kafka DATA              the mock cluster of librdkafka, which writes its port to DATA/port
 #   servers.sh opensearch DATA PORT    takes PORT and PORT+1
 #   servers.sh garage|minio|seaweedfs DATA PORT      S3 on PORT, with its keys in DATA/credentials; takes PORT to PORT+7
+#   servers.sh nginx DATA              with the site in DATA/site.conf
+#   servers.sh prometheus DATA PORT    with DATA/prometheus.yml
 #   servers.sh rclone PORT ARGUMENTS   with that server as the remote `s3:`
 #   servers.sh python ARGUMENTS        with the clients of RabbitMQ, Kafka and Standard Webhooks
 set -euo pipefail
@@ -22,6 +24,9 @@ install_once() {
         "$prefix/bin/pip" install --quiet pika confluent-kafka standardwebhooks numpy safetensors huggingface_hub
     elif [ "$1" = whisper-model ]; then
       mkdir -p "$prefix" && "$0" python "$(dirname "$0")/../tests/outside/whisper_model.py" "$prefix/ggml-tiny.bin"
+    elif [ "$1" = nginx ]; then
+      # That of conda-forge has no auth_request.
+      mkdir -p "$prefix" && (cd "$prefix" && apt-get download nginx && dpkg-deb --extract nginx_*.deb .)
     elif command -v micromamba > /dev/null; then
       micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$1"
     else
@@ -127,6 +132,20 @@ run_seaweedfs() {
     -filer.port.grpc=$((port + 7)) -master.volumeSizeLimitMB=1024 -volume.max=100 -volume.preStopSeconds=0
 }
 
+run_nginx() {
+  local data=$1 prefix temporary
+  prefix=$(install_once nginx)
+  temporary=$(for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $data;"; done)
+  echo "daemon off; master_process off; user $(id -un) $(id -gn); pid $data/pid; events {}
+    http { access_log off; $temporary include $data/site.conf; }" > "$data/nginx.conf"
+  exec "$prefix/usr/sbin/nginx" -e stderr -c "$data/nginx.conf"
+}
+
+run_prometheus() {
+  exec "$(install_once prometheus)/bin/prometheus" --config.file="$1/prometheus.yml" --storage.tsdb.path="$1/series" \
+    --web.listen-address="127.0.0.1:$2"
+}
+
 run_rclone() {
   exec env -i PATH="$PATH" RCLONE_CONFIG=/dev/null RCLONE_CONFIG_S3_TYPE=s3 RCLONE_CONFIG_S3_PROVIDER=Other \
     RCLONE_CONFIG_S3_ENDPOINT="http://127.0.0.1:$1" RCLONE_CONFIG_S3_ACCESS_KEY_ID=$s3_key_id \
@@ -139,6 +158,8 @@ case "${1:-}" in
   kafka) exec "$(install_once python)/bin/python" "$(dirname "$0")/../tests/outside/brokers.py" run-kafka "$2" ;;
   opensearch) run_opensearch "$2" "$3" ;;
   garage | minio | seaweedfs) run_s3 "$@" ;;
+  nginx) run_nginx "$2" ;;
+  prometheus) run_prometheus "$2" "$3" ;;
   rclone) run_rclone "${@:2}" ;;
   python) exec "$(install_once python)/bin/python" "${@:2}" ;;
   *) sed -n 's/^#   //p' "$0" >&2 && exit 2 ;;

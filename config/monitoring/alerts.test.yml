@@ -162,8 +162,8 @@ tests:
               runbook: "Look at disk-sync and election-timing in `vsctl doctor -o wide`."
   - interval: 1m
     input_series:
-      - {series: 'vsd_requests_total{job="vsd", instance="a", outcome="failed"}', values: '0x9 1+10x60'}
-      - {series: 'vsd_requests_total{job="vsd", instance="a", outcome="ok"}', values: '0+10x70'}
+      - {series: 'vsd_request_duration_seconds_count{job="vsd", kind="prompt", outcome="failed"}', values: '0x9 1+10x60'}
+      - {series: 'vsd_request_duration_seconds_count{job="vsd", kind="prompt", outcome="ok"}', values: '0+10x70'}
     alert_rule_test:
       - {alertname: VsdRequestsFail, eval_time: 9m}
       - alertname: VsdRequestsFail
@@ -257,3 +257,36 @@ tests:
             exp_annotations:
               summary: "Renditions have been more than an hour behind for twelve hours."
               runbook: "`vsctl job ls` shows the jobs. Add a worker, or turn renditions.background off."
+  # 4 % are slow for half an hour, and then 6 %. Uploads do not count.
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_request_duration_seconds_bucket{job="vsd", kind="prompt", le="1.0"}', values: '0+96x30 2974+94x40'}
+      - {series: 'vsd_request_duration_seconds_bucket{job="vsd", kind="prompt", le="2.5"}', values: '0+100x70'}
+      - {series: 'vsd_request_duration_seconds_bucket{job="vsd", kind="prompt", le="+Inf"}', values: '0+100x70'}
+      - {series: 'vsd_request_duration_seconds_bucket{job="vsd", kind="long", le="1.0"}', values: '0x70'}
+      - {series: 'vsd_request_duration_seconds_bucket{job="vsd", kind="long", le="2.5"}', values: '0+100x70'}
+      - {series: 'vsd_request_duration_seconds_bucket{job="vsd", kind="long", le="+Inf"}', values: '0+100x70'}
+    alert_rule_test:
+      - {alertname: VsdAnswersSlow, eval_time: 35m}
+      - alertname: VsdAnswersSlow
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: ticket}
+            exp_annotations:
+              summary: "More than 5 % of the answers have taken over a second for ten minutes."
+              runbook: "Look at disk-sync in `vsctl doctor -o wide`, and at how long players wait for pieces."
+  # 0.05 % fail for half an hour, and then 0.3 %. Heartbeats do not hide that.
+  - interval: 1m
+    input_series:
+      - {series: 'vsd_request_duration_seconds_count{job="vsd", kind="prompt", outcome="failed"}', values: '0+1x30 36+6x40'}
+      - {series: 'vsd_request_duration_seconds_count{job="vsd", kind="prompt", outcome="ok"}', values: '0+2000x70'}
+      - {series: 'vsd_request_duration_seconds_count{job="vsd", kind="internal", outcome="ok"}', values: '0+90000x70'}
+    alert_rule_test:
+      - {alertname: VsdAvailabilityLow, eval_time: 35m}
+      - alertname: VsdAvailabilityLow
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: ticket}
+            exp_annotations:
+              summary: "Less than 99.9 % of the requests of the last day were served."
+              runbook: "`vsctl events --type node,disk,chunks` shows what has happened."

@@ -94,12 +94,26 @@ groups:
           summary: "The leader changes again and again."
           runbook: "Look at disk-sync and election-timing in `vsctl doctor -o wide`."
       - alert: VsdRequestsFail
-        expr: sum by (job) (rate(vsd_requests_total{outcome="failed"}[10m])) / sum by (job) (rate(vsd_requests_total[10m])) > 0.05
+        expr: sum by (job) (rate(vsd_request_duration_seconds_count{kind!="internal", outcome="failed"}[10m])) / sum by (job) (rate(vsd_request_duration_seconds_count{kind!="internal"}[10m])) > 0.05
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "More than 5 % of the requests fail."
           runbook: "Read `vsctl logs`."
+      - alert: VsdAnswersSlow
+        expr: histogram_quantile(0.95, sum by (job, le) (rate(vsd_request_duration_seconds_bucket{kind="prompt"}[5m]))) > 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "More than 5 % of the answers have taken over a second for ten minutes."
+          runbook: "Look at disk-sync in `vsctl doctor -o wide`, and at how long players wait for pieces."
+      - alert: VsdAvailabilityLow
+        expr: sum by (job) (rate(vsd_request_duration_seconds_count{kind!="internal", outcome="failed"}[1d])) / sum by (job) (rate(vsd_request_duration_seconds_count{kind!="internal"}[1d])) > 0.001
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Less than 99.9 % of the requests of the last day were served."
+          runbook: "`vsctl events --type node,disk,chunks` shows what has happened."
       - alert: VsdPasswordsGuessed
         expr: sum by (job) (increase(vsd_logins_total{outcome!="ok"}[10m])) > 20
         for: 1m

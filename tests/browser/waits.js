@@ -17,6 +17,7 @@ async function playFrom(video, [place, seconds]) {
   const began = place === 0 ? 0 : performance.now();
   const event = (name) => new Promise((resolve) => video.addEventListener(name, resolve, { once: true }));
   if (place === 0) {
+    while (!video.hls?.media) await new Promise(requestAnimationFrame);
     await video.play();
   } else {
     video.currentTime = place;
@@ -36,7 +37,8 @@ const browser = await launch();
 const page = await browser.newPage({ viewport: { width: 480, height: 360 } });
 // A viewer comes from the library, with a browser that is running.
 await page.goto(new URL('/', url).href);
-await page.goto(`${url}?t=0`);
+// The viewer presses play as soon as there is a player, and does not wait for the poster.
+await page.goto(`${url}?t=0`, { waitUntil: 'domcontentloaded' });
 
 const results = [];
 for (const place of [0, ...places]) {

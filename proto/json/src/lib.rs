@@ -1,6 +1,7 @@
 //! The JSON that `vsctl` and the HTTP API both give. Its keys are a contract with scripts and never
 //! change.
 
+pub mod access;
 pub mod cell;
 pub mod cluster;
 pub mod filter;

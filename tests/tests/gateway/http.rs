@@ -78,7 +78,7 @@ impl Playlist {
     }
 }
 
-fn assert_conforms(api: &Value, schema: &Value, value: &Value, place: &str) {
+pub(super) fn assert_conforms(api: &Value, schema: &Value, value: &Value, place: &str) {
     // What may be null is one of its own schema and that of null.
     let schema = schema["anyOf"].get(usize::from(value.is_null())).unwrap_or(schema);
     let name = schema["$ref"].as_str().unwrap_or_default();
@@ -116,7 +116,7 @@ fn assert_conforms(api: &Value, schema: &Value, value: &Value, place: &str) {
 }
 
 /// Method, path and description of each route.
-fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
+pub(super) fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
     let paths = api["paths"].as_object().expect("there are paths").iter();
     paths
         .flat_map(|(path, all)| {
@@ -131,6 +131,11 @@ fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
 fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
     let json = match (method, path) {
         (_, "/folders/viewers" | "/uploads/{id}/finish") => return None,
+        // `admin.rs` compares these with the file, on a cluster with accounts.
+        _ if ["/nodes/", "/jobs/", "/accounts"].iter().any(|start| path.starts_with(start)) => {
+            return None;
+        }
+        (_, "/videos/{id}/redundancy") => r#"{"redundancy":"auto"}"#,
         (_, "/videos/{id}/poster") => return Some(get(node, "/videos/Film/thumbnail").body),
         (_, "/videos/{id}/tracks") => {
             let poster = get(node, "/videos/Film/thumbnail").body;

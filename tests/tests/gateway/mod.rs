@@ -1,5 +1,6 @@
 //! The HTTP gateway without a browser. The tests with one are in `tests/browser`.
 
+mod admin;
 mod clients;
 mod http;
 mod requests;

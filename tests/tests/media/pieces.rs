@@ -182,10 +182,26 @@ fn a_viewer_comes_before_five_runs_and_no_piece_is_made_twice() {
 }
 
 #[test]
+fn a_seek_takes_the_only_slot_from_a_run_that_is_far_behind() {
+    let never_ending = r#"#!/bin/sh
+        case "$*" in *first_pts=0,* | *trim=start=0us*libx264*) exec sleep 600;; *) exec ffmpeg "$@";; esac"#;
+    let gate = Gate::new(never_ending, "");
+    let node = Node::start(&[&gate.setting(), "worker.jobs=1"]);
+    let file = generate(&node, "hevc.mp4", "128x72:r=2", &format!("-t 20 -c:a ac3 {HEVC}"));
+    let id = &node.tools().upload(&file, &[]).id;
+
+    for track in ["a0-aac", "72p"] {
+        wait_for("both runs", || (node.metrics()["vsd_encode_runs"] == 2.0).then_some(()));
+        get(&node, id, &urls(&node, id, track)[4]);
+    }
+}
+
+#[test]
 fn workers_share_a_video_and_its_stored_pieces_play_without_a_quorum() {
     let gate = Gate::holding();
     let mut cluster = Cluster::start(3, &[&gate.setting(), "worker.jobs=1"]);
-    let (id, pieces) = &upload_hevc(cluster.node(0), 108, "replicate:3");
+    // It is so long that each first run has all of its eight pieces.
+    let (id, pieces) = &upload_hevc(cluster.node(0), 240, "replicate:3");
     let made_by = |cluster: &Cluster, at| cluster.node(at).metrics()[X264_PIECES];
     for at in cluster.all() {
         wait_for("each worker to hold a run", || (made_by(&cluster, at) >= 7.0).then_some(()));
@@ -203,7 +219,7 @@ fn workers_share_a_video_and_its_stored_pieces_play_without_a_quorum() {
     let made_by_survivors = made_by(&cluster, 0) + made_by(&cluster, 1);
     assert_eq!(
         made_by_survivors,
-        27.0 - 2.0 * 7.0,
+        60.0 - 2.0 * 7.0,
         "the killed workers cost only their open pieces"
     );
 }

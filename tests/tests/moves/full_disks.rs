@@ -299,7 +299,11 @@ fn a_nearly_full_cluster_rebalances_and_drains_a_node_only_if_the_others_have_sp
 
 /// A drain is refused at first. After a purge to the first percentage it may fit, and after one to the
 /// second it does.
-fn assert_drains_once_there_is_space(mut cluster: Cluster, mut library: Library<'_>, percents: [f64; 2]) {
+fn assert_drains_once_there_is_space(
+    mut cluster: Cluster,
+    mut library: Library<'_>,
+    percents: [f64; 2],
+) {
     let disks = library.disks;
     let tools = library.tools.clone();
     let fill = || disks.fill(cluster.size());

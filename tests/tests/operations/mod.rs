@@ -7,4 +7,6 @@ mod deployment;
 mod first_start;
 mod hints;
 mod monitoring;
+mod nginx;
+mod prometheus;
 mod serve;

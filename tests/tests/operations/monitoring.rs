@@ -503,3 +503,23 @@ fn the_cluster_version_rises_after_the_delay() {
     });
     assert!(began.elapsed().as_secs() >= 3);
 }
+
+#[test]
+fn only_the_requests_of_clients_count_for_the_service_levels() {
+    let node = Node::start(&[]);
+    let counts = || {
+        let metrics = node.metrics();
+        ["prompt", "long"].map(|kind| {
+            metrics
+                [&format!("vsd_request_duration_seconds_count{{kind=\"{kind}\",outcome=\"ok\"}}")]
+        })
+    };
+
+    let [prompt, long] = counts();
+    for (method, path) in
+        [("GET", "/livez"), ("GET", "/videos"), ("GET", "/nodes"), ("POST", "/upload")]
+    {
+        http::ask(node.addr(), method, path, &[], &[]).expect("it answers");
+    }
+    assert_eq!(counts(), [prompt + 2.0, long + 1.0]);
+}

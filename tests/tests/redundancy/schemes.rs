@@ -11,6 +11,7 @@ use vs_client::connect::Client;
 use vs_tests::{
     Cluster, Tools,
     load::{StopOnDrop, await_progress, repeat},
+    media::{Clip, numbered},
     storage::{Video, await_chunk_count, await_healthy, chunk_count, generate, sum_metric},
     wait::{TIMEOUT, poll_slowly},
 };
@@ -199,4 +200,23 @@ fn a_video_with_views_is_replicated_until_it_is_cold_again() {
     await_only_scheme(&cluster, &video, ERASURE);
     video.assert_reads(&tools);
     cluster.assert_raft_safety();
+}
+
+#[test]
+fn the_default_number_of_replicas_is_for_old_and_new_videos_without_a_scheme_of_their_own() {
+    let cluster = Cluster::start(3, &[]);
+    let tools = cluster.any_node();
+    let store = |number, flags| {
+        Video::store(&tools, &numbered(Clip::Short, number, &cluster.work_dir()), flags)
+    };
+    let chosen = store(1, &["--redundancy", "replicate:3"]);
+    let old = store(2, &[]);
+
+    assert_ne!(tools.vsctl(&["settings", "set", "redundancy.copies", "1"]).code, 0);
+    tools.configure(&[("redundancy.copies", "2")]);
+    assert_eq!(store(3, &[]).scheme(&tools), "replicate(2)");
+
+    poll_slowly("two replicas", || (old.scheme(&tools) == "replicate(2)").then_some(()));
+    old.assert_downloads(&tools, &[]);
+    assert_eq!(chosen.scheme(&tools), REPLICATED);
 }

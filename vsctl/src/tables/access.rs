@@ -1,7 +1,10 @@
 //! Accounts, tokens, links and entries of the audit log.
 
 use serde_json::Value;
-use vs_json::values::{Timestamp, node_name, non_empty, timestamp};
+use vs_json::{
+    access::AccountRow,
+    values::{Timestamp, node_name, non_empty, timestamp},
+};
 use vs_wire::v1;
 
 use crate::output::{
@@ -9,18 +12,6 @@ use crate::output::{
     schema::{Column, Schema, keys, row},
     style::Style,
 };
-
-row! {
-    /// An account, with its quota and how much of it is used.
-    pub(crate) struct AccountRow(account: &v1::Account) {
-        name: String = account.name.clone(),
-        role: Option<String> = non_empty(&account.role),
-        has_password: bool = account.has_password,
-        quota_bytes: Option<u64> = account.quota_bytes,
-        used_bytes: u64 = account.used_bytes,
-        created_at: Option<Timestamp> = timestamp(account.created_at_ms),
-    }
-}
 
 pub(crate) static ACCOUNTS: Schema = Schema {
     id: "name",

@@ -30,7 +30,7 @@ struct Encoded {
 }
 
 pub(crate) fn measure(table: &mut Table, clip: &Path, is_quick: bool) -> BenchResult<()> {
-    let seconds = if is_quick { 60 } else { 120 };
+    let seconds = if is_quick { 60 } else { 240 };
     let [alone, pair] = [(); 2].map(|()| Library::start(clip, seconds, &ONE_RUN));
     let alone = alone?;
 

@@ -9,6 +9,7 @@ use vs_core::{
     id::AccountId,
     library::folder::FolderPath,
     limit::ID_PREFIX_MIN,
+    token::{Secret, Token},
 };
 use vs_wire::v1::{self, create_token_request::Grant as Asked};
 use vsd_core::{
@@ -186,6 +187,26 @@ pub(crate) async fn create(
     let add = AccessCommand::TokenAdd(token);
     change(meta, &call.repeatable(), add, subject(&info), request.dry_run).await?;
     Ok(info)
+}
+
+/// Makes a join token together with its secret, for a client that cannot make one.
+pub(crate) async fn create_for_node(
+    meta: &Meta,
+    library: &Library,
+    call: &Call,
+    grant: v1::JoinGrant,
+    lifetime_ms: u64,
+) -> Result<(Token, v1::TokenInfo), Failure> {
+    let authority = meta.tls().authority().ok_or(Rejection::from(Reason::NotSecured))?;
+    let token = Token { cluster: meta.cluster_id(), authority, secret: Secret(rand::random()) };
+
+    let request = v1::CreateTokenRequest {
+        secret_sha256: token.secret.hash().0.to_vec(),
+        lifetime_ms: Some(lifetime_ms),
+        grant: Some(Asked::Join(grant)),
+        ..Default::default()
+    };
+    Ok((token, create(meta, library, call, request).await?))
 }
 
 async fn folder_to_share(

@@ -17,7 +17,7 @@ use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 use vsd_core::access::{caller::Caller, routes::matches_route};
 
-use super::web::parts::errors::problem_page;
+use super::{admin::routes::is_administration, web::parts::errors::problem_page};
 use crate::{
     call::Call,
     config::Config,
@@ -96,6 +96,15 @@ impl AllowedNames {
             self.check_name(&host.map(name_of).unwrap_or_default())?;
         }
 
+        let method = preflight_method(request).unwrap_or(request.method().as_str());
+        let administers = || is_administration(method, request.uri().path());
+        if call.is_on_web_port && administers() {
+            let what = "the library cannot be administered at gateway.http_listen";
+            return Err(Failure::new(ErrorCode::Denied, what)
+                .because("that port has no TLS")
+                .hint("use the node's own port"));
+        }
+
         if reads_link(call, request) {
             return Ok(Readers::Any);
         }
@@ -108,6 +117,13 @@ impl AllowedNames {
         let is_own_url = has_accounts && origin == self.url;
         if host == Some(site) || is_own_url || contains(&self.configured, site) {
             return Ok(Readers::ThisSite);
+        }
+
+        if administers() {
+            let what = format!("pages of `{origin}` may not administer this library");
+            return Err(
+                Failure::new(ErrorCode::Denied, what).hint("send the request from a server")
+            );
         }
 
         let is_player_of_node = is_of_player(request) && self.is_node(site);

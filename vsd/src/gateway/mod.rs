@@ -12,6 +12,7 @@
 //! - Playing needs no quorum.
 //! - Every route is behind `guard`.
 
+mod admin;
 mod cluster;
 pub(crate) mod dav;
 mod event_stream;

@@ -23,7 +23,7 @@ use vs_json::{
 use vsd_core::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    cluster, dav, event_stream, events, folders, form,
+    admin, cluster, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
     lists, live, original, search, sidecars,
@@ -273,6 +273,7 @@ fn routes() -> Routes {
         live::routes::all(),
         upload_routes(),
         cluster_routes(),
+        admin::routes::all(),
     ];
     groups.into_iter().flatten().collect()
 }

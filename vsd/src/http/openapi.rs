@@ -10,7 +10,8 @@ use super::{
 };
 
 /// What the variable parts of paths mean.
-const PATH_VARIABLES: [(&str, &str); 11] = [
+const PATH_VARIABLES: [(&str, &str); 12] = [
+    ("action", "`pause`, `resume`, `cancel` or `retry`."),
     ("name", "Its name."),
     ("list", "The name of a list."),
     ("secret", "The secret of an invitation."),

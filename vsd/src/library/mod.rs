@@ -23,6 +23,7 @@ pub(crate) mod positions;
 pub(crate) mod reader;
 pub(crate) mod redundancy;
 pub(crate) mod replicas;
+pub(crate) mod segments;
 pub(crate) mod service;
 pub(crate) mod tracks;
 pub(crate) mod transcripts;

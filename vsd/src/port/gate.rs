@@ -2,10 +2,9 @@
 //! to the audit log.
 
 use std::{
-    collections::BTreeMap,
     net::IpAddr,
-    sync::{Arc, Mutex, OnceLock},
-    time::Duration,
+    sync::{Arc, OnceLock},
+    time::{Duration, Instant},
 };
 
 use axum::{
@@ -16,10 +15,7 @@ use axum::{
 };
 use ipnet::IpNet;
 use tower::ServiceExt;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    sync::lock,
-};
+use vs_core::error::{ErrorCode, Failure};
 use vs_wire::{failure_from_status, status_from_failure};
 use vsd_core::access::limits::address_group;
 
@@ -30,6 +26,7 @@ use super::{
     metered::metered,
     pass::{Pass, Rules},
     permissions::DAV,
+    service_levels::{Kind, Outcome, ServiceLevels},
 };
 use crate::{
     access::passwords::Passwords,
@@ -68,44 +65,7 @@ pub(crate) struct Gate {
     rules: Arc<Rules>,
     proxies: Vec<IpNet>,
     connections: AtOnce<IpAddr>,
-    requests: Mutex<BTreeMap<Outcome, u64>>,
-}
-
-/// How a request has ended, for the metrics.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Outcome {
-    /// This node could not serve it.
-    Failed,
-    /// It was answered, if only with the caller's own mistake.
-    Ok,
-    /// The caller was not allowed to make it, or was above a limit.
-    Refused,
-}
-
-impl Outcome {
-    const ALL: [Self; 3] = [Self::Failed, Self::Ok, Self::Refused];
-
-    fn of(error: Option<ErrorCode>, response: &Response) -> Self {
-        match error {
-            Some(
-                ErrorCode::Denied
-                | ErrorCode::Unauthenticated
-                | ErrorCode::Untrusted
-                | ErrorCode::Limited,
-            ) => Self::Refused,
-            Some(code) if code == ErrorCode::Internal || code.is_retryable() => Self::Failed,
-            _ if response.status().is_server_error() => Self::Failed,
-            _ => Self::Ok,
-        }
-    }
-
-    fn label(self) -> &'static str {
-        match self {
-            Self::Failed => "failed",
-            Self::Ok => "ok",
-            Self::Refused => "refused",
-        }
-    }
+    service_levels: ServiceLevels,
 }
 
 impl Gate {
@@ -119,7 +79,7 @@ impl Gate {
             routers: OnceLock::new(),
             proxies: proxies.collect(),
             connections: AtOnce::new(config.limits.address_connections),
-            requests: Mutex::new(Outcome::ALL.map(|outcome| (outcome, 0)).into()),
+            service_levels: ServiceLevels::default(),
         }
     }
 
@@ -138,13 +98,7 @@ impl Gate {
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {
-        let counts = lock(&self.requests).clone();
-        to.by(
-            "outcome",
-            "requests_total",
-            "Calls and HTTP requests; failed are those that this node could not serve.",
-            counts.into_iter().map(|(outcome, count)| (outcome.label(), count)),
-        );
+        self.service_levels.metrics(to);
     }
 
     /// Answers one request.
@@ -153,6 +107,7 @@ impl Gate {
         connection: Connection,
         mut request: Request,
     ) -> Response {
+        let began = Instant::now();
         if let Some(redirect) = to_https(connection, &request) {
             return redirect;
         }
@@ -167,6 +122,7 @@ impl Gate {
         let admitted = pass.admit(connection, &mut call, &mut request, is_grpc).await;
         let pass = Arc::new(pass);
         let mut entry = PendingEntry::new(&call, &pass);
+        let kind = Kind::of(&call.caller, pass.route, request.uri().path());
 
         // The handlers take the call from here, and give it to the services.
         request.extensions_mut().insert(call.clone());
@@ -189,7 +145,7 @@ impl Gate {
         let is_answered = !is_grpc && response.status().is_success();
         let error = refusal.filter(|_| !is_answered).or_else(|| error_of(&response));
         let outcome = Outcome::of(error, &response);
-        *lock(&self.requests).entry(outcome).or_default() += 1;
+        self.service_levels.record(kind, outcome, began.elapsed());
 
         // Whoever hears that a change was made can usually find it in the audit log at once.
         let written = entry.write(error.map_or("ok", ErrorCode::name), outcome == Outcome::Refused);

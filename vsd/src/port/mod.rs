@@ -12,3 +12,4 @@ pub(crate) mod listen;
 mod metered;
 mod pass;
 mod permissions;
+mod service_levels;

@@ -24,6 +24,19 @@ pub(super) const UPLOADS: [&str; 5] = [
     "POST /uploads/*/finish",
     "POST /videos/*/tracks",
 ];
+/// These wait by their nature, as uploads do, so their durations say nothing about the node.
+pub(super) const LONG: [&str; 7] = [
+    "GET /videos/*/live/*/*",
+    "/vs.v1.Upload/Finish",
+    "/vs.v1.Admin/VerifyChunks",
+    "/vs.v1.Admin/VerifyReplicas",
+    "/vs.v1.Operations/CheckNode",
+    "/vs.v1.Operations/CheckCluster",
+    "/vs.v1.Tiers/CheckTier",
+];
+/// Monitoring and other nodes ask for these, so they count for no service level.
+pub(super) const INTERNAL: [&str; 4] =
+    ["GET /metrics", "GET /healthz", "PUT /chunk/*/*", "/vs.v1.Admin/CheckChunks"];
 /// All methods and paths of WebDAV. Only here is a password taken with each request.
 pub(super) const DAV: &str = "WebDAV";
 /// Their secret is a stream key or the id of a connection. OBS sends the key as a bearer token.
@@ -58,8 +71,16 @@ mod tests {
     /// A route that is renamed must not lose its limit or its exception in silence.
     #[test]
     fn the_lists_name_routes_that_exist() {
-        for name in
-            [&PROBES[..], &ROUTES_OF_REMOVED_NODES, &UPLOADS, &LOGIN_ROUTES, &WEBRTC].concat()
+        for name in [
+            &PROBES[..],
+            &ROUTES_OF_REMOVED_NODES,
+            &UPLOADS,
+            &LONG,
+            &INTERNAL,
+            &LOGIN_ROUTES,
+            &WEBRTC,
+        ]
+        .concat()
         {
             let found = match name.split_once(' ') {
                 Some((method, path)) => permission_for(Some(method), path),

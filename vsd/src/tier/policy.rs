@@ -6,7 +6,7 @@ use tokio::{
     task::block_in_place,
     time::{Instant, sleep},
 };
-use vs_core::{error::Failure, id::NodeId, layout::Scheme, limit::PAGE_ITEMS_MAX};
+use vs_core::{error::Failure, id::NodeId, limit::PAGE_ITEMS_MAX};
 use vs_wire::v1;
 use vsd_core::{
     catalog::{Catalog, tiers::Amount},
@@ -103,7 +103,7 @@ impl TierService {
             full_percent: setting(view, overrides, SettingName::TierFullPercent)?,
         };
         let Some(layout) = self.meta.layouts().current(view)? else { return Ok(Plan::default()) };
-        let copies = layout.width().min(Scheme::REPLICATED.width()) as u64;
+        let copies = layout.width().min(view.default_replicas()?.width()) as u64;
 
         // Without the figures of a node, the others would seem too full.
         let mut nodes = self.meta.node_infos(view)?;

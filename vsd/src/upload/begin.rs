@@ -183,7 +183,7 @@ fn check_cluster_room(
 ) -> Result<(), Failure> {
     let meta = uploader.meta();
     let Some(layout) = meta.layouts().current(view)? else { return Ok(()) };
-    let scheme = begin.redundancy.initial_scheme(layout.width());
+    let scheme = begin.redundancy.initial_scheme(layout.width(), view.default_replicas()?);
     Ok(space::check_capacity(bytes, scheme, &layout, &disk_usage(&meta.cluster_state().nodes))?)
 }
 

@@ -7,6 +7,7 @@ use vs_core::{
     text::{counted, sanitize},
     unit::parse_bytes,
 };
+use vs_json::access::AccountRow;
 use vs_wire::v1::{self, create_token_request::Grant};
 
 use super::{
@@ -17,7 +18,7 @@ use super::{
 use crate::{
     app::App,
     output::{self, human},
-    tables::access::{ACCOUNTS, AccountRow},
+    tables::access::ACCOUNTS,
 };
 
 const ADD_AFTER_HELP: &str = "\

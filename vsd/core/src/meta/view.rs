@@ -9,7 +9,7 @@ use uuid::Uuid;
 use vs_core::{
     hash::Hash,
     id::{AccountId, AssetId, Ballot, Epoch, JobId, NodeId, TierId, UploadId, Version, VideoId},
-    layout::Layout,
+    layout::{Layout, Scheme},
     library::watching::Languages,
     limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
     manifest::{ManifestHead, MisplacedReplica, Part, Track},
@@ -293,7 +293,7 @@ impl<'a> View<'a> {
     }
 
     /// A part of a track, if it is stored with the hash that the track names.
-    pub(crate) fn verified_part(
+    pub fn verified_part(
         &self,
         asset: AssetId,
         version: Version,
@@ -509,6 +509,15 @@ impl<'a> View<'a> {
     /// The value of a setting, or its default if it is not set.
     pub fn setting(&self, name: SettingName) -> Read<u64> {
         settings::value(self.tables, name)
+    }
+
+    /// The scheme with as many replicas as `redundancy.copies` says.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn default_replicas(&self) -> Result<Scheme, TableError> {
+        let copies = self.setting(SettingName::RedundancyCopies)?;
+        Ok(copies.try_into().map_or(Scheme::REPLICATED, Scheme::Replicate))
     }
 
     /// Every setting there is.

@@ -30,6 +30,8 @@ pub struct RedundancyPolicy {
     pub cold_views: u64,
     /// A younger asset is always hot.
     pub min_age_ms: u64,
+    /// The scheme of a hot asset.
+    pub replicas: Scheme,
 }
 
 impl RedundancyPolicy {
@@ -42,6 +44,7 @@ impl RedundancyPolicy {
             hot_views: view.setting(SettingName::PolicyHotViews)?,
             cold_views: view.setting(SettingName::PolicyColdViews)?,
             min_age_ms: view.setting(SettingName::PolicyMinAge)?,
+            replicas: view.default_replicas()?,
         })
     }
 }
@@ -228,7 +231,7 @@ pub fn desired_scheme(
         Redundancy::Tier(tier) => return DesiredScheme::in_tier(tier, SchemeReason::Requested),
         Redundancy::Erasure => (Scheme::ERASURE_CODED, SchemeReason::Requested),
         Redundancy::Auto => match temperature(asset, views, now, policy) {
-            (Temperature::Hot, why) => (Scheme::REPLICATED, why),
+            (Temperature::Hot, why) => (policy.replicas, why),
             (Temperature::Cold, why) => (Scheme::ERASURE_CODED, why),
         },
     };
@@ -241,7 +244,7 @@ pub fn desired_scheme(
         return DesiredScheme { scheme: asset.scheme, tier: None, reason: why, deferred: None };
     }
     DesiredScheme {
-        scheme: Scheme::REPLICATED,
+        scheme: policy.replicas,
         tier: None,
         reason: why,
         deferred: Some(ErasureDeferral { nodes: layout_nodes }),
@@ -253,8 +256,12 @@ mod tests {
     use super::*;
     use crate::meta::test::{TestMeta, begin, video_id};
 
-    const POLICY: RedundancyPolicy =
-        RedundancyPolicy { hot_views: 1_000, cold_views: 800, min_age_ms: 24 * 3_600_000 };
+    const POLICY: RedundancyPolicy = RedundancyPolicy {
+        hot_views: 1_000,
+        cold_views: 800,
+        min_age_ms: 24 * 3_600_000,
+        replicas: Scheme::REPLICATED,
+    };
     const OLD: ClusterTime = ClusterTime(POLICY.min_age_ms);
     const YOUNG: ClusterTime = ClusterTime(POLICY.min_age_ms - 1);
 

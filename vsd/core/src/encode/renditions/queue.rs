@@ -15,6 +15,7 @@ const WANTED_RUN_US: u64 = 12_000_000;
 /// Others are long enough that starting ffmpeg costs about 1 %.
 const VIDEO_RUN_US: u64 = 30_000_000;
 const AUDIO_RUN_US: u64 = 240_000_000;
+const LAST_RUNS_US: u64 = 3_000_000;
 /// A run goes on for up to this much longer, to end where the next one can begin cheaply.
 const RUN_EXTRA_US: u64 = 10_000_000;
 /// A viewer does not wait for a run that has more than this to make before the viewer's piece.
@@ -87,13 +88,8 @@ impl Queue<'_> {
     /// The most urgent run that a viewer needs. Of equal ones it is that of the oldest want.
     pub(super) fn next_wanted(&self) -> Option<OpenRun> {
         let for_viewer = |&wanted: &u32| {
-            let is_too_late = |lease: &&PieceLease| {
-                let before = lease.pieces.start..wanted;
-                lease.pieces.contains(&wanted)
-                    && self.plan.length_us(before.clone()) > CATCH_UP_US_MAX
-                    && !self.urgency(&before).is_pressing()
-            };
-            let replaces = self.leases.iter().find(is_too_late).map(|it| it.id);
+            let replaces =
+                self.leases.iter().find(|it| self.is_too_late(it, wanted)).map(|it| it.id);
 
             // A run that begins before another viewer's piece is not what that viewer waits for.
             let alone = Queue { wanted: &[wanted], ..*self };
@@ -103,9 +99,36 @@ impl Queue<'_> {
         runs.filter(|run| run.urgency > Urgency::Background).max_by_key(|run| run.urgency)
     }
 
-    /// The first pieces that nobody has.
-    pub(super) fn next_in_order(&self) -> Option<OpenRun> {
-        self.run_from(0, if self.plan.is_audio() { AUDIO_RUN_US } else { VIDEO_RUN_US }, None)
+    /// Whether a viewer is better off with a new run than with this one.
+    fn is_too_late(&self, lease: &PieceLease, wanted: u32) -> bool {
+        let missing = self.stored.first_missing(wanted);
+        if !lease.pieces.contains(&missing) {
+            return false;
+        }
+
+        // A job's audio has the lowest priority, so it would stand still beside the viewer's video.
+        if self.plan.is_audio() && lease.job.is_some() {
+            return self.plan.length_us(wanted..missing) < SOON_US;
+        }
+
+        let before = lease.pieces.start..wanted;
+        self.plan.length_us(before.clone()) > CATCH_UP_US_MAX
+            && !self.urgency(&before).is_pressing()
+    }
+
+    /// The first pieces that nobody has. Towards the end the runs of several workers get shorter, so
+    /// that they finish together.
+    pub(super) fn next_in_order(&self, workers: usize) -> Option<OpenRun> {
+        let longest_us = if self.plan.is_audio() { AUDIO_RUN_US } else { VIDEO_RUN_US };
+        let longest = self.run_from(0, longest_us, None)?;
+        if workers < 2 {
+            return Some(longest);
+        }
+
+        let start = longest.pieces.start;
+        let rest_us = self.plan.length_us(start..self.plan.piece_count());
+        let half_share_us = rest_us / workers as u64 / 2;
+        self.run_from(start, half_share_us.clamp(LAST_RUNS_US, longest_us), None)
     }
 
     fn run_from(&self, from: u32, length_us: u64, replaces: Option<LeaseId>) -> Option<OpenRun> {
@@ -117,7 +140,8 @@ impl Queue<'_> {
         let start = (from..count).find(is_free)?;
 
         let reaches = |end: u32, us: u64| self.plan.length_us(start..end) >= us;
-        let is_limit = |end: &u32| !is_free(end) || reaches(*end, length_us + RUN_EXTRA_US);
+        let is_limit =
+            |end: &u32| !is_free(end) || reaches(*end, length_us + RUN_EXTRA_US.min(length_us));
         let limit = (start + 1..count).find(is_limit).unwrap_or(count);
 
         let is_continued = limit < count && is_free(&limit);

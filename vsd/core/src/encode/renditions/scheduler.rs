@@ -216,14 +216,19 @@ impl<N: NodeHost, W: Workshop> Scheduler<'_, N, W> {
             return Err(Failure::new(ErrorCode::Internal, "no encoder works").hint("vsctl doctor"));
         };
 
+        let workers = self.workshop.workers().len();
         let mut open = Vec::new();
         for needed in all.iter().filter(|needed| !self.is_set_back(&needed.key)) {
             open.extend(needed.queue().next_wanted().map(|run| (needed, run, None)));
             if needed.job.is_some() && self.has_room(needed, Urgency::Background) {
-                open.extend(needed.queue().next_in_order().map(|run| (needed, run, needed.job)));
+                open.extend(
+                    needed.queue().next_in_order(workers).map(|run| (needed, run, needed.job)),
+                );
             }
         }
-        open.retain(|(needed, run, _)| self.has_room(needed, run.urgency));
+        let replaces_own =
+            |run: &OpenRun| run.replaces.is_some_and(|lease| self.runs.contains_key(&lease));
+        open.retain(|(needed, run, _)| replaces_own(run) || self.has_room(needed, run.urgency));
         open.sort_by_key(|(_, run, _)| Reverse(run.urgency));
 
         for (needed, run, job) in open {
@@ -285,12 +290,7 @@ impl<N: NodeHost, W: Workshop> Scheduler<'_, N, W> {
             lease,
             pieces: run.pieces,
             encoder,
-            // A viewer who comes needs the audio of a job beside a quick rendition.
-            priority: if job.is_some() && kind == TrackKind::Video {
-                Priority::Lowest
-            } else {
-                Priority::Low
-            },
+            priority: if job.is_some() { Priority::Lowest } else { Priority::Low },
         };
         let _ = self.starts.unbounded_send((leased, registration));
         Ok(Taking::Begun)

@@ -98,6 +98,20 @@ fn what_a_viewer_needs_comes_first_and_runs_end_at_keyframes() {
 }
 
 #[test]
+fn the_last_runs_of_several_workers_are_short() {
+    let plan = &plan_of(&steady());
+    let next = |made: u32, workers| {
+        let mut stored = PieceSet::default();
+        stored.insert(0..made);
+        Queue { plan, stored: &stored, leases: &[], wanted: &[] }
+            .next_in_order(workers)
+            .map(|run| run.pieces)
+    };
+
+    assert_eq!([next(20, 2), next(142, 1), next(142, 2)], [20..28, 142..150, 142..144].map(Some));
+}
+
+#[test]
 fn a_smaller_size_is_first_if_the_workers_cannot_keep_up() {
     let stored = &steady();
     let real_time = Plan::of(stored, "1080p").expect("it has a source").pixels_per_s();
@@ -146,7 +160,7 @@ proptest! {
     /// Each fragment of the source has four frames, which the encoder writes as I, P, B, B.
     #[test]
     fn pieces_keep_every_time_and_leave_no_gap_at_any_frame_rate(
-        steps in vec([prop_oneof![9 => 90u64..9_000, 1 => 90_000u64..9_000_000], prop_oneof![Just(3_600u64), 90u64..200_000]], 1..40),
+        steps in vec([prop_oneof![9 => 90u64..9_000, 1 => 90_000u64..9_000_000], prop_oneof![3_600u64..3_601, 90u64..200_000]], 1..40),
     ) {
         let mut times = vec![0];
         for step in steps.iter().flat_map(|[a, b]| [b, a, a, b]) {

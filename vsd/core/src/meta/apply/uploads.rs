@@ -180,7 +180,8 @@ impl ApplyContext<'_, '_> {
         } else {
             None
         };
-        Ok(upload.redundancy.initial_scheme(layout.map_or(0, |layout| layout.width())))
+        let nodes = layout.map_or(0, |layout| layout.width());
+        Ok(upload.redundancy.initial_scheme(nodes, self.view().default_replicas()?))
     }
 
     fn opened_response(&self, upload: &UploadRecord) -> ApplyResult {

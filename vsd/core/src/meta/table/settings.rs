@@ -4,6 +4,7 @@
 use std::{fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
+use vs_core::limit::SLOT_NODES_MAX;
 
 use crate::meta::{
     kv::{KvStore, TableError},
@@ -123,13 +124,15 @@ settings! {
         "how long a live stream waits for its publisher to come back before it ends";
     RenditionsBackground = "renditions.background", Switch, default 1, 0 => 1,
         "whether the renditions that browsers need are made whole, and not only where they are watched";
+    RedundancyCopies = "redundancy.copies", Count, default 3, 2 => SLOT_NODES_MAX as u64,
+        "how many replicas a video gets unless it has a scheme of its own, or is erasure coded";
 }
 
 impl SettingName {
     /// The command version that brought it.
     pub(crate) fn command_version(self) -> u32 {
         match self {
-            Self::RenditionsBackground => 14,
+            Self::RenditionsBackground | Self::RedundancyCopies => 14,
             Self::LiveGrace => 13,
             Self::TierAuto
             | Self::TierAfter

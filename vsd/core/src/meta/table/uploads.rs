@@ -47,11 +47,11 @@ pub enum Redundancy {
 impl Redundancy {
     /// The first scheme of new content, on a layout with this many nodes.
     #[must_use]
-    pub fn initial_scheme(self, layout_nodes: usize) -> Scheme {
+    pub fn initial_scheme(self, layout_nodes: usize, default: Scheme) -> Scheme {
         match self {
             Self::Replicate(n) => Scheme::Replicate(n),
             Self::Erasure if layout_nodes >= Scheme::ERASURE_CODED.width() => Scheme::ERASURE_CODED,
-            Self::Auto | Self::Erasure | Self::Tier(_) => Scheme::REPLICATED,
+            Self::Auto | Self::Erasure | Self::Tier(_) => default,
         }
     }
 }

@@ -156,6 +156,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         of_360p(PieceCommand::Renew { lease: lease(1) }),
         Command::WorkerSet { node: NodeId(1), encoders: vec![VAAPI, X264] },
         Command::SettingReset { name: SettingName::RenditionsBackground },
+        Command::SettingSet { name: SettingName::RedundancyCopies, value: 2 },
         placed(1),
     ]);
     all.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()

@@ -1,0 +1,144 @@
+//! `config/deploy/nginx.conf` in the real nginx, in front of three gateways: `make deployment`.
+
+use std::fs;
+
+use vs_tests::{
+    Cluster,
+    claim::free_ports,
+    http,
+    line::must,
+    media::Clip,
+    program, repo,
+    secured::{Issued, secure, token_of},
+    servers::OutsideServer,
+    wait::wait_for,
+};
+
+use crate::media::encoding::{get, source_video, urls};
+
+/// So many addresses that each of three gateways gets one.
+const CLIENTS: std::ops::Range<u8> = 2..50;
+
+struct Nginx(OutsideServer);
+
+impl Nginx {
+    /// Only the addresses and the paths of the sample are replaced.
+    fn start(first_gateway_port: u16) -> Self {
+        let mut server = OutsideServer::new("nginx");
+        let folder = server.data_dir().display().to_string();
+
+        let mut site = repo::text("config/deploy/nginx.conf").expect("it is text");
+        for path in ["/etc/letsencrypt/live/films.example.org", "/var/log/nginx", "/var/cache"] {
+            site = site.replace(path, &folder);
+        }
+        for at in 0..3 {
+            site = site.replace(
+                &format!("10.0.0.{}:7480", 11 + at),
+                &format!("127.0.0.1:{}", first_gateway_port + at),
+            );
+        }
+        site = site.replace("listen 443", &format!("listen 127.0.0.1:{}", server.port));
+        assert!(!site.contains("10.0.0."), "{site}");
+
+        let made =
+            rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("it is made");
+        for (name, text) in [
+            ("site.conf", site),
+            ("fullchain.pem", made.cert.pem()),
+            ("privkey.pem", made.signing_key.serialize_pem()),
+        ] {
+            fs::write(server.data_dir().join(name), text).expect("the file is written");
+        }
+        server.start();
+        Self(server)
+    }
+
+    /// Asks from `127.0.0.CLIENT`. Returns the body, or else the status.
+    fn get(&self, client: u8, token: Option<&str>, path: &str) -> Result<Vec<u8>, u16> {
+        let body = self.0.data_dir().join("body");
+        let mut curl = program::bare("curl");
+        curl.args(["-sS", "--path-as-is", "-w", "%{http_code}", "-o"]).arg(&body);
+        curl.arg("--cacert").arg(self.0.data_dir().join("fullchain.pem"));
+        curl.args(["--interface", &format!("127.0.0.{client}")]);
+        curl.args(token.into_iter().flat_map(|token| ["--oauth2-bearer", token]));
+        curl.arg(format!("https://127.0.0.1:{}{path}", self.0.port));
+
+        match program::run(&mut curl).ok().out().parse().expect("it is a status") {
+            200 => Ok(fs::read(body).expect("curl has written it")),
+            status => Err(status),
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs nginx; run by `make deployment`"]
+fn pieces_are_cached_for_all_viewers_and_reach_nobody_else() {
+    let first_port = free_ports(3);
+    let mut cluster = Cluster::start_with(3, &["gateway.proxies=127.0.0.1"], |at, node| {
+        node.add_setting(&format!(
+            "gateway.http_listen=127.0.0.1:{}",
+            usize::from(first_port) + at
+        ));
+    });
+    let tools = &cluster.tools(0).clone();
+    let private = tools.upload(&source_video(cluster.node(0), 4), &[]).id;
+    let public = tools.upload(&Clip::Short.path(), &[]).id;
+    let file = urls(cluster.node(0), &private, "v0").remove(1);
+    let piece = Ok(get(cluster.node(0), &private, &file));
+    let path = &format!("/videos/{private}/{file}");
+
+    secure(&cluster);
+    must(tools, &format!("video viewers {private} admin"));
+    must(tools, "user add ben --role viewer");
+    let ben = Issued::by(tools, &["token", "create", "--user", "ben"]).secret;
+    let link = Issued::by(tools, &["share", &private]);
+    let admin = token_of(tools);
+    let nginx = Nginx::start(first_port);
+    let served_by = |cluster: &Cluster| {
+        cluster.all().into_iter().map(|at| served_bytes(first_port, at, &admin)).collect::<Vec<_>>()
+    };
+
+    let by_link = &format!("{}/{file}", link.path());
+    assert!(nginx.get(2, Some(&admin), path) == piece && nginx.get(2, None, by_link) == piece);
+    let before = served_by(&cluster);
+    for client in CLIENTS {
+        assert!(
+            nginx.get(client, Some(&admin), path) == piece
+                && nginx.get(client, None, by_link) == piece
+        );
+    }
+    assert_eq!(served_by(&cluster), before, "the cache has answered");
+
+    assert_eq!(nginx.get(2, None, path).err(), Some(401));
+    for other_way in [
+        path.clone(),
+        format!("{path}?a"),
+        format!("/videos/{public}/{file}"),
+        format!("/videos/{public}/../{private}/{file}"),
+    ] {
+        assert_eq!(nginx.get(2, Some(&ben), &other_way).err(), Some(404), "{other_way}");
+    }
+    must(tools, &format!("share revoke {} --yes", link.id));
+    wait_for("the gateway to hear of it", || {
+        nginx.get(2, None, &format!("{}/master.m3u8", link.path())).err()
+    });
+    assert_eq!(nginx.get(2, None, by_link).err(), Some(401));
+
+    let download = format!("/videos/{public}/stream");
+    let all_download =
+        || CLIENTS.map(|client| nginx.get(client, Some(&ben), &download)).all(|it| it.is_ok());
+    assert!(all_download());
+    assert!(
+        served_by(&cluster).iter().zip(before).all(|(now, before)| *now > before),
+        "each has clients"
+    );
+    cluster.kill(2);
+    assert!(all_download());
+}
+
+fn served_bytes(first_port: u16, at: usize, token: &str) -> u64 {
+    let addr = format!("127.0.0.1:{}", usize::from(first_port) + at);
+    let answer =
+        http::ask(&addr, "GET", "/health", &[("authorization", &format!("Bearer {token}"))], &[]);
+    answer.expect("it answers").json()["totals"]["served_bytes"].as_u64().expect("it is a number")
+}

@@ -1,0 +1,121 @@
+//! Counts how requests end and how long their answers take to begin.
+
+use std::{collections::BTreeMap, sync::Mutex, time::Duration};
+
+use axum::response::Response;
+use vs_core::{error::ErrorCode, sync::lock};
+use vsd_core::access::caller::Caller;
+
+use super::permissions::{INTERNAL, LONG, PROBES, UPLOADS};
+use crate::metrics::{Histogram, Metrics, Value};
+
+/// The alert for slow answers needs a bound at 1 s.
+const BOUNDS_S: [f64; 9] = [0.005, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0];
+
+/// How a request has ended, for the metrics.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Outcome {
+    /// This node could not serve it.
+    Failed,
+    /// It was answered, if only with the caller's own mistake.
+    Ok,
+    /// The caller was not allowed to make it, or was above a limit.
+    Refused,
+}
+
+impl Outcome {
+    const ALL: [Self; 3] = [Self::Failed, Self::Ok, Self::Refused];
+
+    pub(super) fn of(error: Option<ErrorCode>, response: &Response) -> Self {
+        match error {
+            Some(
+                ErrorCode::Denied
+                | ErrorCode::Unauthenticated
+                | ErrorCode::Untrusted
+                | ErrorCode::Limited,
+            ) => Self::Refused,
+            Some(code) if code == ErrorCode::Internal || code.is_retryable() => Self::Failed,
+            _ if response.status().is_server_error() => Self::Failed,
+            _ => Self::Ok,
+        }
+    }
+
+    fn label(self) -> &'static str {
+        match self {
+            Self::Failed => "failed",
+            Self::Ok => "ok",
+            Self::Refused => "refused",
+        }
+    }
+}
+
+/// Which service levels a request counts for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Kind {
+    /// A client expects its answer at once.
+    Prompt,
+    /// It is a client's, and takes as long as its upload or its work does.
+    Long,
+    /// Heartbeats and probes are so many that they would hide what clients meet.
+    Internal,
+}
+
+impl Kind {
+    const ALL: [Self; 3] = [Self::Prompt, Self::Long, Self::Internal];
+
+    /// Without TLS, a node can be told from a client only by what it asks for.
+    pub(super) fn of(caller: &Caller, route: &str, path: &str) -> Self {
+        let is_of_node = matches!(caller, Caller::Node(_)) || path.starts_with("/vs.v1.Peer/");
+        if is_of_node || PROBES.contains(&route) || INTERNAL.contains(&route) {
+            Self::Internal
+        } else if UPLOADS.contains(&route) || LONG.contains(&route) {
+            Self::Long
+        } else {
+            Self::Prompt
+        }
+    }
+
+    fn label(self) -> &'static str {
+        match self {
+            Self::Prompt => "prompt",
+            Self::Long => "long",
+            Self::Internal => "internal",
+        }
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct ServiceLevels(Mutex<BTreeMap<(Kind, Outcome), Histogram>>);
+
+/// Every series begins at 0, or Prometheus would miss the first failures.
+impl Default for ServiceLevels {
+    fn default() -> Self {
+        let keys =
+            Kind::ALL.into_iter().flat_map(|kind| Outcome::ALL.map(|outcome| (kind, outcome)));
+        Self(Mutex::new(keys.map(|key| (key, Histogram::new(&BOUNDS_S))).collect()))
+    }
+}
+
+impl ServiceLevels {
+    pub(super) fn record(&self, kind: Kind, outcome: Outcome, took: Duration) {
+        lock(&self.0).entry((kind, outcome)).and_modify(|durations| durations.add(took));
+    }
+
+    pub(super) fn metrics(&self, to: &mut Metrics) {
+        let all = lock(&self.0).clone();
+
+        let mut totals = BTreeMap::<_, u64>::new();
+        for ((kind, outcome), durations) in all {
+            let count: u64 = durations.buckets.iter().map(|(_, count)| count).sum();
+            *totals.entry(outcome.label()).or_default() += count;
+
+            let labels =
+                vec![("kind", kind.label().to_owned()), ("outcome", outcome.label().to_owned())];
+            let help = "From a call or an HTTP request to the beginning of its answer.";
+            to.push("request_duration_seconds", help, labels, Value::Histogram(durations));
+        }
+
+        let help = "Calls and HTTP requests; failed are those that this node could not serve.";
+        to.by("outcome", "requests_total", help, totals);
+    }
+}
