@@ -39,6 +39,7 @@ export RUSTC_WRAPPER ?= $(CURDIR)/.dev/rustc-wrapper.sh
 RUN_TESTS = $(CARGO) run --quiet --profile test --package vs-test-runner --
 BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
 IN_ASSETS = cd vsd/src/gateway/assets && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
+IN_LAB_SITE = cd vsctl/src/lab/site && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
 BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js
 
 help:
@@ -103,11 +104,14 @@ browsers: need-tests test-build
 lint: need-lint
 	@$(IN_ASSETS) biome check --error-on-warnings
 	@$(IN_ASSETS) tsc
+	@$(IN_LAB_SITE) biome check --error-on-warnings
+	@$(IN_LAB_SITE) tsc
 	@$(CARGO) fmt --all --check
 	@$(CARGO) clippy --workspace --all-targets -- -D warnings
 
 fix: need-lint
 	@$(IN_ASSETS) biome check --write
+	@$(IN_LAB_SITE) biome check --write
 	@$(CARGO) fmt --all
 	@$(CARGO) clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd::gateway::routes:: vs-tests::repository::drift:: vs-tests::formats:: \

@@ -27,7 +27,8 @@ echo "pid $work/pid; events {} http { access_log off; $temporary include $work/s
 
 set -x
 hadolint deploy/Containerfile
-kubernetes-validate --strict deploy/kubernetes.yaml
+kubernetes-validate --strict deploy/kubernetes*.yaml
+"$(../.dev/servers.sh install docker-compose)/bin/docker-compose" --file deploy/compose.yaml config --quiet
 nginx -t -e stderr -c "$work/nginx.conf"
 caddy adapt --config deploy/Caddyfile >/dev/null
 promtool check config "$work/prometheus.yml"

@@ -43,6 +43,10 @@ spec:
   template:
     metadata:
       labels: {app: vsd}
+      # For Istio: the nodes have mutual TLS of their own on this port.
+      annotations:
+        traffic.sidecar.istio.io/excludeInboundPorts: "7400"
+        traffic.sidecar.istio.io/excludeOutboundPorts: "7400"
     spec:
       # The variables of the services would begin with VSD_, like those of the configuration.
       enableServiceLinks: false

@@ -14,3 +14,7 @@ scrape_configs:
       ca_file: authority.pem
     static_configs:
       - targets: ["10.0.0.11:7400", "10.0.0.12:7400", "10.0.0.13:7400"]
+    # In Kubernetes, add `server_name: localhost` to tls_config, and use this in place of static_configs:
+    # kubernetes_sd_configs: [{role: pod}]
+    # relabel_configs:
+    #   - {source_labels: [__meta_kubernetes_pod_container_port_name], regex: vsd, action: keep}

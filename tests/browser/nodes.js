@@ -56,7 +56,7 @@ export const clock = (name, seconds, more) => clip(name,
   `sine=r=16000:d=${seconds}`, more);
 
 // Not on 127.0.0.1, where an outgoing connection could take the port of a node that is down.
-async function freeAddr() {
+export async function freeAddr() {
   const server = createServer().listen(0, '127.0.0.2');
   await once(server, 'listening');
   const { address, port } = server.address();
@@ -78,9 +78,9 @@ export class Node {
   }
 
   // A library with accounts, whose `url` is its port without TLS, as in a household.
-  static async withAccounts() {
+  static async withAccounts(...settings) {
     const web = await freeAddr();
-    const node = await Node.create(undefined, `gateway.http_listen=${web}`);
+    const node = await Node.create(undefined, `gateway.http_listen=${web}`, ...settings);
     await node.vsctl('cluster', 'secure', '--yes');
     return Object.assign(node, { url: `http://${web}` });
   }
@@ -120,3 +120,21 @@ export class Node {
 }
 
 export const killNodes = () => Promise.all(nodes.map((node) => node.kill()));
+
+// Runs `body` while one of our programs runs. It gets the first match of `pattern` in what the program prints.
+export async function whileRunning(name, args, pattern, body) {
+  const child = spawn(program(name), args, { env });
+  const ended = once(child, 'exit');
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
+  try {
+    const printed = () => {
+      assert.equal(child.exitCode, null, output);
+      return output.match(pattern)?.[0];
+    };
+    await body(await until(`${name} to print ${pattern}`, printed, LONG_MS));
+  } finally {
+    child.kill('SIGINT');
+    await ended;
+  }
+}

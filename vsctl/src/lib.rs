@@ -22,8 +22,9 @@ mod vsplay;
 use std::{process::ExitCode, time::Duration};
 
 use clap::FromArgMatches;
-use vs_client::cli::{
-    ClientConfig, ColorWhen, exit_code, flags::Program, parse_suggesting, shutdown_signal,
+use vs_client::{
+    cli::{ClientConfig, ColorWhen, exit_code, flags::Program, parse_suggesting, shutdown_signal},
+    trace::CommandTrace,
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 
@@ -67,6 +68,11 @@ pub fn main() -> ExitCode {
     }
     let app = match App::new(connection, &cli.global, cli.command.is_long_running(), &matches) {
         Ok(app) => app,
+        Err(failure) => return report_error(&failure.into(), color),
+    };
+
+    let _trace = match CommandTrace::start("vsctl", matches.subcommand_name().unwrap_or_default()) {
+        Ok(trace) => trace,
         Err(failure) => return report_error(&failure.into(), color),
     };
 

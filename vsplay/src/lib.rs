@@ -27,7 +27,10 @@ mod web;
 use std::{process::ExitCode, time::Instant};
 
 use clap::{ArgMatches, FromArgMatches};
-use vs_client::cli::{self, ColorWhen, flags::Program};
+use vs_client::{
+    cli::{self, ColorWhen, flags::Program},
+    trace::CommandTrace,
+};
 use vs_core::error::{ErrorCode, Exit, Failure};
 
 use crate::args::{Args, command};
@@ -79,6 +82,7 @@ fn run_command(
         log_to_stderr(connection.verbose, *color);
     }
 
+    let _trace = CommandTrace::start("vsplay", "play")?;
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(WORKERS)
         .enable_all()

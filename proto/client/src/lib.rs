@@ -13,3 +13,4 @@ pub mod outbound;
 pub mod read;
 pub mod s3;
 pub mod sidecar;
+pub mod trace;

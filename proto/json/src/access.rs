@@ -16,5 +16,6 @@ row! {
         quota_bytes: Option<u64> = account.quota_bytes,
         used_bytes: u64 = account.used_bytes,
         created_at: Option<Timestamp> = timestamp(account.created_at_ms),
+        issuer: Option<String> = non_empty(&account.issuer),
     }
 }

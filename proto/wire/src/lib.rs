@@ -39,7 +39,7 @@ pub use crate::{
     },
     status::{
         FAILURE_TRAILER, failure_from_status, failure_from_wire, failure_to_wire, is_from_node,
-        leader_from_status, status_from_failure,
+        leader_from_status, set_request_id, status_from_failure,
     },
 };
 

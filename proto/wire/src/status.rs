@@ -1,7 +1,10 @@
 //! Failures as gRPC statuses and back.
 
 use prost::Message;
-use tonic::{Code as Grpc, Status, metadata::MetadataValue};
+use tonic::{
+    Code as Grpc, Status,
+    metadata::{MetadataMap, MetadataValue},
+};
 use vs_core::error::{ErrorCode, Failure};
 
 use crate::v1;
@@ -48,21 +51,29 @@ pub fn status_from_failure(failure: &Failure) -> Status {
     status
 }
 
+/// Adds the id of its trace to the failure in this metadata, if it has one.
+pub fn set_request_id(metadata: &mut MetadataMap, request_id: &str) {
+    if let Some(failure) = failure_in(metadata) {
+        let failure = v1::Failure { request_id: request_id.to_owned(), ..failure };
+        metadata.insert_bin(FAILURE_TRAILER, MetadataValue::from_bytes(&failure.encode_to_vec()));
+    }
+}
+
 /// Whether a node answered the call. A status without our trailer came from the transport, or from
 /// another kind of server.
 #[must_use]
 pub fn is_from_node(status: &Status) -> bool {
-    from_trailer(status).is_some()
+    failure_in(status.metadata()).is_some()
 }
 
 /// Where the leader is, when the answering node said so.
 #[must_use]
 pub fn leader_from_status(status: &Status) -> Option<String> {
-    from_trailer(status).map(|failure| failure.leader).filter(|addr| !addr.is_empty())
+    failure_in(status.metadata()).map(|failure| failure.leader).filter(|addr| !addr.is_empty())
 }
 
-fn from_trailer(status: &Status) -> Option<v1::Failure> {
-    let bytes = status.metadata().get_bin(FAILURE_TRAILER)?.to_bytes().ok()?;
+fn failure_in(metadata: &MetadataMap) -> Option<v1::Failure> {
+    let bytes = metadata.get_bin(FAILURE_TRAILER)?.to_bytes().ok()?;
     v1::Failure::decode(bytes).ok()
 }
 
@@ -70,7 +81,7 @@ fn from_trailer(status: &Status) -> Option<v1::Failure> {
 /// of server, and is mapped by its gRPC code.
 #[must_use]
 pub fn failure_from_status(status: &Status) -> Failure {
-    if let Some(failure) = from_trailer(status) {
+    if let Some(failure) = failure_in(status.metadata()) {
         return failure_from_wire(failure);
     }
 
@@ -109,7 +120,13 @@ pub fn failure_to_wire(failure: &Failure) -> v1::Failure {
 
 /// Reads a failure. An unknown code, from a newer release, becomes `Internal` and keeps its text.
 #[must_use]
-pub fn failure_from_wire(failure: v1::Failure) -> Failure {
+pub fn failure_from_wire(mut failure: v1::Failure) -> Failure {
+    // A node that has passed the failure on has added this line already.
+    let request = format!("request id {}", failure.request_id);
+    if !failure.request_id.is_empty() && !failure.why.contains(&request) {
+        failure.why.push(request);
+    }
+
     Failure {
         code: failure.code.parse().unwrap_or(ErrorCode::Internal),
         what: failure.what,

@@ -2,6 +2,6 @@
 
 mod brokers;
 mod load;
-mod receiver;
+pub(crate) mod receiver;
 mod stream;
 mod webhooks;

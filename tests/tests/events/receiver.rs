@@ -1,4 +1,4 @@
-//! A server that takes webhooks.
+//! A server that takes webhooks and traces.
 
 use std::{
     collections::BTreeMap,
@@ -18,18 +18,19 @@ use vs_core::sync::lock;
 use vs_tests::wait::wait_for;
 
 #[derive(Clone, Debug)]
-pub(super) struct Request {
-    pub(super) path: String,
-    pub(super) headers: BTreeMap<String, String>,
-    pub(super) body: String,
+pub(crate) struct Request {
+    pub(crate) path: String,
+    pub(crate) headers: BTreeMap<String, String>,
+    pub(crate) body: String,
+    pub(crate) bytes: Vec<u8>,
 }
 
 impl Request {
-    pub(super) fn event(&self) -> Value {
+    pub(crate) fn event(&self) -> Value {
         serde_json::from_str(&self.body).expect("the body is JSON")
     }
 
-    pub(super) fn is_signed_with(&self, secret: &str) -> bool {
+    pub(crate) fn is_signed_with(&self, secret: &str) -> bool {
         let decode = |text: Option<&str>| {
             BASE64_STANDARD.decode(text.expect("it has its prefix")).expect("base64")
         };
@@ -51,17 +52,17 @@ struct Shared {
 
 /// It runs until the test's process ends.
 #[derive(Debug)]
-pub(super) struct Receiver {
-    pub(super) url: String,
+pub(crate) struct Receiver {
+    pub(crate) url: String,
     shared: Arc<Mutex<Shared>>,
 }
 
-pub(super) fn loopback_certificate() -> CertifiedKey<KeyPair> {
+pub(crate) fn loopback_certificate() -> CertifiedKey<KeyPair> {
     rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("it is made")
 }
 
 impl Receiver {
-    pub(super) fn start(certificate: Option<&CertifiedKey<KeyPair>>) -> Self {
+    pub(crate) fn start(certificate: Option<&CertifiedKey<KeyPair>>) -> Self {
         let tls = certificate.map(|CertifiedKey { cert, signing_key }| {
             let key = PrivatePkcs8KeyDer::from(signing_key.serialize_der());
             let builder = ServerConfig::builder_with_provider(PROVIDER.clone())
@@ -92,17 +93,17 @@ impl Receiver {
     }
 
     /// A redirect points to a path that always accepts.
-    pub(super) fn answer_with(&self, status: u16) {
+    pub(crate) fn answer_with(&self, status: u16) {
         lock(&self.shared).status = status;
     }
 
-    pub(super) fn accepted(&self) -> Vec<Request> {
+    pub(crate) fn accepted(&self) -> Vec<Request> {
         lock(&self.shared).accepted.clone()
     }
 
     /// Waits for at least so many accepted requests, and forgets them.
     #[track_caller]
-    pub(super) fn take(&self, count: usize) -> Vec<Request> {
+    pub(crate) fn take(&self, count: usize) -> Vec<Request> {
         wait_for("requests", || (self.accepted().len() >= count).then_some(()));
         std::mem::take(&mut lock(&self.shared).accepted)
     }
@@ -120,14 +121,14 @@ fn serve(stream: impl Read + Write, shared: &Mutex<Shared>) -> io::Result<()> {
         let headers: BTreeMap<_, _> =
             pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
 
-        let mut body = vec![0; headers["content-length"].parse().expect("a number")];
-        stream.read_exact(&mut body)?;
-        let body = String::from_utf8(body).expect("the body is text");
+        let mut bytes = vec![0; headers["content-length"].parse().expect("a number")];
+        stream.read_exact(&mut bytes)?;
+        let body = String::from_utf8_lossy(&bytes).into_owned();
 
         let mut shared = lock(shared);
         let status = if path == "/elsewhere" { 200 } else { shared.status };
         if status == 200 {
-            shared.accepted.push(Request { path: path.to_owned(), headers, body });
+            shared.accepted.push(Request { path: path.to_owned(), headers, body, bytes });
         }
         let answer =
             format!("HTTP/1.1 {status} -\r\nlocation: /elsewhere\r\ncontent-length: 2\r\n\r\nok");

@@ -138,6 +138,7 @@ fn an_account_is_added_changed_and_removed() {
     );
 
     api.expect(409, "DELETE /accounts/admin");
+    api.expect(400, "DELETE /accounts/ana?dry_run=true");
     api.expect(204, "DELETE /accounts/ana");
     assert_ne!(vsctl(&ana, "ls").code, 0);
 }

@@ -131,6 +131,7 @@ pub(super) fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
 fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
     let json = match (method, path) {
         (_, "/folders/viewers" | "/uploads/{id}/finish") => return None,
+        _ if path.starts_with("/auth/") || path.starts_with("/.well-known/") => return None,
         // `admin.rs` compares these with the file, on a cluster with accounts.
         _ if ["/nodes/", "/jobs/", "/accounts"].iter().any(|start| path.starts_with(start)) => {
             return None;

@@ -1,6 +1,6 @@
 //! The dashboards against the real Prometheus, which scrapes a cluster under load: `make deployment`.
 
-use std::{collections::BTreeSet, fs};
+use std::{collections::BTreeSet, fs, thread::sleep, time::Duration};
 
 use serde_json::Value;
 use vs_tests::{
@@ -11,10 +11,12 @@ use vs_tests::{
     program, repo,
     s3::S3,
     servers::OutsideServer,
-    wait::poll_none_slowly,
 };
 
 use crate::media::encoding::{HEVC, generate, served};
+
+const ROUNDS_MAX: u32 = 20;
+const SCRAPE_INTERVAL: Duration = Duration::from_secs(1);
 
 fn expressions_of_dashboards() -> BTreeSet<String> {
     let mut expressions = BTreeSet::new();
@@ -36,7 +38,7 @@ fn expressions_of_dashboards() -> BTreeSet<String> {
 fn start_prometheus(cluster: &Cluster) -> OutsideServer {
     let targets = Vec::from_iter(cluster.all().into_iter().map(|at| cluster.node(at).addr()));
     let config = serde_json::json!({
-        "global": {"scrape_interval": "1s"},
+        "global": {"scrape_interval": format!("{}s", SCRAPE_INTERVAL.as_secs())},
         "rule_files": [repo::root().join("config/monitoring/alerts.yml")],
         "scrape_configs": [{"job_name": "vsd", "static_configs": [{"targets": targets}]}],
     });
@@ -75,16 +77,19 @@ fn no_panel_of_any_dashboard_is_empty() {
     tools.configure(&[("renditions.background", "off")]);
     must(tools, &format!("sink add hook http://127.0.0.1:{}", free_port()));
     must(tools, "scrub start --wait");
+    must(tools, &format!("backup create {}", cluster.work_dir().join("backup").display()));
     let prometheus = start_prometheus(&cluster);
 
     let mut empty = expressions_of_dashboards();
     assert!(empty.len() > 50, "{empty:?}");
-    let mut round = 0;
-    poll_none_slowly(|| {
-        round += 1;
+    for round in 1..=ROUNDS_MAX {
         use_library(cluster.node(0), round);
         empty.retain(|expression| !has_value(&prometheus, expression));
-        empty.iter().cloned().collect()
-    });
+        if empty.is_empty() {
+            break;
+        }
+        sleep(SCRAPE_INTERVAL);
+    }
+    assert!(empty.is_empty(), "{empty:#?}");
     assert!(!has_value(&prometheus, "vsd_no_such_metric"));
 }

@@ -103,8 +103,10 @@ fn all_routes() -> Vec<(String, Option<String>)> {
         routes.push((route, need));
     }
 
-    // It ends the sessions that the others need.
-    routes.sort_by_key(|(route, _)| route == "POST /logout");
+    // These end the sessions that the others need. The second works without one.
+    routes.sort_by_key(|(route, _)| {
+        ["POST /auth/logout", "POST /logout"].iter().position(|last| route == last)
+    });
     routes
 }
 
@@ -209,6 +211,7 @@ fn lowest_caller(need: &str) -> Option<&'static str> {
 #[test]
 fn every_route_is_in_the_table_and_serves_only_the_roles_that_it_names() {
     let library = Library::start(&[]);
+    library.admin().configure(&[("accounts.registration", "open")]);
     let tokens = CALLERS.map(|name| match name {
         "nobody" => None,
         "admin" => Some(token_of(library.admin())),
@@ -266,8 +269,20 @@ fn assert_promises(served: &[(&str, String)]) {
         "GET /welcome/{secret}",
         "POST /welcome/{secret}",
         "/vs.v1.Access/Login",
+        "GET /register",
+        "GET /auth/oidc/login",
+        "GET /auth/oidc/callback",
+        "GET /.well-known/jwks.json",
     ];
-    let with_own_secret = ["POST /whip", "POST /whip/{key}", "DELETE /webrtc/{id}"];
+    let with_own_secret = [
+        "POST /auth/login",
+        "POST /auth/refresh",
+        "POST /auth/register",
+        "POST /register",
+        "POST /whip",
+        "POST /whip/{key}",
+        "DELETE /webrtc/{id}",
+    ];
     assert_eq!(
         of("nobody").collect::<BTreeSet<_>>(),
         probes.into_iter().chain(login).chain(with_own_secret).collect()
@@ -280,6 +295,7 @@ fn assert_promises(served: &[(&str, String)]) {
         [
             "POST /login",
             "POST /logout",
+            "POST /auth/logout",
             "POST /password",
             "POST /welcome/{secret}",
             "POST /videos/{id}/views",

@@ -172,3 +172,25 @@ fn a_refused_upload_is_answered_while_its_bytes_still_arrive() {
     let answers = library.node.tools().shell(&line).ok().out();
     assert_eq!(answers.matches("this library needs a log-in").count(), 2, "{answers}");
 }
+
+/// A gateway keeps the videos that are playing open for all callers.
+#[test]
+fn a_piece_that_was_just_played_is_still_refused_to_those_who_may_not_see_it() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let viewer = library.add_user("ben", "viewer");
+    let id = admin.upload(&Clip::Short.path(), &[]).id;
+
+    let master =
+        library.ask_with(&token_of(admin), "GET", &format!("/videos/{id}/master.m3u8")).text();
+    let playlist = master.lines().find(|line| line.starts_with("tracks/")).expect("it has a track");
+    let piece = format!("/videos/{id}/{}", playlist.replace("index.m3u8", "0.m4s"));
+    let statuses =
+        || [admin, &viewer].map(|who| library.ask_with(&token_of(who), "GET", &piece).status);
+    assert_eq!(statuses(), [200, 200]);
+
+    must(admin, &format!("video viewers {id} admin"));
+    assert_eq!(statuses(), [200, 404]);
+    must(admin, &format!("rm {id}"));
+    assert_eq!(statuses(), [404, 404]);
+}

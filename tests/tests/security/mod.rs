@@ -1,6 +1,7 @@
 //! Accounts and permissions, TLS, and encryption at rest.
 
 mod access;
+mod applications;
 mod browsers;
 mod encryption;
 mod links;

@@ -12,7 +12,9 @@ use super::s3::policy;
 use crate::{
     app::{App, millis},
     output,
-    tables::setting::{BYTES_PER_SECOND, MILLISECONDS, SETTINGS, SWITCH, SettingRow, quantity},
+    tables::setting::{
+        BYTES_PER_SECOND, MILLISECONDS, SETTINGS, SWITCH, SettingRow, choices, quantity,
+    },
 };
 
 const AFTER_HELP: &str = "\
@@ -141,6 +143,12 @@ fn parse_value(text: &str, setting: &v1::Setting) -> Result<u64, Failure> {
             "off" | "false" | "0" => Ok(0),
             _ => Err(format!("`{text}` is neither `on` nor `off`")),
         },
+        _ if choices(unit).next().is_some() => {
+            match choices(unit).find(|(_, word)| *word == text) {
+                Some((value, _)) => Ok(value),
+                None => Err(format!("`{text}` is not one of {}", unit.replace('|', ", "))),
+            }
+        }
         _ => text.parse().map_err(|_| format!("`{text}` is not a number; write it like `1000`")),
     };
     let number = parsed.map_err(|why| {

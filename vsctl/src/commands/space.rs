@@ -38,6 +38,16 @@ fn sum(status: &v1::StatusResponse, figure: fn(&v1::NodeInfo) -> u64) -> u64 {
     status.nodes.iter().filter(|node| !node.is_removed()).map(figure).sum()
 }
 
+/// Gateways and workers have disks too, but no video goes there.
+fn sum_of_storage(status: &v1::StatusResponse, figure: fn(&v1::NodeInfo) -> u64) -> u64 {
+    status
+        .nodes
+        .iter()
+        .filter(|node| node.has_role("storage") && !node.is_removed())
+        .map(figure)
+        .sum()
+}
+
 fn tier_bytes(status: &v1::StatusResponse) -> u64 {
     status.tiers.iter().flat_map(|tier| tier.stored).map(|stored| stored.bytes).sum()
 }
@@ -55,10 +65,10 @@ row! {
         chunk_bytes: u64 = sum(status, |node| node.chunk_bytes),
         metadata_bytes: u64 = sum(status, |node| node.metadata_bytes),
         reserve_bytes: u64 = sum(status, |node| node.reserve_bytes),
-        available_bytes: u64 = sum(status, |node| {
+        available_bytes: u64 = sum_of_storage(status, |node| {
             node.disk_room_bytes.filter(|_| node.status() != NodeState::Down).unwrap_or(0)
         }),
-        disk_bytes: u64 = sum(status, |node| node.disk_total_bytes),
+        disk_bytes: u64 = sum_of_storage(status, |node| node.disk_total_bytes),
         trash_bytes: u64 = space.trash_bytes,
         trash_until: Option<Timestamp> = timestamp(space.trash_until_ms),
         /// Chunks of purged videos, and copies that have moved. Unknown while uploads write chunks

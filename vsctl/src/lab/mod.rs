@@ -23,5 +23,6 @@ pub(crate) mod player;
 pub(crate) mod report;
 pub(crate) mod schedule;
 mod schedulers;
+mod site;
 pub(crate) mod upload;
 pub(crate) mod verdict;

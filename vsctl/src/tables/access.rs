@@ -24,6 +24,7 @@ pub(crate) static ACCOUNTS: Schema = Schema {
         }),
         Column::bytes("used_bytes", "USED"),
         Column::bytes("quota_bytes", "QUOTA"),
+        Column::text("issuer", "PROVIDER").wide(),
         Column::time("created_at", "CREATED"),
     ],
 };

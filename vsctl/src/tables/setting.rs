@@ -85,8 +85,16 @@ pub(crate) fn quantity(number: u64, unit: &str) -> String {
         MILLISECONDS => format_duration(number),
         BYTES_PER_SECOND => format!("{}/s", human_bytes(number)),
         SWITCH => if number == 0 { "off" } else { "on" }.to_owned(),
-        _ => number.to_string(),
+        _ => match choices(unit).find(|(value, _)| *value == number) {
+            Some((_, word)) => word.to_owned(),
+            None => number.to_string(),
+        },
     }
+}
+
+/// The values and words of a unit such as `a|b|c`. Other units have none.
+pub(crate) fn choices(unit: &str) -> impl Iterator<Item = (u64, &str)> {
+    (0..).zip(unit.split('|')).filter(|_| unit.contains('|'))
 }
 
 /// A duration in the largest unit that gives a whole number.

@@ -92,7 +92,7 @@ impl Connection {
 }
 
 /// Where the body is, once the header is complete.
-fn body_range(begin: &[u8], path: &str) -> BenchResult<Option<Range<usize>>> {
+pub(crate) fn body_range(begin: &[u8], path: &str) -> BenchResult<Option<Range<usize>>> {
     let Some(end) = begin.windows(4).position(|window| window == b"\r\n\r\n") else {
         return Ok(None);
     };

@@ -12,7 +12,7 @@ pub(crate) fn start(root: &Path, files: &Path) -> BenchResult<Server> {
     let program = package::program("nginx", "nginx-light")?;
     let addr = free_addr()?;
     let own = root.join("nginx");
-    fs::create_dir(&own)?;
+    fs::create_dir_all(&own)?;
 
     let own = own.display();
     let files = files.display();
@@ -20,7 +20,7 @@ pub(crate) fn start(root: &Path, files: &Path) -> BenchResult<Server> {
     let user = if nix::unistd::geteuid().is_root() { "user root;" } else { "" };
     let config = format!(
         "{user} daemon off; worker_processes auto; pid {own}/pid; error_log {own}/error;
-         events {{ worker_connections 1024; }}
+         events {{ worker_connections 8192; }}
          http {{
              access_log off; sendfile on; tcp_nopush on; tcp_nodelay on; keepalive_requests \
          1000000000;
@@ -29,7 +29,7 @@ pub(crate) fn start(root: &Path, files: &Path) -> BenchResult<Server> {
              client_body_temp_path {own}/body; proxy_temp_path {own}/proxy; fastcgi_temp_path \
          {own}/fastcgi;
              uwsgi_temp_path {own}/uwsgi; scgi_temp_path {own}/scgi;
-             server {{ listen {addr} backlog=511; root {files}; }}
+             server {{ listen {addr} backlog=4096; root {files}; }}
          }}\n"
     );
     let path = root.join("nginx.conf");

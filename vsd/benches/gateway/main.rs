@@ -1,11 +1,13 @@
 //! HLS from one node: its pieces beside nginx with the same bytes as files, and players that watch
-//! in real time.
+//! in real time. The part `crowd` has three nodes.
 
 #[path = "../common/mod.rs"]
 mod common;
+mod crowd;
+mod pieces;
+mod viewer;
 
 use std::{
-    fs,
     path::Path,
     process::ExitCode,
     thread,
@@ -20,6 +22,7 @@ use crate::common::{
     table::{Row, Samples, Table, Target, run_alternating},
     tools::{Tools, make_video},
 };
+use crate::pieces::{Piece, list_pieces, save};
 
 const MBIT_S: u32 = 5;
 const PLAYERS: usize = 100;
@@ -41,12 +44,9 @@ const PARTS: [Part; 2] = [
     Part { name: "uncached", cache: "16MiB", target: 0.6 },
 ];
 
-/// When a piece begins, in seconds, and its path.
-type Piece = (f64, String);
-
 fn main() -> ExitCode {
     common::exit(
-        Options::parse(&common::args(), &PARTS.map(|part| part.name))
+        Options::parse(&common::args(), &[&PARTS.map(|part| part.name)[..], &["crowd"]].concat())
             .and_then(|options| measure(&options)),
     )
 }
@@ -55,9 +55,9 @@ fn measure(options: &Options) -> BenchResult<()> {
     let root = common::scratch()?;
     let mut table = Table::new(options.is_quick);
     let (video_s, watched_s, rounds) = if options.is_quick { (30, 5.0, 1) } else { (240, 30.0, 7) };
-    let video = make_video(root.path(), MBIT_S, video_s)?;
 
     for part in PARTS.iter().filter(|part| options.wants(part.name)) {
+        let video = make_video(root.path(), MBIT_S, video_s)?;
         let dir = root.path().join(part.name);
         let cache = part.cache;
         let mut vsd =
@@ -65,34 +65,14 @@ fn measure(options: &Options) -> BenchResult<()> {
         vsd.start()?;
         vsd.await_ready()?;
         let id = Tools::new(&dir.join("home"), vsd.addr.to_string())?.upload(&video, "auto")?;
-        let pieces = list_pieces(&vsd, &id)?;
+        let pieces = list_pieces(vsd.addr, &format!("/videos/{id}"))?;
         beside_nginx(&mut table, part, &dir, &vsd, &pieces, rounds)?;
         players(&mut table, &vsd, &pieces, watched_s)?;
     }
-    table.close(options.json.as_deref())
-}
-
-/// Those of video and audio, in the order in which they are needed.
-fn list_pieces(vsd: &Server, id: &str) -> BenchResult<Vec<Piece>> {
-    let mut connection = Connection::open(vsd.addr)?;
-    let mut text = |path: &str| BenchResult::Ok(String::from_utf8(connection.get(path)?.to_vec())?);
-    let mut pieces = Vec::new();
-    for folder in text(&format!("/videos/{id}/master.m3u8"))?
-        .split(['"', '\n'])
-        .filter_map(|url| url.strip_suffix("/index.m3u8"))
-    {
-        let mut start_s = 0.0;
-        for entry in text(&format!("/videos/{id}/{folder}/index.m3u8"))?.split("#EXTINF:").skip(1) {
-            let (length_s, rest) = entry.split_once(",\n").ok_or("a piece without a name")?;
-            pieces.push((
-                start_s,
-                format!("/videos/{id}/{folder}/{}", rest.lines().next().unwrap_or_default()),
-            ));
-            start_s += length_s.parse::<f64>()?;
-        }
+    if options.wants("crowd") {
+        crowd::measure(&mut table, root.path(), options.is_quick)?;
     }
-    pieces.sort_by(|a, b| a.0.total_cmp(&b.0));
-    Ok(pieces)
+    table.close(options.json.as_deref())
 }
 
 fn beside_nginx(
@@ -105,12 +85,7 @@ fn beside_nginx(
 ) -> BenchResult<()> {
     let paths = pieces.iter().map(|(_, path)| path.clone()).collect::<Vec<_>>();
     let files = dir.join("files");
-    let mut connection = Connection::open(vsd.addr)?;
-    for path in &paths {
-        let file = files.join(&path[1..]);
-        fs::create_dir_all(file.with_file_name(""))?;
-        fs::write(file, connection.get(path)?)?;
-    }
+    save(vsd.addr, &paths, &files)?;
     let nginx = nginx::start(dir, &files)?;
     let mut own_cost = Samples::default();
     let mut peer_cost = Samples::default();

@@ -12,6 +12,7 @@ mod get;
 mod http;
 mod maintenance;
 
+mod index;
 mod open;
 mod put;
 
@@ -44,11 +45,12 @@ const QUICK: Effort = Effort { rounds: 2, chunks: 16, seconds: 0.2, sparse: &[20
 
 type Part = fn(&mut Table, &Path, Effort) -> BenchResult<()>;
 
-const PARTS: [(&str, Part); 6] = [
+const PARTS: [(&str, Part); 7] = [
     ("disk", disk::measure),
     ("put", put::measure),
     ("get", get::measure),
     ("http", http::measure),
+    ("index", index::measure),
     ("open", open::measure),
     ("maintenance", maintenance::measure),
 ];

@@ -32,6 +32,7 @@ pub(super) fn to_wire(account: &AccountRecord) -> v1::Account {
         used_bytes: account.used_bytes(),
         created_at_ms: account.created_ms,
         open_links: Vec::new(),
+        issuer: account.external_id.as_ref().map(|id| id.issuer.clone()).unwrap_or_default(),
     }
 }
 

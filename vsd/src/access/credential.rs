@@ -8,18 +8,54 @@ use vs_core::{
     token::{Secret, Token},
 };
 use vsd_core::{
-    access::caller::{Caller, LOGIN_HINT, TokenHolder, check_token},
+    access::caller::{Caller, LOGIN_HINT, TokenHolder, check_token, provider_token_hash},
     meta::{
         View,
-        table::{AccountRecord, Grant, Scope, TokenRecord},
+        table::{AccountRecord, AccountRole, Grant, Scope, TokenRecord},
     },
 };
 
-use super::cookie::session_in;
-use crate::{http::request::header_text, meta::handle::Meta, system::wall_ms};
+use super::{
+    cookie::session_in,
+    jwt::{check::expired, cluster_key::AccessToken},
+};
+use crate::{
+    http::request::header_text,
+    meta::{handle::Meta, memo::Memo},
+    system::wall_ms,
+};
 
-/// The hash of a secret, by where in the request it was.
-#[derive(Clone, Copy, Debug)]
+/// What was found in a request.
+pub(crate) enum Shown {
+    Secret(Credential),
+    /// It becomes a credential once its signature is checked.
+    Jwt(String),
+}
+
+impl Shown {
+    /// A bearer token, or else the cookie of a session.
+    pub(crate) fn in_headers(
+        headers: &HeaderMap,
+        uses_tls: bool,
+        cluster: ClusterId,
+    ) -> Result<Option<Self>, Failure> {
+        let authorization =
+            header_text(headers, header::AUTHORIZATION).and_then(|value| value.split_once(' '));
+        let bearer = authorization.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
+
+        Ok(match bearer {
+            Some((_, text)) if text.split('.').count() == 3 => {
+                Some(Self::Jwt(text.trim().to_owned()))
+            }
+            Some((_, text)) => Some(Self::Secret(Credential::bearer(&text.parse()?, cluster)?)),
+            None => session_in(headers, uses_tls)
+                .map(|secret| Self::Secret(Credential::Cookie(secret.hash()))),
+        })
+    }
+}
+
+/// The hash of a secret, by where in the request it was, or what a password or a JWT has proven.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Credential {
     /// In the header `Authorization`.
     Bearer(Hash),
@@ -31,6 +67,14 @@ pub(crate) enum Credential {
         account: AccountId,
         stamp: Hash,
     },
+    /// A JWT of the cluster.
+    Signed(AccessToken),
+    /// A JWT of the OpenID provider, with the role that its claims give.
+    External {
+        account: AccountId,
+        role: AccountRole,
+        expires_ms: u64,
+    },
 }
 
 impl Credential {
@@ -41,22 +85,6 @@ impl Credential {
                 .hint("copy all of it again")
         })?;
         Ok(Self::Link(secret.hash()))
-    }
-
-    /// A bearer token, or else the cookie of a session.
-    pub(crate) fn in_headers(
-        headers: &HeaderMap,
-        uses_tls: bool,
-        cluster: ClusterId,
-    ) -> Result<Option<Self>, Failure> {
-        let authorization = header_text(headers, header::AUTHORIZATION);
-        if let Some((scheme, text)) = authorization.and_then(|value| value.split_once(' '))
-            && scheme.eq_ignore_ascii_case("bearer")
-        {
-            return Self::bearer(&text.parse()?, cluster).map(Some);
-        }
-
-        Ok(session_in(headers, uses_tls).map(|secret| Self::Cookie(secret.hash())))
     }
 
     pub(super) fn bearer(token: &Token, cluster: ClusterId) -> Result<Self, Failure> {
@@ -75,29 +103,58 @@ impl Credential {
 
     /// The key of its record in the table of tokens, and of its limits.
     pub(crate) fn hash(self) -> Hash {
-        let (Self::Bearer(hash)
-        | Self::Cookie(hash)
-        | Self::Link(hash)
-        | Self::Password { stamp: hash, .. }) = self;
-        hash
+        match self {
+            Self::Bearer(hash) | Self::Cookie(hash) | Self::Link(hash) => hash,
+            Self::Password { stamp, .. } => stamp,
+            Self::Signed(token) => token.session,
+            Self::External { account, .. } => provider_token_hash(account),
+        }
     }
 
     /// Finds the caller in this node's state, so that videos play without a quorum. The leader is
     /// asked only about an unknown token, which may have been made a moment ago.
-    pub(crate) async fn authenticate(self, meta: &Meta) -> Result<Caller, Failure> {
-        let mut state = meta.local();
-        let is_token = !matches!(self, Self::Password { .. });
-        if is_token && state.view().token(self.hash())?.is_none() {
-            state = meta.read().await.map_err(|_| {
+    pub(crate) async fn authenticate(
+        self,
+        meta: &Meta,
+        known: &Memo<Self, Caller>,
+    ) -> Result<Caller, Failure> {
+        let miss = match known.get(self) {
+            Ok(caller) if !self.has_expired_as(&caller) => return Ok(caller),
+            Ok(_) => return self.caller_in(&meta.local().view()),
+            Err(miss) => miss,
+        };
+
+        let state = meta.local();
+        let mut caller = self.caller_in(&state.view());
+        let is_token = !matches!(self, Self::Password { .. } | Self::External { .. });
+        if caller.is_err() && is_token && state.view().token(self.hash())?.is_none() {
+            let state = meta.read().await.map_err(|_| {
                 Failure::new(ErrorCode::NoQuorum, "no quorum to check the token with")
             })?;
+            caller = self.caller_in(&state.view());
         }
-        self.caller_in(&state.view())
+        caller.inspect(|caller| known.fill(miss, caller.clone()))
+    }
+
+    /// Time ends a token without changing the state.
+    fn has_expired_as(self, caller: &Caller) -> bool {
+        let now_ms = wall_ms();
+        matches!(self, Self::Signed(jwt) if jwt.expires_ms <= now_ms)
+            || caller.holder().is_some_and(|holder| holder.token.ended_ms(now_ms).is_some())
     }
 
     /// The caller that it stands for in this state. Fails if its token is unknown or has ended.
     pub(crate) fn caller_in(self, view: &View<'_>) -> Result<Caller, Failure> {
         let (noun, hint) = match self {
+            Self::Signed(AccessToken { expires_ms, .. }) | Self::External { expires_ms, .. }
+                if expires_ms <= wall_ms() =>
+            {
+                return Err(expired());
+            }
+            Self::External { account, role, expires_ms } => {
+                return external_in(view, account, role, expires_ms);
+            }
+            Self::Signed(_) => ("session", "log in again"),
             Self::Link(_) => ("link", "ask for a new one"),
             Self::Bearer(_) | Self::Cookie(_) => ("token", LOGIN_HINT),
             Self::Password { account, stamp } => return reader_in(view, account, stamp),
@@ -118,9 +175,9 @@ impl Credential {
         let is_link = grant.is_link();
         match self {
             Self::Bearer(_) => !is_link && *grant != Grant::Invitation,
-            Self::Cookie(_) => *grant == Grant::Session,
+            Self::Cookie(_) | Self::Signed(_) => *grant == Grant::Session,
             Self::Link(_) => is_link,
-            Self::Password { .. } => false,
+            Self::Password { .. } | Self::External { .. } => false,
         }
     }
 }
@@ -133,5 +190,22 @@ fn reader_in(view: &View<'_>, id: AccountId, stamp: Hash) -> Result<Caller, Fail
 
     let grant = Grant::Api { scopes: [Scope::Read].into() };
     let token = TokenRecord::new(stamp, grant, Some(id), "password");
+    Ok(Caller::Token(Box::new(TokenHolder { token, account })))
+}
+
+/// The caller for a [`Credential::External`]. It is treated as an API token with all scopes of its role.
+fn external_in(
+    view: &View<'_>,
+    id: AccountId,
+    role: AccountRole,
+    expires_ms: u64,
+) -> Result<Caller, Failure> {
+    let Some(account) = view.account(id)? else { return Ok(Caller::Nobody) };
+
+    let grant = Grant::Api { scopes: role.scopes() };
+    let token = TokenRecord {
+        expires_ms: Some(expires_ms),
+        ..TokenRecord::new(provider_token_hash(id), grant, Some(id), "provider")
+    };
     Ok(Caller::Token(Box::new(TokenHolder { token, account })))
 }

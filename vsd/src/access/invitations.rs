@@ -10,7 +10,7 @@ use vsd_core::meta::{
     table::{AccountRecord, Grant},
 };
 
-use super::passwords::{hash_password, open_session};
+use super::passwords::hash_password;
 use crate::{call::Call, meta::handle::Meta, system::wall_ms};
 
 /// An invitation that was open a moment ago.
@@ -37,13 +37,13 @@ impl Invitation {
         Ok(Self { account: state.view().account(account)?.ok_or_else(ended)?, hash })
     }
 
-    /// Sets the password, and returns the secret of a new session.
-    pub(crate) async fn accept(
+    /// Sets the password, and returns the account with it.
+    pub(super) async fn accept(
         &self,
         meta: &Meta,
         call: &Call,
         password: String,
-    ) -> Result<Secret, Failure> {
+    ) -> Result<AccountRecord, Failure> {
         if !call.may_set_password() {
             return Err(Failure::new(ErrorCode::Conflict, "passwords need TLS outside the home")
                 .hint("ask for an invitation that begins with https"));
@@ -56,9 +56,6 @@ impl Invitation {
         call.audit(format!("{}, password by invitation {}", account.name, self.hash.short()));
         let accept = AccessCommand::InvitationAccept { hash: self.hash, password_hash };
         meta.change(call, accept, false).await?;
-
-        let session = Secret(rand::random());
-        open_session(meta, &account, session.hash(), "browser").await?;
-        Ok(session)
+        Ok(account)
     }
 }

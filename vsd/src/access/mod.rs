@@ -12,6 +12,7 @@
 //! is revoked meanwhile.
 
 pub(crate) mod accounts;
+pub(crate) mod app_sessions;
 pub(crate) mod audit;
 pub(crate) mod basic;
 mod change;
@@ -19,8 +20,13 @@ pub(crate) mod cookie;
 pub(crate) mod credential;
 pub(crate) mod first_login;
 pub(crate) mod invitations;
+pub(crate) mod jwt;
+pub(crate) mod logins;
+pub(crate) mod oidc;
 pub(crate) mod passwords;
+pub(crate) mod registration;
 pub(crate) mod service;
 pub(crate) mod switch;
+mod ticket;
 pub(crate) mod tokens;
 pub(crate) mod web_address;

@@ -18,6 +18,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     sync::lock,
+    token::Secret,
 };
 use vsd_core::{
     access::limits::{RateLimit, address_group},
@@ -92,7 +93,7 @@ impl Passwords {
     }
 
     /// Takes as long, and says the same, whether or not the account exists.
-    pub(super) async fn verify(
+    pub(crate) async fn verify(
         &self,
         meta: &Meta,
         call: &Call,
@@ -148,7 +149,7 @@ impl Passwords {
 }
 
 /// Opens a session for somebody who has shown that they know the password in `account`.
-pub(super) async fn open_session(
+async fn open_session(
     meta: &Meta,
     account: &AccountRecord,
     hash: Hash,
@@ -159,6 +160,25 @@ pub(super) async fn open_session(
         expires_ms,
         ..TokenRecord::new(hash, Grant::Session, Some(account.id), label)
     };
+    add_session(meta, account, session).await
+}
+
+/// The same for a browser, whose secret is drawn here.
+pub(crate) async fn open_browser_session(
+    meta: &Meta,
+    account: &AccountRecord,
+) -> Result<Secret, Failure> {
+    let secret = Secret(rand::random());
+    open_session(meta, account, secret.hash(), "browser").await?;
+    Ok(secret)
+}
+
+pub(super) async fn add_session(
+    meta: &Meta,
+    account: &AccountRecord,
+    session: TokenRecord,
+) -> Result<(), Failure> {
+    let hash = session.hash;
     let state = meta.change_as_node(AccessCommand::TokenAdd(session)).await?;
 
     // A change of the password ends only the sessions that exist then. If one came between the

@@ -12,7 +12,7 @@ use vsd_core::meta::table::TlsStage;
 
 use super::{
     accounts::{AccountAction, change_account},
-    passwords::Passwords,
+    logins::Logins,
     switch,
     tokens::{self, secret_hash},
     web_address::{LinkBase, WebAddress},
@@ -29,7 +29,7 @@ use crate::{
 pub(crate) struct AccessService {
     pub(crate) meta: Meta,
     pub(crate) library: Library,
-    pub(crate) passwords: Arc<Passwords>,
+    pub(crate) logins: Arc<Logins>,
     pub(crate) web_address: WebAddress,
 }
 
@@ -76,11 +76,11 @@ impl AccessService {
             ..Default::default()
         };
 
-        if let Some(hash) = new_token.or(tokens::token_in_use(&call.caller))
-            && let Some(token) = view.token(hash)?
-        {
-            identity.token = Some(tokens::to_wire(&view, &token)?);
-        }
+        let token = match new_token {
+            Some(hash) => view.token(hash)?,
+            None => call.caller.holder().map(|holder| holder.token.clone()),
+        };
+        identity.token = token.map(|token| tokens::to_wire(&view, &token)).transpose()?;
 
         if let Some(security) = view.security()? {
             identity.authority = security.authority.0.to_vec();
@@ -118,7 +118,8 @@ impl AccessService {
         request: v1::LoginRequest,
     ) -> Result<v1::Identity, Failure> {
         let hash = secret_hash(&request.secret_sha256)?;
-        self.passwords
+        self.logins
+            .passwords
             .login(&self.meta, call, &request.name, request.password, hash, "vsctl")
             .await?;
         self.identity(call, Some(hash))
@@ -134,7 +135,7 @@ impl AccessService {
             return Err(Failure::new(ErrorCode::Unauthenticated, "this needs a log-in"));
         };
         let name = holder.account.name.clone();
-        self.passwords.verify(&self.meta, call, &name, request.current).await?;
+        self.logins.passwords.verify(&self.meta, call, &name, request.current).await?;
 
         let change =
             v1::AccountRequest { name, password: Some(request.password), ..Default::default() };

@@ -122,6 +122,18 @@ pub(super) fn token_in_use(caller: &Caller) -> Option<Hash> {
     caller.holder().map(|holder| holder.token.hash)
 }
 
+fn check_not_from_provider(caller: &Caller, action: &str) -> Result<(), Failure> {
+    if caller.holder().is_some_and(TokenHolder::is_from_provider) {
+        return Err(Failure::new(
+            ErrorCode::Denied,
+            format!("a token of the provider cannot {action}"),
+        )
+        .because("this library cannot revoke it")
+        .hint("use a session or a token of this library"));
+    }
+    Ok(())
+}
+
 /// Makes a token, a link or an invitation. The client has chosen the secret and sends its hash.
 pub(crate) async fn create(
     meta: &Meta,
@@ -145,6 +157,7 @@ pub(crate) async fn create(
         }
         Asked::Invitation(invitation) => {
             caller.require(Need::Scope(Scope::Admin))?;
+            check_not_from_provider(caller, "make an invitation")?;
             (Grant::Invitation, Some(find_account(&view, &invitation.account)?.id))
         }
         Asked::Link(link) => {
@@ -173,12 +186,13 @@ pub(crate) async fn create(
     };
 
     // A link or an invitation ends with the token that has made it.
+    let maker = caller.holder().filter(|holder| !holder.is_from_provider());
     let notes_maker =
         (grant.is_link() || grant == Grant::Invitation) && view.upgrade()?.has_link_makers();
     let now_ms = wall_ms();
     let token = TokenRecord {
         expires_ms: request.lifetime_ms.map(|ms| now_ms.saturating_add(ms)),
-        made_by: token_in_use(caller).filter(|_| notes_maker),
+        made_by: maker.map(|maker| maker.token.hash).filter(|_| notes_maker),
         created_ms: now_ms,
         ..TokenRecord::new(secret_hash(&request.secret_sha256)?, grant, account, &label)
     };
@@ -333,6 +347,15 @@ pub(crate) async fn revoke(
 
     change(meta, &call.repeatable(), command, subject(&info), request.dry_run).await?;
     Ok(info)
+}
+
+/// Ends the token that the caller has shown, if any. Its links stay.
+pub(crate) async fn log_out(meta: &Meta, call: &Call) -> Result<(), Failure> {
+    check_not_from_provider(&call.caller, "log out here")?;
+    let Some(hash) = token_in_use(&call.caller) else { return Ok(()) };
+    let request =
+        v1::RevokeTokenRequest { id: hash.to_string(), dry_run: false, ends_links: Some(false) };
+    revoke(meta, call, &request).await.map(drop)
 }
 
 /// The one token whose id begins with `prefix`, among those that the caller manages.

@@ -34,8 +34,9 @@ impl Services {
                 .hint("vsctl settings ls")
         })?;
 
-        // Operators are among those whom the audit log records, so they may not shorten it.
-        if name == SettingName::AuditKeep {
+        // Operators are among those whom the audit log records, so they may not shorten it. Nor do they
+        // decide who gets an account.
+        if matches!(name, SettingName::AuditKeep | SettingName::AccountsRegistration) {
             call.caller.require(Need::Scope(Scope::Admin))?;
         }
 
@@ -55,12 +56,13 @@ impl Services {
     }
 }
 
-fn unit_name(unit: SettingUnit) -> &'static str {
+fn unit_name(unit: SettingUnit) -> String {
     match unit {
-        SettingUnit::Milliseconds => "ms",
-        SettingUnit::Count => "count",
-        SettingUnit::Switch => "switch",
-        SettingUnit::BytesPerSecond => "bytes_per_s",
+        SettingUnit::Milliseconds => "ms".to_owned(),
+        SettingUnit::Count => "count".to_owned(),
+        SettingUnit::Switch => "switch".to_owned(),
+        SettingUnit::BytesPerSecond => "bytes_per_s".to_owned(),
+        SettingUnit::Choice(words) => words.join("|"),
     }
 }
 
@@ -72,7 +74,7 @@ fn to_wire(setting: SettingValue) -> v1::Setting {
         default: setting.name.default_value(),
         min,
         max,
-        unit: unit_name(setting.name.unit()).to_owned(),
+        unit: unit_name(setting.name.unit()),
         is_set: setting.is_set,
         about: setting.name.description().to_owned(),
     }

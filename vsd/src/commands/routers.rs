@@ -6,7 +6,7 @@ use vs_core::{error::Failure, id::NodeId};
 use vsd_core::{access::caller::Caller, meta::table::Role};
 
 use crate::{
-    access::{passwords::Passwords, service::AccessService, web_address::WebAddress},
+    access::{logins::Logins, service::AccessService, web_address::WebAddress},
     admin::services::Services,
     cluster::chunks::ChunkSender,
     config::Config,
@@ -38,7 +38,7 @@ pub(super) struct NodeCounters {
 struct Scrape {
     counters: NodeCounters,
     services: Services,
-    passwords: Arc<Passwords>,
+    logins: Arc<Logins>,
     gateway: Option<Arc<Gateway>>,
 }
 
@@ -46,14 +46,14 @@ struct Scrape {
 pub(super) fn routers(
     config: &Arc<Config>,
     services: Services,
-    passwords: Arc<Passwords>,
+    logins: Arc<Logins>,
     upgrade: Arc<UpgradeTimer>,
     counters: NodeCounters,
     faults: Option<&Arc<FaultInjector>>,
 ) -> Result<Routers, Failure> {
     let access = AccessService {
         meta: services.meta.clone(),
-        passwords: passwords.clone(),
+        logins: logins.clone(),
         library: services.library.clone(),
         web_address: WebAddress::new(config),
     };
@@ -65,8 +65,7 @@ pub(super) fn routers(
     let is_gateway = config.node.roles.contains(&Role::Gateway);
     let gateway = is_gateway.then(|| Arc::new(Gateway::new(access, operations)));
 
-    let scrape =
-        Scrape { counters, services: services.clone(), passwords, gateway: gateway.clone() };
+    let scrape = Scrape { counters, services: services.clone(), logins, gateway: gateway.clone() };
     let rebuilder = Arc::new(services.unstored_chunks.clone());
     let mut http =
         node_router(services.store.clone(), services.node, rebuilder, probes_of(services, scrape));
@@ -103,7 +102,7 @@ pub(crate) fn node_router(
 
 impl Scrape {
     async fn metrics(self: Arc<Self>) -> Metrics {
-        let Self { counters, services, passwords, gateway } = &*self;
+        let Self { counters, services, logins, gateway } = &*self;
         // Metrics name no video, and count all of them whoever asks.
         let health = Health::of(services, &Caller::Node(services.node)).await;
         let index = services.search.index().await;
@@ -134,7 +133,7 @@ impl Scrape {
                 health.metrics(to);
             }
 
-            passwords.metrics(to);
+            logins.metrics(to);
             logging::metrics(to);
             to.total(
                 "start_timestamp_seconds",

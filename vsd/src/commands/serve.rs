@@ -10,7 +10,10 @@ use tokio::{
 };
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 
-use vs_client::connect::{chunk::ChunkClient, connection::reach_self_at};
+use vs_client::{
+    connect::{chunk::ChunkClient, connection::reach_self_at},
+    trace::{Traces, collector_url},
+};
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1;
 use vsd_core::{
@@ -25,7 +28,7 @@ use super::{
     routers::{NodeCounters, routers},
 };
 use crate::{
-    access::switch,
+    access::{logins::Logins, switch},
     admin::services::Services,
     cluster::{chunks::ChunkSender, io::DaemonHost},
     config::{Config, node_spec},
@@ -40,6 +43,7 @@ use crate::{
     join::{
         chunk_dirs::{NodeRegistration, open_storage_dirs},
         data_dir::{DataDir, NodeStage},
+        ephemeral,
         first_start::{StartMode, open_data_dir},
         marker::MarkerFile,
         request::{Seeds, join_cluster, rejoin_cluster, source_ip},
@@ -104,6 +108,7 @@ pub(crate) fn main(
     supervisor: Option<SocketAddr>,
 ) -> Result<Exit, Failure> {
     init_logging(&config.log)?;
+    let _traces = start_traces(config);
     let faults = supervisor.map(|supervisor| fault_injector(config, supervisor)).transpose()?;
     raise_fd_limit();
     let _owner = FileOwner::of_data_dir(config);
@@ -117,6 +122,11 @@ pub(crate) fn main(
     ended
 }
 
+fn start_traces(config: &Config) -> Option<Traces> {
+    let url = collector_url(&config.traces.url)?;
+    Some(Traces::start(url, "vsd", config.node.advertised_addr(), config.traces.sample_percent))
+}
+
 async fn run_node(
     config: &Config,
     mode: &StartMode,
@@ -127,9 +137,10 @@ async fn run_node(
     let starting = tokio::spawn(extend_start_timeout());
     let timing = timing_from_environment()?;
 
-    // The nodes of `vsd dev` are thrown away, so they get no marker.
-    let marker = MarkerFile::of(config).filter(|_| faults.is_none());
+    // Ephemeral nodes and those of `vsd dev` are thrown away, so they get no marker.
+    let marker = MarkerFile::of(config).filter(|_| faults.is_none() && !config.node.ephemeral);
     let keys = load_keys(&config.storage)?;
+    let logins = Arc::new(Logins::new(config)?);
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
 
     let listener = bind(config.node.listen, "--listen 127.0.0.1:7410").await?;
@@ -147,7 +158,7 @@ async fn run_node(
 
     // The ports are served before the node is ready, since it needs other nodes to get ready.
     let (closing, closed) = watch::channel(false);
-    let gate = Arc::new(Gate::new(config, meta.clone()));
+    let gate = Arc::new(Gate::new(config, meta.clone(), logins));
     let ports =
         std::iter::once((listener, false)).chain(web_listener.map(|listener| (listener, true)));
     let serving = ports.map(|(listener, is_web_port)| {
@@ -170,11 +181,13 @@ async fn run_node(
                 marker.keep_updated(data.identity.cluster, meta.clone());
             }
             raise_version_if_due(&meta).await;
+            ephemeral::warn_if_permanent(config, &meta);
             let _ = gate.routers.set(ready_routers);
             running
         }
         ended => {
             let _ = closing.send(true);
+            Box::pin(ephemeral::leave(&meta)).await;
             meta.shutdown().await;
             return match ended {
                 None => Ok(Exit::Terminated),
@@ -269,9 +282,7 @@ impl RunningNode {
         faults: Option<&Arc<FaultInjector>>,
     ) -> Result<(Self, Routers), Failure> {
         let meta = &gate.meta;
-        wait_for_log(meta).await?;
-        data.set_member()?;
-        switch::prepare(config, meta).await?;
+        become_member(config, data, meta).await?;
 
         let node = data.identity.node;
         let open_disk = |path: &Path, lock| match faults {
@@ -348,7 +359,7 @@ impl RunningNode {
         };
         let background = spawn_background(&config, &services, upgrade.clone());
         let routers =
-            routers(&config, services.clone(), gate.passwords.clone(), upgrade, counters, faults)?;
+            routers(&config, services.clone(), gate.logins.clone(), upgrade, counters, faults)?;
 
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
@@ -418,6 +429,7 @@ impl RunningNode {
         // The last report includes syncs that failed while this node stopped.
         let _ = self.send_last_report.send(true);
         let _ = tokio::time::timeout(LAST_REPORT_TIMEOUT, self.fault_reporter).await;
+        Box::pin(ephemeral::leave(meta)).await;
         if tokio::time::timeout(CLOSE_TIMEOUT, meta.shutdown()).await.is_err() {
             tracing::warn!("the metadata did not close in time; acknowledged changes are safe");
         }
@@ -453,6 +465,12 @@ fn spawn_background(
         tokio::spawn(services.thumbnails.clone().run()),
     ];
     tasks.map(AbortOnDropHandle::new).into()
+}
+
+async fn become_member(config: &Config, data: &mut DataDir, meta: &Meta) -> Result<(), Failure> {
+    wait_for_log(meta).await?;
+    data.set_member()?;
+    switch::prepare(config, meta).await
 }
 
 /// Waits until a leader has sent the beginning of the log.
@@ -657,6 +675,9 @@ async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
                 return Failure::new(ErrorCode::Internal, "the metadata of this node has stopped")
                     .because(why)
                     .hint("acknowledged changes are safe: fix the cause and start vsd again");
+            }
+            if let Err(failure) = ephemeral::check_not_removed(meta) {
+                return failure;
             }
             tokio::time::sleep(FATAL_POLL_INTERVAL).await;
         }

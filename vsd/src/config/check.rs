@@ -8,14 +8,23 @@ use std::{
 
 use axum::http::Uri;
 use tracing_subscriber::{EnvFilter, filter::LevelFilter};
-use vs_client::cli::flags::{is_host_port, not_host_port};
+use vs_client::{
+    cli::flags::{is_host_port, not_host_port},
+    trace::collector_url,
+};
 use vsd_core::{
     maintenance::SCRUB_DEADLINE_MS,
-    meta::table::{dirs::DIRS_MAX, nodes::NODE_TEXT_CHARS_MAX},
+    meta::table::{
+        dirs::DIRS_MAX,
+        nodes::{NODE_TEXT_CHARS_MAX, Role},
+    },
 };
 
 use super::{
-    keys::{Config, GatewayConfig, NodeConfig, SearchConfig, StorageConfig, parse_network},
+    keys::{
+        Config, GatewayConfig, NodeConfig, OidcConfig, SearchConfig, StorageConfig, is_safe_url,
+        parse_network,
+    },
     units::ByteSize,
 };
 
@@ -41,6 +50,8 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
         speech,
         worker,
         live,
+        oidc,
+        traces,
     } = config;
     let mut found = Findings::default();
     found.check_node(node);
@@ -61,6 +72,11 @@ pub(super) fn wrong_values(config: &Config) -> Vec<(&'static str, String)> {
     found.check_storage(storage, &config.chunk_dirs());
     found.check_gateway(gateway);
     found.check_search(search);
+    found.check_oidc(oidc);
+    let is_collector = traces.url.is_empty() || collector_url(&traces.url).is_some();
+    found.require(is_collector, "traces.url", "must be empty, or like http://collector.lan:4318");
+    found.require(traces.sample_percent <= 100, "traces.sample_percent", "must be at most 100");
+
     let address = &live.public_address;
     let is_name = address.chars().all(|c| c.is_ascii_alphanumeric() || "-.".contains(c));
     let why = "is not like 203.0.113.7 or films.example.org, without a port";
@@ -111,6 +127,41 @@ impl Findings {
         self.require((1..=99).contains(&value), key, format!("{value} is not between 1 and 99"));
     }
 
+    fn check_oidc(&mut self, oidc: &OidcConfig) {
+        let has_client = !oidc.client_secret_file.as_os_str().is_empty();
+        self.require(
+            !(has_client && oidc.issuer.is_empty()),
+            "oidc.client_secret_file",
+            "needs oidc.issuer",
+        );
+        self.require(
+            !oidc.issuer.contains("/.well-known/"),
+            "oidc.issuer",
+            "must end before /.well-known",
+        );
+
+        let is_issuer = |url: Uri| is_safe_url(&url) && !oidc.issuer.contains(['?', '#', '@']);
+        let is_valid = oidc.issuer.is_empty() || oidc.issuer.parse().is_ok_and(is_issuer);
+        self.require(
+            is_valid,
+            "oidc.issuer",
+            "must be empty, or like https://login.example.org; http works only on loopback",
+        );
+        self.require(
+            oidc.scopes.iter().any(|scope| scope == "openid"),
+            "oidc.scopes",
+            "must include \"openid\"",
+        );
+
+        for (key, text) in [
+            ("oidc.name", &oidc.name),
+            ("oidc.client_id", &oidc.client_id),
+            ("oidc.role_claim", &oidc.role_claim),
+        ] {
+            self.require(!text.is_empty(), key, "is empty");
+        }
+    }
+
     fn check_search(&mut self, search: &SearchConfig) {
         let is_server =
             |url: Uri| matches!(url.scheme_str(), Some("http" | "https")) && url.query().is_none();
@@ -141,6 +192,9 @@ impl Findings {
     fn check_node(&mut self, node: &NodeConfig) {
         let advertise = &node.advertise;
         self.require(!node.roles.is_empty(), "node.roles", "is empty");
+        let keeps_data = node.roles.iter().any(|role| Role::WITH_DATA.contains(role));
+        let why = "needs node.roles without metadata, storage and uploader, which keep data";
+        self.require(!(node.ephemeral && keeps_data), "node.ephemeral", why);
 
         let why = not_host_port(advertise);
         self.require(advertise.is_empty() || is_host_port(advertise), "node.advertise", why);

@@ -31,6 +31,8 @@ pub struct Config {
     pub worker: WorkerConfig,
     pub speech: SpeechConfig,
     pub live: LiveConfig,
+    pub oidc: OidcConfig,
+    pub traces: TracesConfig,
 }
 
 /// The section `[node]`: the node's data directory, roles and addresses.
@@ -48,6 +50,7 @@ pub struct NodeConfig {
     pub insecure: bool,
     /// The file with a join token. Empty means none.
     pub token_file: PathBuf,
+    pub ephemeral: bool,
 }
 
 /// The section `[log]`.
@@ -187,6 +190,72 @@ pub struct LiveConfig {
     pub public_address: String,
 }
 
+/// The section `[oidc]`: single sign-on.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct OidcConfig {
+    /// Empty means no single sign-on.
+    pub issuer: String,
+    pub name: String,
+    pub client_id: String,
+    pub client_secret_file: PathBuf,
+    pub ca_file: PathBuf,
+    pub scopes: Vec<String>,
+    pub audience: String,
+    pub role_claim: String,
+    pub viewers: Vec<String>,
+    pub uploaders: Vec<String>,
+    pub operators: Vec<String>,
+    pub admins: Vec<String>,
+}
+
+impl Default for OidcConfig {
+    fn default() -> Self {
+        Self {
+            issuer: String::new(),
+            name: "single sign-on".to_owned(),
+            client_id: "v-stack".to_owned(),
+            client_secret_file: PathBuf::new(),
+            ca_file: PathBuf::new(),
+            scopes: ["openid", "profile", "groups"].map(str::to_owned).into(),
+            audience: String::new(),
+            role_claim: "groups".to_owned(),
+            viewers: vec!["vs-viewers".to_owned()],
+            uploaders: vec!["vs-uploaders".to_owned()],
+            operators: vec!["vs-operators".to_owned()],
+            admins: vec!["vs-admins".to_owned()],
+        }
+    }
+}
+
+impl OidcConfig {
+    pub(crate) fn bearer_audience(&self) -> &str {
+        if self.audience.is_empty() { &self.client_id } else { &self.audience }
+    }
+}
+
+/// Whether secrets may be sent there: it has TLS, or is on this machine.
+pub(crate) fn is_safe_url(url: &Uri) -> bool {
+    let host = url.host().unwrap_or_default().trim_matches(['[', ']']);
+    let is_local = host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
+    url.scheme_str() == Some("https") || (url.scheme_str() == Some("http") && is_local)
+}
+
+/// The section `[traces]`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct TracesConfig {
+    /// Empty means no traces.
+    pub url: String,
+    pub sample_percent: u8,
+}
+
+impl Default for TracesConfig {
+    fn default() -> Self {
+        Self { url: String::new(), sample_percent: 100 }
+    }
+}
+
 /// The section `[worker]`: how a worker makes renditions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -278,6 +347,7 @@ impl Default for NodeConfig {
             zone: "default".to_owned(),
             insecure: false,
             token_file: PathBuf::new(),
+            ephemeral: false,
         }
     }
 }

@@ -13,9 +13,10 @@ mod units;
 
 pub use keys::{
     Config, EncoderChoice, LimitsConfig, LogConfig, LogFormat, MediaConfig, MetadataConfig,
-    NodeConfig, SearchConfig, SpeechConfig, StorageConfig, UploadConfig, WorkerConfig,
+    NodeConfig, OidcConfig, SearchConfig, SpeechConfig, StorageConfig, TracesConfig, UploadConfig,
+    WorkerConfig,
 };
-pub(crate) use keys::{node_spec, parse_network};
+pub(crate) use keys::{is_safe_url, node_spec, parse_network};
 pub(crate) use load::environment;
 pub use load::{ConfigSources, env_var_name};
 pub use units::{ByteRate, ByteSize, HumanDuration};

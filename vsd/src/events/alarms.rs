@@ -12,7 +12,7 @@ use vsd_core::{
     repair::RepairStatus,
 };
 
-use crate::{meta::handle::Meta, repair::executor::RepairerHandle};
+use crate::{join::ephemeral::is_ephemeral, meta::handle::Meta, repair::executor::RepairerHandle};
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -60,7 +60,9 @@ fn observe_node(meta: &Meta, node: &v1::NodeInfo) -> Vec<Observation> {
             (Alarm::DiskFailed(id), failed),
         ]
     };
-    if node.is_removed() {
+
+    // An ephemeral node needs no operator.
+    if node.is_removed() || is_ephemeral(meta, id) {
         return all_three(None, None);
     }
 

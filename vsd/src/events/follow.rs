@@ -117,8 +117,7 @@ impl Follower {
         }
 
         let Some(holder) = self.caller.holder() else { return Ok(self.caller.clone()) };
-        let token =
-            view.token(holder.token.hash)?.filter(|token| token.ended_ms(wall_ms()).is_none());
+        let token = holder.token_in(view)?.filter(|token| token.ended_ms(wall_ms()).is_none());
         Ok(match token.zip(view.account(holder.account.id)?) {
             Some((token, account)) => Caller::Token(Box::new(TokenHolder { token, account })),
             None => Caller::Nobody,

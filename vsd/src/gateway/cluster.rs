@@ -33,6 +33,7 @@ const LEADER_TIMEOUT: Duration = Duration::from_secs(1);
 #[serde(default, deny_unknown_fields)]
 pub(super) struct Paging {
     /// 1 to 1,000; 100 by default.
+    #[schemars(range(max = PAGE_ITEMS_MAX))]
     limit: u32,
     /// `next` of the page before.
     page_token: String,

@@ -13,6 +13,7 @@
 //! - Every route is behind `guard`.
 
 mod admin;
+mod auth;
 mod cluster;
 pub(crate) mod dav;
 mod event_stream;

@@ -23,7 +23,7 @@ use vs_json::{
 use vsd_core::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    admin, cluster, dav, event_stream, events, folders, form,
+    admin, auth, cluster, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
     lists, live, original, search, sidecars,
@@ -274,6 +274,7 @@ fn routes() -> Routes {
         upload_routes(),
         cluster_routes(),
         admin::routes::all(),
+        auth::routes(),
     ];
     groups.into_iter().flatten().collect()
 }

@@ -22,7 +22,7 @@ use vs_core::{
     id::{AssetId, Version, VideoId},
 };
 use vs_wire::v1;
-use vsd_core::access::caller::Caller;
+use vsd_core::{access::caller::Caller, meta::table::VideoRecord};
 
 use crate::{
     access::service::AccessService,
@@ -34,6 +34,7 @@ use crate::{
         reader::OPEN_VIDEO_TTL,
         service::Library,
     },
+    meta::memo::Memo,
     metrics::Metrics,
     operations::service::OperationsService,
 };
@@ -62,6 +63,7 @@ pub(crate) struct Gateway {
 
     pub(super) node_checks: Cache<(), Vec<v1::Check>>,
     media: Cache<MediaKey, Arc<Media>>,
+    playing: Memo<VideoId, (Arc<VideoRecord>, Arc<Media>)>,
     /// Since this node has started.
     pub(super) served_bytes: Cache<VideoId, Arc<AtomicU64>>,
     pub(super) all_served_bytes: Arc<AtomicU64>,
@@ -91,6 +93,7 @@ impl Gateway {
             .time_to_live(OPEN_VIDEO_TTL);
 
         Self {
+            playing: Memo::new(operations.services.meta.watch_applied()),
             services: operations.services.clone(),
             access,
             operations,
@@ -113,6 +116,31 @@ impl Gateway {
     /// node's state if there is no quorum.
     pub(super) async fn open(&self, caller: &Caller, name: &str) -> Result<Arc<Media>, Failure> {
         self.open_in(self.library().freshest().await, caller, name).await
+    }
+
+    /// Opens a video by this node's state, for a player that asks for piece after piece.
+    pub(super) async fn open_again(
+        &self,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<Arc<Media>, Failure> {
+        let miss = match name.parse().map(|id| self.playing.get(id)) {
+            Ok(Ok((video, media))) if self.library().local().shows(caller, &video)? => {
+                return Ok(media);
+            }
+            Ok(Err(miss)) => Some(miss),
+            _ => None,
+        };
+
+        let found = self.library().local().find_playable(caller, name)?;
+        let video = Arc::new(found.video.clone());
+        let media = Box::pin(self.open_found(found)).await?;
+
+        // A title can look like the id of another video.
+        if let Some(miss) = miss.filter(|_| name.parse().ok() == Some(video.id)) {
+            self.playing.fill(miss, (video, media.clone()));
+        }
+        Ok(media)
     }
 
     /// Like [`Self::open`], but looks the video up in `state`.

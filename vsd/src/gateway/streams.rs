@@ -169,7 +169,7 @@ pub(super) async fn track_file(
     let wanted = TrackRequest { gateway: &gateway, call: &call, track_name, version, file_name };
 
     // A player asks for many pieces, so this node's own state is tried first.
-    if let Ok(media) = gateway.open_in(gateway.library().local(), &call.caller, &video).await
+    if let Ok(media) = gateway.open_again(&call.caller, &video).await
         && let Some(response) = wanted.answer(&media).await?
     {
         return Ok(response);
@@ -177,9 +177,12 @@ pub(super) async fn track_file(
 
     // The playlist may be of another gateway that is ahead of this one, or the rendition has just
     // become a track.
-    let response = wanted.answer(&gateway.open(&call.caller, &video).await?).await?;
-    Ok(response
-        .ok_or_else(|| not_found(&format!("track `{}` in this version", wanted.track_name)))?)
+    let response = wanted.answer(&Box::pin(gateway.open(&call.caller, &video)).await?).await?;
+    let outdated = || {
+        not_found(&format!("track `{}` in this version", wanted.track_name))
+            .hint("load the playlist again")
+    };
+    Ok(response.ok_or_else(outdated)?)
 }
 
 struct TrackRequest<'a> {

@@ -80,6 +80,7 @@ fn operation(route: &RouteSpec, schemas: &mut Schemas) -> Value {
         operation["parameters"] = parameters.into();
     }
     if let Some(body) = route.body {
+        operation["requestBody"]["required"] = true.into();
         operation["requestBody"]["content"] = contents(&[body], &mut schemas.of_requests);
     }
 

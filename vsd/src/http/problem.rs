@@ -7,6 +7,7 @@ use axum::{
 };
 use schemars::JsonSchema;
 use serde::Serialize;
+use vs_client::trace::Span;
 use vs_core::error::{ErrorCode, Failure};
 
 use super::response::json_as;
@@ -34,6 +35,9 @@ pub(super) struct ProblemJson {
     /// What to do.
     hint: Option<String>,
     retryable: bool,
+    /// The id of its trace, if the request was traced.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    request_id: Option<String>,
 }
 
 fn status_of(code: ErrorCode) -> StatusCode {
@@ -85,6 +89,7 @@ impl IntoResponse for Problem {
             code: code.name(),
             hint,
             retryable: code.is_retryable(),
+            request_id: Span::current().trace_id(),
         };
         let advice = match code {
             ErrorCode::Unauthenticated => Some([(header::WWW_AUTHENTICATE, "Bearer")]),

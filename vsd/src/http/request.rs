@@ -3,7 +3,7 @@
 use std::{convert::Infallible, time::Duration};
 
 use axum::{
-    body::Body,
+    body::{Body, HttpBody},
     extract::{FromRequest, FromRequestParts, Path, Request},
     http::{HeaderMap, header, request::Parts, uri::Authority},
 };
@@ -39,6 +39,23 @@ impl<S: Sync, T: DeserializeOwned> FromRequestParts<S> for Params<T> {
     }
 }
 
+/// Refuses any query, so that a change is never made in spite of `?dry_run=true`.
+pub(crate) struct NoParams;
+
+impl<S: Sync> FromRequestParts<S> for NoParams {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
+        match parts.uri.query() {
+            None | Some("") => Ok(Self),
+            Some(_) => Err(invalid("this route takes no query")
+                .because("nothing was changed")
+                .hint("/openapi.json lists the parameters of each route")
+                .into()),
+        }
+    }
+}
+
 /// The variable parts of the path.
 pub(crate) struct InPath<T = String>(pub(crate) T);
 
@@ -67,6 +84,10 @@ impl<S: Sync, T: DeserializeOwned> FromRequest<S> for JsonBody<T> {
 
 /// Fails the body of a client that has gone, which would keep its connection and its memory.
 pub(crate) async fn limit_idle_time(request: Request) -> Request {
+    if request.body().is_end_stream() {
+        return request;
+    }
+
     request.map(|body| {
         let data = body.into_data_stream().timeout(BODY_IDLE);
         Body::from_stream(data.map(|read| read.map_err(axum::Error::new)?))

@@ -3,6 +3,7 @@
 
 pub(crate) mod chunk_dirs;
 pub(crate) mod data_dir;
+pub(crate) mod ephemeral;
 pub(crate) mod first_start;
 mod forgotten_dirs;
 pub(crate) mod marker;

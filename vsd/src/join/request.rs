@@ -223,6 +223,7 @@ async fn send_join_requests(
             .map(|role| role.as_str().to_owned())
             .collect(),
         version: NodeSpec::own_version(),
+        ephemeral: config.node.ephemeral,
         without_log,
         cluster_id: if is_new { String::new() } else { identity.cluster.to_string() },
         node: identity.node.0,

@@ -7,6 +7,7 @@ use vs_core::{
     id::AccountId,
     library::naming::Naming,
     manifest::{Track, TrackKind},
+    media::rendition::Rendition,
     tier::ObjectKey,
 };
 use vs_wire::{
@@ -287,9 +288,11 @@ fn damage_note(asset: &AssetRecord) -> String {
     }
 }
 
-/// A note on each rendition that is begun or has failed.
+/// A note on each rendition that is begun or has failed. A quick one is never meant to be whole.
 fn unfinished_renditions(asset: &AssetRecord) -> impl Iterator<Item = String> {
-    asset.renditions.iter().filter_map(|(name, record)| match &record.failure {
+    let is_quick = |name: &str| Rendition::from_name(name).is_some_and(|it| it.is_quick());
+    let full = asset.renditions.iter().filter(move |(name, _)| !is_quick(name));
+    full.filter_map(|(name, record)| match &record.failure {
         Some(why) => Some(format!("{name} cannot be made: {why}")),
         None => record
             .has_draft()

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use vs_core::error::Failure;
 use vsd_core::{
-    access::caller::Caller,
+    access::{caller::Caller, sight::Sight},
     meta::table::{AssetRecord, SettingName, VideoRecord},
     stream::presentation::Presentation,
 };
@@ -68,6 +68,11 @@ impl Library {
 }
 
 impl LibraryState {
+    /// Whether the caller may see a video that was found for somebody else.
+    pub(crate) fn shows(&self, caller: &Caller, video: &VideoRecord) -> Result<bool, Failure> {
+        Ok(Sight::new(&self.0.view(), caller)?.sees(video))
+    }
+
     /// Whether the video exists and the caller may change it.
     pub(crate) fn may_change(&self, caller: &Caller, name: &str) -> bool {
         find_own_video(&self.0.view(), caller, name).is_ok()

@@ -21,7 +21,10 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_core::{
     cluster::ChunkQuery,
-    meta::{View, table::AssetRecord},
+    meta::{
+        View,
+        table::{AssetRecord, Role},
+    },
     repair::{
         ChunkReport, MisplacedReplicas,
         plan::{GroupHealth, GroupPlacement},
@@ -95,9 +98,13 @@ impl Library {
         let width = asset.scheme.width();
         let unwritten = asset.missing_replicas;
 
-        // A small cluster with a copy on every node cannot do better, so it is not degraded.
+        // A small cluster with a copy on every storage node cannot do better, so it is not degraded.
         let is_on_all_nodes = !asset.scheme.is_erasure_coded()
-            && infos.iter().filter(|info| !info.is_removed()).count() <= room;
+            && infos
+                .iter()
+                .filter(|info| info.has_role(Role::Storage) && !info.is_removed())
+                .count()
+                <= room;
 
         // A tier is not asked. Its scrub stops at the first lost object, which is at least one chunk.
         let is_in_tier = asset.tier().is_some();

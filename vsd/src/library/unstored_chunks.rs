@@ -7,6 +7,7 @@ use bytes::Bytes;
 use futures::{FutureExt, future::BoxFuture};
 use moka::{future::Cache, policy::EvictionPolicy};
 use tokio::{task::block_in_place, time::timeout};
+use vs_client::trace::Span;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::ChunkHash,
@@ -139,8 +140,10 @@ impl ChunkRebuilder for UnstoredChunks {
     ) -> BoxFuture<'static, Result<Option<Bytes>, Failure>> {
         // In a task of its own it ends in the cache, also if the client has given up meanwhile.
         let chunks = self.clone();
-        let task =
-            tokio::spawn(async move { chunks.find_and_read(asset, hash, Purpose::Serve).await });
+        let task = tokio::spawn(
+            Span::current()
+                .around(async move { chunks.find_and_read(asset, hash, Purpose::Serve).await }),
+        );
         Box::pin(async {
             task.await.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?
         })

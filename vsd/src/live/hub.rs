@@ -144,7 +144,7 @@ impl Hub {
         let mut caller = caller.clone();
         match &mut caller {
             Caller::Token(holder) => {
-                holder.token = check_token(view.token(holder.token.hash)?, "token", wall_ms())?;
+                holder.token = check_token(holder.token_in(view)?, "token", wall_ms())?;
                 holder.account = view
                     .account(holder.account.id)?
                     .ok_or_else(|| failure_of(Reason::NoAccount))?;

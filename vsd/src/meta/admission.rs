@@ -47,7 +47,14 @@ impl MetaNode {
 
         let me = self.peers.me();
         let node = if join.cluster_id.is_empty() {
-            self.register(Command::NodeJoin { key: key_of(&join)?, spec: spec_of(&join)? }).await?
+            let key = key_of(&join)?;
+            let spec = spec_of(&join)?;
+            let command = if join.ephemeral {
+                Command::NodeJoinEphemeral { key, spec }
+            } else {
+                Command::NodeJoin { key, spec }
+            };
+            self.register(command).await?
         } else {
             if join.cluster_id != me.cluster.to_string() {
                 return Err(Failure::new(
@@ -88,9 +95,9 @@ impl MetaNode {
         // Requests of other nodes ask this all the time, so the error is logged only once.
         static LOGGED: Once = Once::new();
 
-        let record = self.state.read().view().node(node);
-        match record {
-            Ok(record) => record.is_some_and(|record| record.removed),
+        let removed = self.state.read().view().is_node_removed(node);
+        match removed {
+            Ok(removed) => removed,
             Err(error) => {
                 LOGGED.call_once(|| {
                     tracing::error!(%node, %error, "cannot read whether a node was removed");

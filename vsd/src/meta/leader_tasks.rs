@@ -5,7 +5,10 @@
 //! Voters and layout are computed from the current state, one change at a time, so a new leader
 //! continues by itself.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use openraft::{BasicNode, ChangeMembers};
 use tokio::{sync::watch, time::Instant};
@@ -44,6 +47,9 @@ use crate::{
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// A failure that lasts is logged again after this time.
 const WARN_INTERVAL: Duration = Duration::from_secs(60);
+/// How long an ephemeral node may be down, unless `repair.grace` is shorter.
+const EPHEMERAL_GRACE_MS: u64 = 30_000;
+const EPHEMERAL_START_MAX: Duration = Duration::from_secs(120);
 /// A learner that lags by no more entries than this may vote.
 const LAG_MAX: u64 = 200;
 
@@ -67,6 +73,7 @@ impl LeaderTasks {
         let began = Instant::now();
         let mut planner = next_layout::LayoutPlanner::new(self.timing);
         let mut warnings = WarnLimiter::default();
+        let mut first_seen = BTreeMap::new();
         loop {
             tokio::time::sleep(POLL_INTERVAL).await;
             if let Err(error) = self.peers.update_addrs(&self.state.read().view()) {
@@ -81,6 +88,9 @@ impl LeaderTasks {
             if let Err(error) = self.upgrade().await {
                 warnings.warn(&error, "cannot raise the command version; will retry");
             }
+            if let Err(error) = self.remove_dead_ephemeral_nodes(&mut first_seen).await {
+                warnings.warn(&error, "cannot remove an ephemeral node; will retry");
+            }
             if let Err(error) = self.reconcile_voters().await {
                 warnings.warn(&error, "cannot change the voters; will retry");
             }
@@ -94,6 +104,37 @@ impl LeaderTasks {
     async fn upgrade(&self) -> Result<(), MetaError> {
         let Some(step) = next_upgrade_step(self.state.read().tables())? else { return Ok(()) };
         self.proposals.propose(CommandOrigin::Node, step).await.map(drop)
+    }
+
+    /// `first_seen` says since when this leader knows of each. A new node counts as down until its first
+    /// heartbeat, so it is given time for that.
+    async fn remove_dead_ephemeral_nodes(
+        &self,
+        first_seen: &mut BTreeMap<NodeId, Instant>,
+    ) -> Result<(), MetaError> {
+        let grace_ms =
+            self.state.read().view().setting(SettingName::RepairGrace)?.min(EPHEMERAL_GRACE_MS);
+        let nodes = self.state.read().view().all_nodes()?;
+        let members = nodes.iter().filter(|node| node.is_ephemeral && !node.removed);
+        *first_seen = members
+            .map(|node| (node.id, first_seen.remove(&node.id).unwrap_or_else(Instant::now)))
+            .collect();
+
+        for (&node, seen_at) in &*first_seen {
+            let (liveness, down_ms) = self.monitor.liveness(node);
+            let may_be_starting =
+                !self.monitor.is_heard(node) && seen_at.elapsed() < EPHEMERAL_START_MAX;
+            if liveness == NodeState::Down && down_ms >= grace_ms && !may_be_starting {
+                let remove = Command::NodeRemove { node, layout: None, lost: false, job: None };
+                self.proposals
+                    .propose(CommandOrigin::Node, remove)
+                    .await?
+                    .into_result()
+                    .map_err(MetaError::stopped)?;
+                tracing::info!(%node, "removed an ephemeral node that is down");
+            }
+        }
+        Ok(())
     }
 
     /// Makes the next change of the Raft membership, if one is needed.

@@ -17,6 +17,7 @@ pub(crate) mod cluster_view;
 pub(crate) mod digests;
 pub(crate) mod handle;
 pub(crate) mod leader_tasks;
+pub(crate) mod memo;
 pub(crate) mod meta_node;
 pub(crate) mod peer_service;
 mod reads;

@@ -10,7 +10,7 @@ use openraft::raft::{AppendEntriesRequest, InstallSnapshotRequest, VoteRequest, 
 use serde::Serialize;
 use tokio::{io::AsyncReadExt, net::TcpStream, runtime::Handle, time::timeout};
 use tonic::{Request, Response, Status};
-use vs_client::connect::connection::NodeStream;
+use vs_client::{connect::connection::NodeStream, trace::Span};
 use vs_core::{
     codec,
     error::{ErrorCode, Failure},
@@ -275,9 +275,15 @@ impl peer_server::Peer for PeerService {
         &self,
         request: Request<v1::ProposeRequest>,
     ) -> Result<Response<v1::ProposeResponse>, Status> {
+        let span = Span::continuing(
+            "/vs.v1.Peer/Propose",
+            request.metadata().as_ref(),
+            std::time::Instant::now(),
+        );
         let (message, _) = self.verify_caller(request)?;
         let forwarded: ForwardedCommand = decode_message(&message.kept)?;
-        let answer = ProposeReply::from(self.0.proposals.propose_as_leader(&forwarded).await);
+        let answer =
+            ProposeReply::from(span.around(self.0.proposals.propose_as_leader(&forwarded)).await);
         Ok(Response::new(v1::ProposeResponse { kept: codec::encode(&answer) }))
     }
 

@@ -40,7 +40,8 @@ impl Meta {
         let describe = |record: NodeRecord| {
             let reported = cluster.nodes.iter().find(|node| node.id == record.id.0);
             let info = node_info(&record, reported.cloned().unwrap_or_default());
-            v1::NodeInfo { hidden: hidden.contains(&record.id), ..info }
+            let has_left = record.is_ephemeral && record.removed;
+            v1::NodeInfo { hidden: has_left || hidden.contains(&record.id), ..info }
         };
         Ok(view.all_nodes()?.into_iter().map(describe).collect())
     }

@@ -1,7 +1,8 @@
 //! Metadata tests and their shared helpers.
 
 pub(crate) mod cluster;
-pub(crate) mod incarnation;
+pub(crate) mod disorder;
+mod incarnation;
 pub(crate) mod install;
 pub(crate) mod kill;
 pub(crate) mod restart;

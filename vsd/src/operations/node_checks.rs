@@ -11,6 +11,7 @@ use std::{
 use futures::future::join_all;
 use nix::sys::resource::{Resource, getrlimit};
 use vs_core::{
+    error::Failure,
     id::NodeId,
     text::{counted, shell_quote_path},
     unit::{human_bytes, human_duration},
@@ -27,7 +28,10 @@ use super::{
     search_checks,
 };
 use crate::{
-    access::first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE},
+    access::{
+        first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE},
+        oidc::provider::Provider,
+    },
     admin::{problems::STORAGE_FAULT_REMEDY, services::Services},
     call::Call,
     config::Config,
@@ -71,7 +75,23 @@ pub(super) async fn run(
     }
     checks.extend(security(config, services, call, fix).await);
     checks.push(election_timing(config, services).await);
+    checks.extend(sign_on(config).await);
     checks
+}
+
+async fn sign_on(config: &Config) -> Option<Check> {
+    let provider = Provider::of(config).transpose()?;
+    let probe = async {
+        let provider = provider?;
+        let keys = counted(provider.probe().await?, "key");
+        Ok(format!("the provider has {keys}; the redirect URI is {}", provider.redirect_uri()))
+    };
+
+    Some(match Box::pin(probe).await {
+        Ok(detail) => Check::new("oidc", detail),
+        Err(Failure { what, why, .. }) => Check::new("oidc", format!("{what}: {}", why.join("; ")))
+            .fail_if(true, "check the section [oidc] of vsd.toml, and that the provider runs"),
+    })
 }
 
 fn sum(services: &Services, of: fn(&Stats) -> u64) -> u64 {
@@ -285,6 +305,7 @@ async fn security(config: &Config, services: &Services, call: &Call, fix: bool) 
         config.storage.key_file.clone(),
         config.gateway.key.clone(),
         config.search.password_file.clone(),
+        config.oidc.client_secret_file.clone(),
     ];
     let open: Vec<_> = secrets
         .iter()

@@ -9,6 +9,7 @@ use std::{
 
 use axum::{
     Router,
+    body::HttpBody,
     extract::Request,
     http::{HeaderValue, Method, header},
     response::{IntoResponse, Redirect, Response},
@@ -27,9 +28,10 @@ use super::{
     pass::{Pass, Rules},
     permissions::DAV,
     service_levels::{Kind, Outcome, ServiceLevels},
+    traced,
 };
 use crate::{
-    access::passwords::Passwords,
+    access::logins::Logins,
     at_once::{AtOnce, Counted},
     call::Call,
     config::{Config, parse_network},
@@ -59,8 +61,7 @@ pub(crate) struct Routers {
 #[derive(Debug)]
 pub(crate) struct Gate {
     pub(crate) meta: Meta,
-    /// All ways to log in share its limits.
-    pub(crate) passwords: Arc<Passwords>,
+    pub(crate) logins: Arc<Logins>,
     pub(crate) routers: OnceLock<Routers>,
     rules: Arc<Rules>,
     proxies: Vec<IpNet>,
@@ -69,12 +70,11 @@ pub(crate) struct Gate {
 }
 
 impl Gate {
-    pub(crate) fn new(config: &Config, meta: Meta) -> Self {
+    pub(crate) fn new(config: &Config, meta: Meta, logins: Arc<Logins>) -> Self {
         let proxies = config.gateway.proxies.iter().filter_map(|proxy| parse_network(proxy));
-        let passwords = Arc::new(Passwords::new(config.limits.failed_logins_per_min));
         Self {
-            rules: Arc::new(Rules::new(config, meta.clone(), passwords.clone())),
-            passwords,
+            rules: Arc::new(Rules::new(config, meta.clone(), logins.clone())),
+            logins,
             meta,
             routers: OnceLock::new(),
             proxies: proxies.collect(),
@@ -123,6 +123,7 @@ impl Gate {
         let pass = Arc::new(pass);
         let mut entry = PendingEntry::new(&call, &pass);
         let kind = Kind::of(&call.caller, pass.route, request.uri().path());
+        let span = traced::span_of(pass.route, kind, &request, began);
 
         // The handlers take the call from here, and give it to the services.
         request.extensions_mut().insert(call.clone());
@@ -130,12 +131,12 @@ impl Gate {
             request = lingering(request);
         }
         let is_metered = admitted.is_ok() && pass.is_metered();
-        if is_metered {
+        if is_metered && !request.body().is_end_stream() {
             request = request.map(|body| metered(body, &pass));
         }
 
         let refusal = admitted.as_ref().err().map(|failure| failure.code);
-        let mut response = self.route(admitted, request, is_grpc).await;
+        let mut response = span.clone().around(self.route(admitted, request, is_grpc)).await;
         if pass.route == DAV {
             dav::ask_for_password(&mut response);
         }
@@ -157,7 +158,7 @@ impl Gate {
             keep_from_shared_caches(&mut response);
             response = response.map(|body| metered(body, &pass));
         }
-        response
+        traced::conclude(span, response, error, outcome)
     }
 
     async fn route(

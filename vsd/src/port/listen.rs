@@ -14,7 +14,10 @@ use hyper_util::{
     rt::{TokioExecutor, TokioIo, TokioTimer},
     server::conn::auto,
 };
-use nix::sys::socket::{setsockopt, sockopt};
+use nix::sys::{
+    resource::{Resource, getrlimit},
+    socket::{Backlog, listen, setsockopt, sockopt},
+};
 use tokio::{
     net::{TcpListener, TcpStream},
     sync::Semaphore,
@@ -29,8 +32,8 @@ use crate::{
     tls::node::{TLS_HANDSHAKE, Transport},
 };
 
-/// Connections served at once; more wait to be accepted.
-const CONNECTIONS_MAX: usize = 4096;
+/// The least and the most for [`connections_max`].
+const CONNECTION_LIMITS: (usize, usize) = (4_096, 50_000);
 /// Calls at a time on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 256;
 /// hyper's default windows cap an upload near 1 MB a round trip.
@@ -68,7 +71,12 @@ pub(crate) async fn serve(
 ) {
     let connections = TaskTracker::new();
     let stop = CancellationToken::new();
-    let slots = Arc::new(Semaphore::new(CONNECTIONS_MAX));
+    let slots = Arc::new(Semaphore::new(connections_max()));
+
+    // When a gateway dies, all its viewers come at once. Those that find the queue full wait a second.
+    if let Err(error) = listen(&listener, Backlog::MAXALLOWABLE) {
+        tracing::warn!(%error, "cannot lengthen the queue of new connections");
+    }
 
     let mut shutdown = pin!(shutdown);
     loop {
@@ -100,6 +108,14 @@ pub(crate) async fn serve(
     stop.cancel();
     connections.close();
     connections.wait().await;
+}
+
+/// Connections that one port serves at once; more wait to be accepted. Each of the two ports gets a third
+/// of the file descriptors, so that viewers cannot take those of the disks.
+fn connections_max() -> usize {
+    let (least, most) = CONNECTION_LIMITS;
+    let files = getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft);
+    usize::try_from(files / 3).unwrap_or(most).clamp(least, most)
 }
 
 async fn serve_connection(

@@ -13,3 +13,4 @@ mod metered;
 mod pass;
 mod permissions;
 mod service_levels;
+mod traced;

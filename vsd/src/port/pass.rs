@@ -28,12 +28,16 @@ use super::{
     permissions::{DAV, PROBES, ROUTES_OF_REMOVED_NODES, UPLOADS, WEBRTC, permission_for},
 };
 use crate::{
-    access::{basic::BasicLogins, credential::Credential, passwords::Passwords},
+    access::{
+        basic::BasicLogins,
+        credential::{Credential, Shown},
+        logins::Logins,
+    },
     at_once::Counted,
     call::Call,
     config::Config,
     library::find::may_read_asset,
-    meta::handle::Meta,
+    meta::{handle::Meta, memo::Memo},
     tls::node::Transport,
 };
 
@@ -52,15 +56,19 @@ pub(super) struct Rules {
     addresses: Limits<IpAddr>,
     limits_bandwidth: bool,
     basic_logins: BasicLogins,
+    callers: Memo<Credential, Caller>,
+    logins: Arc<Logins>,
 }
 
 impl Rules {
-    pub(super) fn new(config: &Config, meta: Meta, passwords: Arc<Passwords>) -> Self {
+    pub(super) fn new(config: &Config, meta: Meta, logins: Arc<Logins>) -> Self {
         let limits = &config.limits;
         let web_port = config.gateway.http_listen.parse::<SocketAddr>();
         Self {
+            callers: Memo::new(meta.watch_applied()),
             meta,
-            basic_logins: BasicLogins::new(passwords),
+            basic_logins: BasicLogins::new(logins.passwords.clone()),
+            logins,
             is_insecure: config.node.insecure,
             is_web_port_local: web_port.is_ok_and(|addr| addr.ip().is_loopback()),
             own_hosts: [config.own_hosts(), config.gateway.hosts.clone()].concat(),
@@ -194,8 +202,8 @@ impl Pass {
         if connection.needs_tls() {
             return if is_probe { Ok(()) } else { Err(needs_tls()) };
         }
-        let credential = self.credential_of(request, link.as_ref(), call.uses_tls);
-        if matches!(credential, Ok(None)) && self.rules.is_open_to(connection) {
+        let shown = self.shown_in(request, link.as_ref(), call.uses_tls);
+        if matches!(shown, Ok(None)) && self.rules.is_open_to(connection) {
             if !self.rules.is_insecure && !is_probe {
                 check_not_proxied(request, &self.rules.own_hosts)?;
             }
@@ -205,7 +213,14 @@ impl Pass {
 
         // A malformed token counts against its address too.
         self.rules.addresses.count_request(self.address)?;
-        self.credential = credential?;
+        self.credential = match shown? {
+            Some(Shown::Secret(credential)) => Some(credential),
+            // An application may send its expired token along when it asks for a new one.
+            Some(Shown::Jwt(jwt)) if self.need != Need::Nothing => {
+                Some(Box::pin(self.rules.logins.credential_of_jwt(&self.rules.meta, &jwt)).await?)
+            }
+            Some(Shown::Jwt(_)) | None => None,
+        };
         if self.credential.is_none() && self.route == DAV {
             let Rules { meta, basic_logins, .. } = &*self.rules;
             self.credential = basic_logins.credential(meta, call, request.headers()).await?;
@@ -234,12 +249,12 @@ impl Pass {
         Ok(())
     }
 
-    fn credential_of(
+    fn shown_in(
         &self,
         request: &Request,
         link: Option<&LinkPath<'_>>,
         uses_tls: bool,
-    ) -> Result<Option<Credential>, Failure> {
+    ) -> Result<Option<Shown>, Failure> {
         let meta = &self.rules.meta;
         // A library without an authority has no tokens, and ignores those of others.
         if meta.tls().authority().is_none() || WEBRTC.contains(&self.route) {
@@ -247,13 +262,13 @@ impl Pass {
         }
 
         match link {
-            Some(link) => Credential::link(link.secret).map(Some),
-            None => Credential::in_headers(request.headers(), uses_tls, meta.cluster_id()),
+            Some(link) => Ok(Some(Shown::Secret(Credential::link(link.secret)?))),
+            None => Shown::in_headers(request.headers(), uses_tls, meta.cluster_id()),
         }
     }
 
     async fn authenticate(&self, credential: Credential) -> Result<Caller, Failure> {
-        match credential.authenticate(&self.rules.meta).await {
+        match credential.authenticate(&self.rules.meta, &self.rules.callers).await {
             // The log-in page is for those whose session has ended.
             Err(_) if self.need == Need::Nothing => Ok(Caller::Nobody),
             caller => caller,

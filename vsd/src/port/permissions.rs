@@ -1,7 +1,7 @@
 //! Finds the route of a request, and what its caller needs. Also lists the routes that the gate
 //! treats specially.
 
-use std::sync::LazyLock;
+use std::{collections::BTreeMap, sync::LazyLock};
 
 use vsd_core::{
     access::routes::{Need, find_route, matches_route},
@@ -43,24 +43,43 @@ pub(super) const DAV: &str = "WebDAV";
 pub(super) const WEBRTC: [&str; 3] = ["POST /whip", "POST /whip/*", "DELETE /webrtc/*"];
 
 /// The audit log names the account that these try to log in to.
-pub(super) const LOGIN_ROUTES: [&str; 2] = ["/vs.v1.Access/Login", "POST /login"];
+pub(super) const LOGIN_ROUTES: [&str; 5] = [
+    "/vs.v1.Access/Login",
+    "POST /login",
+    "POST /auth/login",
+    "POST /auth/refresh",
+    "GET /auth/oidc/callback",
+];
 
 /// The name of each HTTP route, such as `GET /videos/*`, with its need. A node without the role
 /// `gateway` has the same table, and so refuses the same callers.
-static HTTP_ROUTES: LazyLock<Vec<(String, Need)>> =
-    LazyLock::new(|| all_specs().iter().map(|spec| (spec.name(), spec.need)).collect());
+///
+/// The key is the depth of the path, so that a request is compared with few routes.
+static HTTP_ROUTES: LazyLock<BTreeMap<usize, Vec<(String, Need)>>> = LazyLock::new(|| {
+    let mut routes = BTreeMap::<_, Vec<_>>::new();
+    for spec in all_specs() {
+        routes.entry(depth_of(&spec.name())).or_default().push((spec.name(), spec.need));
+    }
+    routes
+});
+
+fn depth_of(path: &str) -> usize {
+    path.bytes().filter(|byte| *byte == b'/').count()
+}
 
 /// The name of the route, and its need. An RPC has no method.
 pub(super) fn permission_for(method: Option<&str>, path: &str) -> Option<(&'static str, Need)> {
-    if let Some(rpc_or_chunk) = find_route(method, path) {
-        return Some(rpc_or_chunk);
-    }
+    let Some(method) = method.filter(|_| !path.starts_with("/chunk/")) else {
+        return find_route(method, path);
+    };
 
-    let method = method?;
     if is_dav_path(path) {
         return Some((DAV, Need::Scope(Scope::Read)));
     }
-    let (name, need) = HTTP_ROUTES.iter().find(|(name, _)| matches_route(name, method, path))?;
+    let (name, need) = HTTP_ROUTES
+        .get(&depth_of(path))?
+        .iter()
+        .find(|(name, _)| matches_route(name, method, path))?;
     Some((name, *need))
 }
 

@@ -33,6 +33,7 @@ use vs_client::{
         connection::{self, open_stream},
         tls::{Credentials, distrust_in},
     },
+    trace::add_traceparent,
 };
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -338,6 +339,7 @@ impl Peers {
     {
         let mut request = Request::new(message);
         stamp(request.metadata_mut(), self.0.identity, node);
+        add_traceparent(request.metadata_mut().as_mut());
         if let Some(Ok(addr)) = self.addr(self.0.identity.node).map(|addr| addr.parse()) {
             request.metadata_mut().insert(ADDR, addr);
         }

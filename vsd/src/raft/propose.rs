@@ -13,6 +13,7 @@ use tokio::{
     sync::{Semaphore, mpsc, oneshot},
     time::Instant,
 };
+use vs_client::trace::Span;
 use vs_core::{codec, id::NodeId};
 use vs_wire::v1;
 use vsd_core::meta::{
@@ -214,6 +215,9 @@ impl Proposals {
         if bytes > ENTRY_BYTES_MAX {
             return Err(MetaError::TooLong(bytes));
         }
+
+        let span = Span::child("commit");
+        span.set_number("vs.entry_bytes", bytes);
 
         let (reply, written) = oneshot::channel();
         self.queue

@@ -13,6 +13,7 @@ use tokio::{
     time::Instant,
 };
 use tokio_util::sync::CancellationToken;
+use vs_client::trace::Span;
 use vs_core::id::NodeId;
 use vs_wire::v1;
 
@@ -48,6 +49,7 @@ impl ReadBarrier {
     /// Returns once the state is at least as new as this call, with the index that it has applied
     /// at least.
     pub(crate) async fn wait(&self) -> Result<u64, MetaError> {
+        let _span = Span::child("confirm read with the leader");
         let (reply, confirmed) = oneshot::channel();
         self.0.try_send(reply).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => MetaError::Busy,

@@ -176,6 +176,7 @@ impl TierService {
             expires_ms: Some(wall_ms() + TOKEN_LIFETIME_MS),
             revoked_ms: None,
             made_by: None,
+            refreshes: None,
         };
         self.meta.change_as_node(AccessCommand::TokenAdd(record)).await?;
         Ok(Some(token))

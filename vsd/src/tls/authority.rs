@@ -7,6 +7,7 @@ use rcgen::{
     BasicConstraints, Certificate, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa,
     Issuer, KeyPair, KeyUsagePurpose, date_time_ymd,
 };
+use ring::hmac;
 use rustls::{
     pki_types::{CertificateDer, PrivatePkcs8KeyDer, pem::PemObject},
     sign::CertifiedKey,
@@ -46,6 +47,11 @@ impl Authority {
 
     pub(super) fn der(&self) -> anyhow::Result<CertificateDer<'static>> {
         Ok(CertificateDer::from_pem_slice(self.certificate.as_bytes())?)
+    }
+
+    /// A secret that all nodes can compute. It reveals neither the key nor the secrets of other purposes.
+    pub(super) fn derive(&self, purpose: &str) -> hmac::Tag {
+        hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, self.key.as_bytes()), purpose.as_bytes())
     }
 
     /// The certificate with which a node proves its id to other nodes and to our clients.

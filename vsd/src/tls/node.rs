@@ -7,6 +7,7 @@ use std::{
     sync::{Arc, Mutex, RwLock},
 };
 
+use ring::hmac;
 use rustls::{
     DigitallySignedStruct, DistinguishedName, RootCertStore, ServerConfig, SignatureScheme,
     client::danger::HandshakeSignatureValid,
@@ -31,7 +32,7 @@ use vs_core::{
     id::NodeId,
     sync::{lock, read_lock, write_lock},
 };
-use vsd_core::meta::table::TlsStage;
+use vsd_core::meta::table::{Reason, Rejection, TlsStage};
 
 use super::{
     authority::{Authority, node_of},
@@ -118,6 +119,12 @@ impl NodeTls {
     /// The hash of the authority's certificate, if the cluster has one.
     pub(crate) fn authority(&self) -> Option<Hash> {
         Some(self.issued()?.authority)
+    }
+
+    /// See [`Authority::derive`].
+    pub(crate) fn cluster_secret(&self, purpose: &str) -> Result<hmac::Tag, Failure> {
+        let own = self.issued().ok_or(Rejection::from(Reason::NotSecured))?;
+        Ok(own.file.authority.derive(purpose))
     }
 
     /// The fingerprint of the certificate that is issued for browsers, as a browser shows it beside

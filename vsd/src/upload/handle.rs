@@ -6,7 +6,10 @@ use std::{pin::pin, time::Duration};
 
 use bytes::{Bytes, BytesMut};
 use futures::{SinkExt, Stream, StreamExt, channel::mpsc, future::try_join};
-use vs_client::connect::{Client, channel::call as call_node};
+use vs_client::{
+    connect::{Client, channel::call as call_node},
+    trace::Span,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
@@ -195,8 +198,10 @@ impl UploadHandle<'_> {
                 // A client that hangs up must not come between the commit and the processing.
                 let uploader = self.uploader.clone();
                 let call = self.call.clone();
-                let finishing =
-                    tokio::spawn(async move { uploader.finish_upload(&call, request).await });
+                let finishing = tokio::spawn(
+                    Span::current()
+                        .around(async move { uploader.finish_upload(&call, request).await }),
+                );
                 finishing
                     .await
                     .map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))??

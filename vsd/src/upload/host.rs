@@ -4,6 +4,7 @@
 use bytes::Bytes;
 use tokio::sync::{OnceCell, OwnedSemaphorePermit};
 use tokio_util::sync::CancellationToken;
+use vs_client::trace::Span;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
@@ -143,6 +144,7 @@ impl MediaHost for DaemonUploadHost {
     }
 
     async fn probe(&self) -> Result<MediaPlan, ProcessError> {
+        let _span = Span::child("ffprobe");
         let input = self.input().await.map_err(ProcessError::NotRunnable)?;
         self.uploader.inner.ffmpeg.probe(input).await
     }

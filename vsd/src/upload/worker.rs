@@ -2,6 +2,7 @@
 
 use std::{collections::hash_map::Entry, time::Instant};
 
+use vs_client::trace::Span;
 use vs_core::{error::Failure, id::UploadId, sync::lock};
 use vsd_core::{
     cluster::NodeHost,
@@ -89,13 +90,16 @@ impl Uploader {
             _ => return,
         }
 
+        let span = Span::child("process upload");
+        span.set("vs.upload", upload);
+
         let uploader = self.clone();
         self.inner.tasks.spawn(async move {
             // It runs in a task of its own, so that the upload can be resumed even after a panic.
             let host = DaemonUploadHost::new(uploader.clone(), upload, stop);
             let began = Instant::now();
-            let ended =
-                tokio::spawn(async move { process::process_upload(&host, upload).await }).await;
+            let processing = Box::pin(async move { process::process_upload(&host, upload).await });
+            let ended = tokio::spawn(span.around(processing)).await;
             match ended {
                 Ok(UploadOutcome::Finished) => {
                     lock(&uploader.inner.processing_times).add(began.elapsed());

@@ -32,6 +32,7 @@ use super::{
     connection::{Connector, root_cause},
     tls::{Credentials, distrust_in},
 };
+use crate::trace::add_traceparent;
 
 /// Head start of each endpoint over the next one.
 const STAGGER: Duration = Duration::from_millis(250);
@@ -87,6 +88,7 @@ impl Interceptor for CallIdInterceptor {
         if let Some(call_id) = self.call_id {
             call_id.write_to(request.metadata_mut());
         }
+        add_traceparent(request.metadata_mut().as_mut());
         Ok(request)
     }
 }

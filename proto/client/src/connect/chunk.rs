@@ -24,6 +24,7 @@ use super::{
     connection::{Connector, root_cause},
     tls::Credentials,
 };
+use crate::trace::add_traceparent;
 
 /// How long a node may take to accept a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -259,7 +260,9 @@ impl ChunkClient {
                 request = request.header(FREES_SPACE_HEADER, 1);
             }
         }
-        let request = request.body(body).map_err(|error| unavailable(addr, error.to_string()))?;
+        let mut request =
+            request.body(body).map_err(|error| unavailable(addr, error.to_string()))?;
+        add_traceparent(request.headers_mut());
 
         match timeout(deadline, self.http.request(request)).await {
             Ok(Ok(response)) => Ok(response),

@@ -61,6 +61,9 @@ pub struct Account {
     /// Only in the answer to a change of its password: its links, which that does not end.
     #[prost(message, repeated, tag = "7")]
     pub open_links: ::prost::alloc::vec::Vec<TokenInfo>,
+    /// The OpenID provider, if the account was made by single sign-on.
+    #[prost(string, tag = "8")]
+    pub issuer: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListAccountsRequest {}
@@ -1490,6 +1493,7 @@ pub struct Failure {
     /// The leader's address, if it is known and is another node.
     #[prost(string, tag = "6")]
     pub leader: ::prost::alloc::string::String,
+    /// The id of the call's trace, if it has one.
     #[prost(string, tag = "7")]
     pub request_id: ::prost::alloc::string::String,
 }
@@ -6290,7 +6294,7 @@ pub struct Setting {
     pub is_set: bool,
     #[prost(string, tag = "7")]
     pub about: ::prost::alloc::string::String,
-    /// Unit of all four numbers: ms, count or bytes_per_s.
+    /// Unit of all four numbers: ms, count, bytes_per_s, switch, or words such as `a|b|c`, which stand for 0, 1 and 2.
     #[prost(string, tag = "8")]
     pub unit: ::prost::alloc::string::String,
 }
@@ -9523,6 +9527,11 @@ pub struct SavedAccount {
     pub quota_bytes: ::core::option::Option<u64>,
     #[prost(uint64, tag = "5")]
     pub created_at_ms: u64,
+    /// Both are empty unless the account was made by single sign-on.
+    #[prost(string, tag = "6")]
+    pub issuer: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub subject: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedLink {
@@ -15519,6 +15528,9 @@ pub struct JoinRequest {
     /// The secret of a join token. Only over TLS.
     #[prost(bytes = "vec", tag = "10")]
     pub secret: ::prost::alloc::vec::Vec<u8>,
+    /// The new node keeps no data, and is to be removed as soon as it is gone.
+    #[prost(bool, tag = "11")]
+    pub ephemeral: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct JoinResponse {

@@ -59,6 +59,11 @@ struct Account {
     password_hash: Option<String>,
     quota_bytes: Option<u64>,
     created_at_ms: u64,
+    /// Both are empty unless it was made by single sign-on.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    issuer: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    subject: String,
     /// It was no longer in the library at the last run.
     is_removed: bool,
 }
@@ -409,15 +414,34 @@ async fn send(
 
 impl From<v1::SavedAccount> for Account {
     fn from(account: v1::SavedAccount) -> Self {
-        let v1::SavedAccount { name, role, password_hash, quota_bytes, created_at_ms } = account;
-        Self { name, role, password_hash, quota_bytes, created_at_ms, is_removed: false }
+        let v1::SavedAccount {
+            name,
+            role,
+            password_hash,
+            quota_bytes,
+            created_at_ms,
+            issuer,
+            subject,
+        } = account;
+        Self {
+            name,
+            role,
+            password_hash,
+            quota_bytes,
+            created_at_ms,
+            issuer,
+            subject,
+            is_removed: false,
+        }
     }
 }
 
 impl From<Account> for v1::SavedAccount {
     fn from(account: Account) -> Self {
-        let Account { name, role, password_hash, quota_bytes, created_at_ms, .. } = account;
-        Self { name, role, password_hash, quota_bytes, created_at_ms }
+        let Account {
+            name, role, password_hash, quota_bytes, created_at_ms, issuer, subject, ..
+        } = account;
+        Self { name, role, password_hash, quota_bytes, created_at_ms, issuer, subject }
     }
 }
 

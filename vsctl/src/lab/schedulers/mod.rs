@@ -1,5 +1,6 @@
 //! `vsctl lab smart-vs-naive`: the player's schedulers on the same networks with the same seeds.
 
+mod charts;
 mod report;
 mod traces;
 
@@ -17,6 +18,7 @@ use super::{
     clips::TestVideos,
     cluster::Cluster,
     player::play,
+    site::Site,
     upload::{purge_test_video, upload_ready_video},
 };
 use crate::{app::App, output};
@@ -26,6 +28,7 @@ const AFTER_HELP: &str = "\
 Examples:
   vsctl lab smart-vs-naive
   vsctl lab smart-vs-naive --traces traces/ --seeds 60 --real -o json
+  vsctl lab smart-vs-naive --serve
 
 The player's own code plays three minutes at 5 Mbit/s from three nodes, in
 simulated time. Gains are those of smart over round-robin, with 95 % intervals.
@@ -52,6 +55,9 @@ pub(crate) struct CompareArgs {
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "60")]
     #[arg(value_parser = clap::value_parser!(u32).range(4..=600))]
     real: Option<u32>,
+    /// Draw buffers and stalls in a browser [default: on a free port]
+    #[arg(long, value_name = "PORT", num_args = 0..=1, default_missing_value = "0", conflicts_with = "real")]
+    serve: Option<u16>,
 }
 
 impl CompareArgs {
@@ -70,6 +76,20 @@ pub(crate) async fn run(args: CompareArgs, app: &App) -> anyhow::Result<Exit> {
     REPORTS.check(&app.style)?;
     let groups = traces::load(args.traces.as_deref())?;
     let seeds = usize::from(args.seeds);
+
+    if let Some(port) = args.serve {
+        let site = Site::bind(port).await?;
+        let profiles = args.profiles().map(|(profile, affected)| {
+            (profile.name.to_owned(), Scenario::Profile(profile, affected))
+        });
+        let recorded = groups.into_iter().map(|(name, traces)| (name, Scenario::Traces(traces)));
+
+        let draw = |(name, scenario)| {
+            tokio::task::spawn_blocking(move || charts::page(name, &scenario, seeds))
+        };
+        let pages = try_join_all(profiles.into_iter().chain(recorded).map(draw)).await?;
+        return site.serve("Smart and naive", &pages, app).await;
+    }
 
     let real = match args.real {
         Some(_) if app.dry_run => {

@@ -233,7 +233,7 @@ impl Report {
         recorded: impl Iterator<Item = &'a Trace>,
         real: Vec<RealRow>,
     ) -> Self {
-        let errors: Vec<_> = recorded.flat_map(predictors::errors).collect();
+        let errors = predictors::errors(recorded);
         let predictor = |(no, name)| {
             let mut own: Vec<f64> = errors.iter().map(|all| all[no]).collect();
             own.sort_by(f64::total_cmp);

@@ -4,13 +4,15 @@ use std::{collections::BTreeSet, time::Duration};
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    hash::Hash,
     id::{AccountId, NodeId},
     unit::human_duration,
 };
 
 use super::routes::Need;
-use crate::meta::table::{
-    AccountRecord, AccountRole, Grant, Scope, TokenRecord, VideoAccess, ViewerId,
+use crate::meta::{
+    TableError, View,
+    table::{AccountRecord, AccountRole, Grant, Scope, TokenRecord, VideoAccess, ViewerId},
 };
 
 /// The hint for a caller who has to log in.
@@ -35,6 +37,32 @@ pub enum Caller {
 pub struct TokenHolder {
     pub token: TokenRecord,
     pub account: AccountRecord,
+}
+
+/// Stands for the hash of all JWTs that the OpenID provider makes for an account. No secret has it.
+#[must_use]
+pub fn provider_token_hash(account: AccountId) -> Hash {
+    Hash::of(format!("provider of {account}").as_bytes())
+}
+
+impl TokenHolder {
+    /// Whether the token is a JWT of the OpenID provider, and so is not in the table of tokens.
+    #[must_use]
+    pub fn is_from_provider(&self) -> bool {
+        self.token.hash == provider_token_hash(self.account.id)
+    }
+
+    /// The record of the token in a later state.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn token_in(&self, view: &View<'_>) -> Result<Option<TokenRecord>, TableError> {
+        if self.is_from_provider() {
+            Ok(Some(self.token.clone()))
+        } else {
+            view.token(self.token.hash)
+        }
+    }
 }
 
 /// Returns the record of a token that is known, not revoked and not expired. `noun` is what error

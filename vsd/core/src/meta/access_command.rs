@@ -10,7 +10,10 @@ use vs_core::{
 };
 
 use super::table::{
-    accounts::AccountRole, audit::AuditEntry, security::TlsStage, tokens::TokenRecord,
+    accounts::{AccountRole, ExternalId},
+    audit::AuditEntry,
+    security::TlsStage,
+    tokens::TokenRecord,
 };
 
 /// A change of who may access the cluster, or an addition to the audit log.
@@ -48,6 +51,22 @@ pub enum AccessCommand {
     /// Removes an account and revokes its tokens and links. Its videos stay.
     AccountRemove {
         account: AccountId,
+    },
+    /// Gives a role to this person's account. If there is none, it is added with the id `account`, and
+    /// with a number behind `name` if that is taken.
+    ExternalLogin {
+        account: AccountId,
+        name: String,
+        external_id: ExternalId,
+        role: AccountRole,
+        /// The role of a newer token stays.
+        issued_s: u64,
+    },
+    /// Prolongs a session that was refreshed so many times. With any other number it revokes the session.
+    SessionRefresh {
+        hash: Hash,
+        refreshes: u64,
+        expires_ms: u64,
     },
     TokenAdd(TokenRecord),
     /// Revokes a token. The links that it has made stay valid, as after a log-out.
@@ -89,6 +108,8 @@ impl AccessCommand {
     /// See [`Command::version`](super::command::Command::version).
     pub(super) fn version(&self) -> u32 {
         match self {
+            Self::ExternalLogin { .. } | Self::SessionRefresh { .. } => 14,
+            Self::TokenAdd(token) if token.refreshes.is_some() => 14,
             Self::InvitationAccept { .. } => 10,
             Self::TokenRevokeWithLinks { .. } | Self::OwnerSet { .. } => 9,
             Self::TokenAdd(token) if token.made_by.is_some() => token.grant.version().max(9),

@@ -85,6 +85,11 @@ pub enum Command {
         key: Uuid,
         spec: NodeSpec,
     },
+    /// The same for a node that is removed as soon as it is gone.
+    NodeJoinEphemeral {
+        key: Uuid,
+        spec: NodeSpec,
+    },
     /// An operator overrides what the node reports about itself.
     NodeSet {
         node: NodeId,
@@ -459,7 +464,7 @@ impl Command {
             Self::NodeRejoin { .. } => 4,
 
             Self::SettingSet { name, .. } | Self::SettingReset { name } => name.command_version(),
-            Self::Piece { .. } | Self::WorkerSet { .. } => 14,
+            Self::Piece { .. } | Self::WorkerSet { .. } | Self::NodeJoinEphemeral { .. } => 14,
             Self::Stream { .. } | Self::Chat { .. } => 13,
             // Other commands can name a tier only after one of these has added it.
             Self::Tier(_) => 12,

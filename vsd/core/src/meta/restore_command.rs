@@ -9,13 +9,23 @@ use vs_core::{
     media::details::{Chapter, TrackDetails},
 };
 
-use super::{access_command::AccountChanges, table::tokens::TokenRecord};
+use super::{
+    access_command::AccountChanges,
+    table::{accounts::ExternalId, tokens::TokenRecord},
+};
 
 /// One step of restoring a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RestoreCommand {
     /// Adds an account. Rejected if one has this name.
-    Account { account: AccountId, name: String, changes: AccountChanges, created_ms: u64 },
+    Account {
+        account: AccountId,
+        name: String,
+        changes: AccountChanges,
+        created_ms: u64,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        external_id: Option<ExternalId>,
+    },
     /// Adds a link. Changes nothing if the link is known, so a revoked one stays revoked.
     Link(TokenRecord),
     /// All accounts and links that this library had at this time were restored.
@@ -33,6 +43,7 @@ impl RestoreCommand {
     pub(super) fn version(&self) -> u32 {
         match self {
             Self::Link(link) => link.grant.version().max(9),
+            Self::Account { external_id: Some(_), .. } => 14,
             Self::Account { .. } | Self::AccessDone { .. } | Self::Video(_) => 9,
         }
     }

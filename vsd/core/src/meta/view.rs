@@ -20,7 +20,7 @@ use vs_core::{
 use super::{
     kv::{KvStore, TableError},
     table::{
-        accounts::{ACCOUNTS_MAX, AccountRecord, Accounts, VideoAccess},
+        accounts::{ACCOUNTS_MAX, AccountRecord, Accounts, ExternalId, VideoAccess},
         alarms::{Alarm, Alarms},
         assets::{AssetIdState, AssetRecord, AssetState, Assets, Dedup, dedup_key},
         audit::{Audit, AuditEntry},
@@ -427,6 +427,14 @@ impl<'a> View<'a> {
         super::table::nodes::all(self.tables)
     }
 
+    /// Whether a node was removed, even if its record has been deleted since.
+    pub fn is_node_removed(&self, id: NodeId) -> Read<bool> {
+        Ok(match self.node(id)? {
+            Some(record) => record.removed,
+            None => Some(id) <= self.notes()?.forgotten_node,
+        })
+    }
+
     /// Chunk directories of all nodes.
     pub fn all_dirs(&self) -> Read<Vec<DirRecord>> {
         dirs::all(self.tables)
@@ -650,6 +658,14 @@ impl<'a> View<'a> {
     /// The account with this name, ignoring ASCII case.
     pub fn account_named(&self, name: &str) -> Read<Option<AccountRecord>> {
         Ok(self.accounts()?.into_iter().find(|account| account.name.eq_ignore_ascii_case(name)))
+    }
+
+    /// The account of a person who uses single sign-on.
+    pub fn account_of(&self, person: &ExternalId) -> Read<Option<AccountRecord>> {
+        Ok(self
+            .accounts()?
+            .into_iter()
+            .find(|account| account.external_id.as_ref() == Some(person)))
     }
 
     /// The account that owns a video or an upload, if it still exists.

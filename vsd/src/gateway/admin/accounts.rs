@@ -7,12 +7,15 @@ use vs_json::access::AccountRow;
 use vs_wire::v1;
 
 use crate::{
-    access::accounts::{self, AccountAction, change_account},
+    access::{
+        accounts::{self, AccountAction, change_account},
+        passwords::PASSWORD_CHARS,
+    },
     call::Call,
     gateway::{json::Page, state::Shared},
     http::{
         problem::Reply,
-        request::{InPath, JsonBody},
+        request::{InPath, JsonBody, NoParams},
         response::json,
     },
 };
@@ -21,9 +24,10 @@ use crate::{
 #[serde(deny_unknown_fields)]
 pub(super) struct NewAccount {
     name: String,
-    /// `viewer`, `uploader`, `operator` or `admin`.
+    #[schemars(extend("enum" = ["viewer", "uploader", "operator", "admin"]))]
     role: String,
     /// Without one, the account has only tokens.
+    #[schemars(length(min = *PASSWORD_CHARS.start(), max = *PASSWORD_CHARS.end()))]
     password: Option<String>,
     quota_bytes: Option<u64>,
 }
@@ -32,7 +36,9 @@ pub(super) struct NewAccount {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct AccountEdit {
+    #[schemars(extend("enum" = ["viewer", "uploader", "operator", "admin", null]))]
     role: Option<String>,
+    #[schemars(length(min = *PASSWORD_CHARS.start(), max = *PASSWORD_CHARS.end()))]
     password: Option<String>,
     /// 0 removes the quota.
     quota_bytes: Option<u64>,
@@ -46,6 +52,7 @@ pub(super) async fn list(State(gateway): Shared) -> Reply {
 pub(super) async fn add(
     State(gateway): Shared,
     call: Call,
+    _: NoParams,
     JsonBody(NewAccount { name, role, password, quota_bytes }): JsonBody<NewAccount>,
 ) -> Reply {
     let request =
@@ -57,6 +64,7 @@ pub(super) async fn add(
 pub(super) async fn edit(
     State(gateway): Shared,
     call: Call,
+    _: NoParams,
     InPath(name): InPath,
     JsonBody(AccountEdit { role, password, quota_bytes }): JsonBody<AccountEdit>,
 ) -> Reply {
@@ -65,7 +73,12 @@ pub(super) async fn edit(
     Ok(json(&AccountRow::new(&edited)))
 }
 
-pub(super) async fn remove(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+pub(super) async fn remove(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    InPath(name): InPath,
+) -> Reply {
     let request = v1::AccountRequest { name, ..Default::default() };
     change_account(&gateway.services.meta, &call, AccountAction::Remove, request).await?;
     Ok(StatusCode::NO_CONTENT.into_response())

@@ -12,7 +12,7 @@ use crate::{
     gateway::state::Shared,
     http::{
         problem::{Reply, not_found},
-        request::InPath,
+        request::{InPath, NoParams},
         response::json,
     },
 };
@@ -43,6 +43,7 @@ pub(super) async fn get(State(gateway): Shared, call: Call, InPath(id): InPath) 
 pub(super) async fn control(
     State(gateway): Shared,
     call: Call,
+    _: NoParams,
     InPath((id, action)): InPath<(String, Action)>,
 ) -> Reply {
     let action = match action {

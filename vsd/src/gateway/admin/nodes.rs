@@ -25,7 +25,7 @@ use crate::{
     gateway::state::{Gateway, Shared},
     http::{
         problem::{Reply, not_found},
-        request::{InPath, JsonBody, Params},
+        request::{InPath, JsonBody, NoParams, Params},
         response::json,
     },
 };
@@ -100,6 +100,7 @@ pub(super) struct RemovedNode {
 pub(super) async fn invite(
     State(gateway): Shared,
     call: Call,
+    _: NoParams,
     JsonBody(asked): JsonBody<NewJoinToken>,
 ) -> Reply {
     let lifetime_s = asked.lifetime_s.map_or(DEFAULT_TOKEN_LIFETIME_S, NonZeroU32::get);

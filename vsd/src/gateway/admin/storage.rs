@@ -11,7 +11,7 @@ use crate::{
     gateway::{json::Page, state::Shared},
     http::{
         problem::Reply,
-        request::{InPath, JsonBody, Params},
+        request::{InPath, JsonBody, NoParams, Params},
         response::json,
     },
     library::segments::{PlacedChunk, PlacedSegment},
@@ -76,6 +76,7 @@ impl From<PlacedChunk> for Chunk {
 pub(super) async fn set_redundancy(
     State(gateway): Shared,
     call: Call,
+    _: NoParams,
     InPath(video): InPath,
     JsonBody(NewRedundancy { redundancy }): JsonBody<NewRedundancy>,
 ) -> Reply {

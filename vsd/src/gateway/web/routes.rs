@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 use vsd_core::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    account::{login, password, people},
+    account::{login, password, people, register, sign_on},
     browse::{library, lists, shared},
     live,
     manage::{edit, folder, selection, share},
@@ -15,6 +15,7 @@ use super::{
     status, upload, watch,
 };
 use crate::{
+    access::oidc::flow::Callback,
     gateway::{live::streams::NewStream, state::Gateway},
     http::route::Route,
 };
@@ -147,6 +148,21 @@ fn accounts() -> Routes {
         Route::new("POST /logout", Need::Nothing, login::logout)
             .summary("End the session")
             .answers(StatusCode::SEE_OTHER, "To the log-in page"),
+        Route::new("GET /auth/oidc/login", Need::Nothing, sign_on::begin)
+            .summary("Begin single sign-on")
+            .query::<sign_on::Destination>()
+            .answers(StatusCode::SEE_OTHER, "To the provider"),
+        Route::new("GET /auth/oidc/callback", Need::Nothing, sign_on::finish)
+            .summary("Where the provider sends the browser back to")
+            .query::<Callback>()
+            .answers(StatusCode::SEE_OTHER, "Sets the session cookie"),
+        Route::new("GET /register", Need::Nothing, register::page)
+            .summary("The page for creating an account")
+            .gives(HTML),
+        Route::new("POST /register", Need::Nothing, register::register)
+            .summary("Create an account")
+            .takes::<register::RegisterForm>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Sets the session cookie"),
         Route::new("GET /welcome/{secret}", Need::Nothing, password::welcome)
             .summary("The page of an invitation")
             .gives(HTML),

@@ -80,7 +80,7 @@ impl Member {
         member
     }
 
-    async fn run(&mut self, listener: TcpListener) {
+    pub(crate) async fn run(&mut self, listener: TcpListener) {
         let options = MetaOptions {
             node: self.node,
             addr: self.addr.clone(),
@@ -203,7 +203,7 @@ async fn any_node_serves_reads_and_writes() {
 
 /// Transfers leadership, and returns the new leader. A leader refuses a voter that it has not heard
 /// from lately, as happens right after its election, so this asks until it has.
-async fn transfer_to(meta: &Meta, to: NodeId) -> NodeId {
+pub(crate) async fn transfer_to(meta: &Meta, to: NodeId) -> NodeId {
     for _ in 0..600 {
         match meta.transfer_leadership(Some(to)).await {
             Err(MetaError::NoTransferTarget { .. }) => {

@@ -22,7 +22,7 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_core::meta::{
     AccountChanges, Command, RestoreCommand, RestoredMedia, RestoredVideo, View,
-    table::{AccountRecord, Grant, Reason, Rejection, TokenRecord},
+    table::{AccountRecord, Grant, Reason, Rejection, TokenRecord, accounts::ExternalId},
 };
 
 use crate::{
@@ -70,12 +70,15 @@ fn save_access(
 }
 
 fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
+    let external_id = account.external_id.as_ref();
     v1::SavedAccount {
         name: account.name.clone(),
         role: account.role.to_string(),
         password_hash: account.password_hash.clone(),
         quota_bytes: account.quota_bytes,
         created_at_ms: account.created_ms,
+        issuer: external_id.map(|id| id.issuer.clone()).unwrap_or_default(),
+        subject: external_id.map(|id| id.subject.clone()).unwrap_or_default(),
     }
 }
 
@@ -131,7 +134,12 @@ impl BackupService {
         let mut answer = v1::RestoreAccessResponse::default();
         let mut commands: Vec<Command> = Vec::new();
 
+        let present = state.view().accounts()?;
         for account in request.accounts {
+            if account.created_at_ms > known_until_ms {
+                check_same_person(&present, &account)?;
+            }
+
             let name = account.name.clone();
             if ids.contains_key(&name) {
                 answer.accounts_present.push(name);
@@ -267,11 +275,35 @@ fn account_ids(view: &View<'_>) -> Result<BTreeMap<String, AccountId>, Failure> 
     Ok(view.accounts()?.into_iter().map(|account| (account.name, account.id)).collect())
 }
 
+fn external_id_of(saved: &v1::SavedAccount) -> Option<ExternalId> {
+    (!saved.issuer.is_empty())
+        .then(|| ExternalId { issuer: saved.issuer.clone(), subject: saved.subject.clone() })
+}
+
+/// A backup names the owners of videos. People choose their names at a provider, so whoever has logged in
+/// before the restore must not inherit the videos of a namesake.
+fn check_same_person(present: &[AccountRecord], saved: &v1::SavedAccount) -> Result<(), Failure> {
+    let external_id = external_id_of(saved);
+    let mut signed_on = present.iter().filter(|account| account.external_id.is_some());
+    let Some(other) =
+        signed_on.find(|it| (it.name == saved.name) != (it.external_id == external_id))
+    else {
+        return Ok(());
+    };
+
+    let what =
+        format!("the account `{}` does not match `{}` of the backup", other.name, saved.name);
+    Err(Failure::new(ErrorCode::Conflict, what)
+        .because("single sign-on has made it for another person, or under another name")
+        .hint(format!("remove it with `vsctl user rm {}`, and restore again", other.name)))
+}
+
 fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreCommand, Failure> {
     if saved.password_hash.as_ref().is_some_and(|hash| PasswordHash::new(hash).is_err()) {
         return Err(invalid(format!("the password of `{}` is not a hash", saved.name)));
     }
 
+    let external_id = external_id_of(&saved);
     let changes = AccountChanges {
         role: Some(saved.role.parse()?),
         password_hash: saved.password_hash,
@@ -279,6 +311,7 @@ fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreComm
     };
     Ok(RestoreCommand::Account {
         account: id,
+        external_id,
         name: saved.name,
         changes,
         created_ms: saved.created_at_ms,

@@ -42,6 +42,14 @@ pub struct Outcome {
     pub buffer_min_s: f64,
 }
 
+/// The player at one moment of a run.
+#[derive(Clone, Copy, Debug)]
+pub struct Moment {
+    pub at_s: f64,
+    pub buffer_s: f64,
+    pub phase: Phase,
+}
+
 #[derive(Debug)]
 struct Transfer {
     link: usize,
@@ -124,6 +132,16 @@ fn source(tracks: Vec<Track>) -> MediaSource {
 /// Runs one playback. The seed decides the video and the network, whatever the scheduler.
 #[must_use]
 pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
+    play_watched(scenario, scheduler, seed, &mut |_| {})
+}
+
+/// The same, and `watch` sees each tick.
+pub fn play_watched(
+    scenario: &Scenario,
+    scheduler: Scheduler,
+    seed: usize,
+    watch: &mut dyn FnMut(Moment),
+) -> Outcome {
     let mut links = scenario.links(seed);
     let mut random = Random::new(!(seed as u64));
     let (tracks, parts): (Vec<_>, Vec<_>) =
@@ -180,6 +198,11 @@ pub fn play(scenario: &Scenario, scheduler: Scheduler, seed: usize) -> Outcome {
             }
         }
 
+        watch(Moment {
+            at_s: now_s,
+            buffer_s: player.ahead().as_secs_f64(),
+            phase: player.phase(),
+        });
         if now_s >= STEP_S && player.buffered_to() < Duration::MAX {
             buffer_min = buffer_min.min(player.ahead());
         }

@@ -59,7 +59,12 @@ impl Offer<'_> {
     /// The plan of a rendition that a playlist may have named. No other one is made on request.
     pub fn plan(&self, name: &str) -> Result<Option<Plan>, TableError> {
         let unfinished = self.unfinished()?;
-        let sizes = unfinished.iter().filter_map(|name| Rendition::from_name(name)?.lines());
+
+        // A player keeps its playlist, so it may ask for the quick rendition after the full one is finished.
+        let finished = self.stored.streams.iter().map(|stream| &stream.track.name);
+        let has_pieces = self.view.upgrade()?.has_pieces();
+        let names = unfinished.iter().chain(finished.filter(|_| has_pieces));
+        let sizes = names.filter_map(|name| Rendition::from_name(name)?.lines());
         let is_quick_step = quick_names(sizes.max().unwrap_or(0)).any(|quick| quick == name);
 
         let is_offered = is_quick_step

@@ -41,6 +41,12 @@ impl ApplyContext<'_, '_> {
                 self.account_set(*account, changes, *by_token)
             }
             (AccessCommand::AccountRemove { account }, _) => self.account_remove(*account),
+            (AccessCommand::ExternalLogin { account, name, external_id, role, issued_s }, _) => {
+                self.external_login(*account, name, external_id, *role, *issued_s)
+            }
+            (AccessCommand::SessionRefresh { hash, refreshes, expires_ms }, _) => {
+                self.session_refresh(*hash, *refreshes, *expires_ms)
+            }
             (AccessCommand::TokenAdd(token), _) => self.token_add(token),
             (AccessCommand::TokenRevoke { hash }, _) => self.token_revoke(*hash),
             (AccessCommand::TokenRevokeWithLinks { hash }, _) => {

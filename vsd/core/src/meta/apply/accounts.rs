@@ -2,13 +2,13 @@
 
 use vs_core::{hash::Hash, id::AccountId};
 
-use super::context::{ApplyContext, ApplyError, check_count, reject};
+use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::{
     access_command::AccountChanges,
     table::{
         accounts::{
-            ACCOUNTS_MAX, AccountRecord, AccountRole, Accounts, FIRST_ACCOUNT, NAME_CHARS_MAX,
-            OPEN_UPLOADS_MAX, VideoAccess,
+            ACCOUNTS_MAX, AccountRecord, AccountRole, Accounts, EXTERNAL_ID_CHARS_MAX, ExternalId,
+            FIRST_ACCOUNT, NAME_CHARS_MAX, OPEN_UPLOADS_MAX, VideoAccess, is_name_char,
         },
         rejection::{Reason, Subject},
         tokens::{Grant, TokenRecord},
@@ -62,6 +62,8 @@ impl ApplyContext<'_, '_> {
             created_ms: self.wall_ms,
             video_bytes: 0,
             upload_bytes: [].into(),
+            external_id: None,
+            role_issued_s: None,
         };
         self.txn.put::<Accounts>(&id, &account);
         self.account_set(id, changes, None)
@@ -95,6 +97,70 @@ impl ApplyContext<'_, '_> {
 
         self.txn.put::<Accounts>(&id, &account);
         self.check_has_admin()
+    }
+
+    pub(super) fn external_login(
+        &mut self,
+        new: AccountId,
+        name: &str,
+        external_id: &ExternalId,
+        role: AccountRole,
+        issued_s: u64,
+    ) -> Result<(), ApplyError> {
+        let mut account = match self.view().account_of(external_id)? {
+            Some(known) => known,
+            None => self.add_external_account(new, name, external_id)?,
+        };
+        if account.role_issued_s > Some(issued_s) {
+            return Ok(());
+        }
+
+        account.role_issued_s = Some(issued_s);
+        self.txn.put::<Accounts>(&account.id, &account);
+        if account.role != role {
+            self.account_set(
+                account.id,
+                &AccountChanges { role: Some(role), ..Default::default() },
+                None,
+            )?;
+        }
+        Ok(())
+    }
+
+    fn add_external_account(
+        &mut self,
+        new: AccountId,
+        name: &str,
+        external_id: &ExternalId,
+    ) -> Result<AccountRecord, ApplyError> {
+        let others = self.view().accounts()?;
+        let is_free =
+            |name: &String| name != FIRST_ACCOUNT && others.iter().all(|other| other.name != *name);
+        let numbered = (2..).map(|number| format!("{name}-{number}"));
+        let free =
+            std::iter::once(name.to_owned()).chain(numbered).find(is_free).unwrap_or_default();
+
+        self.account_add(new, &free, &AccountChanges::default())?;
+        self.set_external_id(new, external_id)?;
+        self.require_account(new)
+    }
+
+    pub(super) fn set_external_id(
+        &mut self,
+        id: AccountId,
+        external_id: &ExternalId,
+    ) -> Result<(), ApplyError> {
+        for text in [&external_id.issuer, &external_id.subject] {
+            check_text(Subject::ExternalId, text, EXTERNAL_ID_CHARS_MAX)?;
+        }
+        if let Some(other) = self.view().account_of(external_id)?.filter(|other| other.id != id) {
+            return reject(Reason::AccountExists { name: other.name });
+        }
+
+        let account =
+            AccountRecord { external_id: Some(external_id.clone()), ..self.require_account(id)? };
+        self.txn.put::<Accounts>(&id, &account);
+        Ok(())
     }
 
     pub(super) fn invitation_accept(
@@ -182,6 +248,5 @@ impl ApplyContext<'_, '_> {
 }
 
 fn is_account_name(name: &str) -> bool {
-    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@".contains(c);
-    (1..=NAME_CHARS_MAX).contains(&name.len()) && name.chars().all(is_allowed)
+    (1..=NAME_CHARS_MAX).contains(&name.len()) && name.chars().all(is_name_char)
 }

@@ -147,6 +147,7 @@ impl ApplyContext<'_, '_> {
             NodeUpdate { node, spec, dirs } => self.node_update(*node, spec, dirs),
             Tick { term, elapsed_ms } => self.tick(*term, *elapsed_ms),
             NodeJoin { key, spec } => self.node_join(*key, spec),
+            NodeJoinEphemeral { key, spec } => self.node_join_ephemeral(*key, spec),
             NodeSet { node, zone, weight_milli } => {
                 self.node_set(*node, zone.as_deref(), *weight_milli)
             }

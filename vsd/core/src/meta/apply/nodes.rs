@@ -14,8 +14,12 @@ use crate::meta::table::{
     events::EventKind,
     jobs::{JobKind, JobState},
     layouts,
-    nodes::{self, NODE_TEXT_CHARS_MAX, NODES_MAX, NodeRecord, NodeSpec, Nodes, Role},
+    nodes::{
+        self, GONE_NODES_KEPT, NODE_TEXT_CHARS_MAX, NODES_MAX, NodeRecord, NodeSpec, Nodes, Role,
+    },
+    notes::Notes,
     rejection::{Reason, Subject},
+    renditions::Workers,
     response::Response,
     uploads::REASON_CHARS_MAX,
 };
@@ -117,6 +121,37 @@ impl ApplyContext<'_, '_> {
         Ok(Response::Node { node: node.id, dirs: vec![] })
     }
 
+    pub(crate) fn node_join_ephemeral(&mut self, key: Uuid, spec: &NodeSpec) -> ApplyResult {
+        self.forget_gone_nodes()?;
+
+        let joined = self.node_join(key, spec)?;
+        if let Response::Node { node, .. } = joined {
+            let record = NodeRecord {
+                is_ephemeral: !spec.keeps_data(),
+                ..self.require_registered_node(node)?
+            };
+            self.txn.put::<Nodes>(&node, &record);
+        }
+        Ok(joined)
+    }
+
+    fn forget_gone_nodes(&mut self) -> Result<(), ApplyError> {
+        let gone =
+            nodes::all(self.txn)?.into_iter().filter(|node| node.is_ephemeral && node.removed);
+        for node in gone.rev().skip(GONE_NODES_KEPT) {
+            for dir in self.view().dirs_of(node.id)? {
+                self.txn.delete::<Dirs>(&dir.id);
+            }
+            self.txn.delete::<Workers>(&node.id);
+            self.txn.delete::<Nodes>(&node.id);
+
+            let mut notes = self.view().notes()?;
+            notes.forgotten_node = notes.forgotten_node.max(Some(node.id));
+            self.txn.put::<Notes>(&(), &notes);
+        }
+        Ok(())
+    }
+
     /// Adds a node under a new id.
     pub(crate) fn register(
         &mut self,
@@ -145,7 +180,8 @@ impl ApplyContext<'_, '_> {
         self.check_build(spec)?;
 
         let node = self.require_registered_node(id)?;
-        self.put_node(&NodeRecord { spec: spec.clone(), ..node })?;
+        let is_ephemeral = node.is_ephemeral && !spec.keeps_data();
+        self.put_node(&NodeRecord { spec: spec.clone(), is_ephemeral, ..node })?;
         let dirs = self.update_dirs(id, dirs)?;
         Ok(Response::Node { node: id, dirs })
     }

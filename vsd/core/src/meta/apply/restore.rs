@@ -34,8 +34,9 @@ impl ApplyContext<'_, '_> {
         let result = match command {
             RestoreCommand::Video(video) => self.restore_video(video),
             _ if !is_secured => reject(Reason::NotSecured),
-            RestoreCommand::Account { account, name, changes, created_ms } => {
-                self.restore_account(*account, name, changes, *created_ms)
+            RestoreCommand::Account { account, name, changes, created_ms, external_id } => {
+                self.restore_account(*account, name, changes, *created_ms)?;
+                external_id.as_ref().map_or(Ok(()), |id| self.set_external_id(*account, id))
             }
             RestoreCommand::Link(link) => self.restore_link(link),
             RestoreCommand::AccessDone { source, saved_ms } => {

@@ -54,6 +54,17 @@ impl ApplyContext<'_, '_> {
             self.txn.delete::<Tokens>(&old.hash);
         }
 
+        // Single sign-on leaves a session for each person and day, which could fill the table.
+        if tokens.len() >= TOKENS_MAX && self.view().upgrade()?.evicts_ended_tokens() {
+            let ended = tokens
+                .iter()
+                .enumerate()
+                .filter_map(|(at, token)| Some((token.ended_ms(now_ms)?, at)));
+            if let Some((_, oldest)) = ended.min() {
+                self.txn.delete::<Tokens>(&tokens.remove(oldest).hash);
+            }
+        }
+
         let own: Vec<&TokenRecord> =
             tokens.iter().filter(|token| token.account == account).collect();
         if own.len() < ACCOUNT_TOKENS_MAX {
@@ -69,6 +80,27 @@ impl ApplyContext<'_, '_> {
             return reject(Reason::TooMany { what: Subject::Tokens, limit: ACCOUNT_TOKENS_MAX });
         };
         self.txn.delete::<Tokens>(&oldest.hash);
+        Ok(())
+    }
+
+    pub(super) fn session_refresh(
+        &mut self,
+        hash: Hash,
+        refreshes: u64,
+        expires_ms: u64,
+    ) -> Result<(), ApplyError> {
+        let open = self.view().token(hash)?.filter(|token| token.ended_ms(self.wall_ms).is_none());
+        let Some(mut session) = open else { return reject(Reason::TokenRevoked) };
+
+        // Two parties have had this refresh token, and nobody knows which is the thief. A rejection
+        // would drop the revocation, so the command succeeds.
+        if session.refreshes != Some(refreshes) {
+            return self.token_revoke_with_links(hash);
+        }
+
+        session.refreshes = Some(refreshes + 1);
+        session.expires_ms = Some(expires_ms);
+        self.txn.put::<Tokens>(&hash, &session);
         Ok(())
     }
 

@@ -16,6 +16,8 @@ use crate::meta::table_def::TableDef;
 
 pub const ACCOUNTS_MAX: usize = 1_000;
 pub const NAME_CHARS_MAX: usize = 64;
+/// The longest issuer, and the longest subject.
+pub const EXTERNAL_ID_CHARS_MAX: usize = 255;
 /// The most unfinished uploads of one account.
 pub const OPEN_UPLOADS_MAX: usize = 1_000;
 /// The name of the account that a cluster gets together with its certificate authority.
@@ -86,6 +88,19 @@ impl Scope {
     }
 }
 
+/// A person at an OpenID provider. Unlike a name or an e-mail address, it never passes to somebody else.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExternalId {
+    pub issuer: String,
+    pub subject: String,
+}
+
+/// Whether the name of an account may have this character.
+#[must_use]
+pub fn is_name_char(c: char) -> bool {
+    c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@".contains(c)
+}
+
 /// An account, and how much of its quota it uses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountRecord {
@@ -100,6 +115,12 @@ pub struct AccountRecord {
     pub video_bytes: u64,
     /// The bytes reserved for each of its uploads that is not a video yet.
     pub upload_bytes: BTreeMap<UploadId, u64>,
+    /// Who it belongs to, if it was made by single sign-on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub external_id: Option<ExternalId>,
+    /// When the provider has issued the token that its role is from, by the provider's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub role_issued_s: Option<u64>,
 }
 
 impl AccountRecord {

@@ -14,6 +14,9 @@ use crate::meta::{
 
 /// Most nodes registered at a time.
 pub const NODES_MAX: usize = 1_000;
+/// So many removed ephemeral nodes keep their records. An autoscaler would otherwise grow the table
+/// without end.
+pub const GONE_NODES_KEPT: usize = 100;
 
 /// Longest address, zone or version of a node, in characters.
 pub const NODE_TEXT_CHARS_MAX: usize = 255;
@@ -36,6 +39,8 @@ impl Role {
     /// The roles that are stored in the log. The others are announced in heartbeats, because no
     /// rule depends on them and earlier builds cannot decode them.
     pub const REGISTERED: [Self; 3] = [Self::Metadata, Self::Storage, Self::Uploader];
+    /// The roles that an ephemeral node cannot have.
+    pub const WITH_DATA: [Self; 3] = [Self::Metadata, Self::Storage, Self::Uploader];
 
     #[must_use]
     pub fn as_str(self) -> &'static str {
@@ -84,6 +89,10 @@ impl NodeSpec {
     #[must_use]
     pub fn own_version() -> String {
         format!("{}{COMMANDS_SEPARATOR}{COMMAND_VERSION}", env!("CARGO_PKG_VERSION"))
+    }
+
+    pub(crate) fn keeps_data(&self) -> bool {
+        Role::WITH_DATA.iter().any(|role| self.roles.contains(role))
     }
 
     /// The release that the node runs.
@@ -138,6 +147,9 @@ pub struct NodeRecord {
     /// Its ids before it rejoined: it has their chunks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub previous_ids: Vec<NodeId>,
+    /// It keeps no data, and is removed as soon as it is gone.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_ephemeral: bool,
 }
 
 fn default_desired_state() -> DesiredState {
@@ -160,6 +172,7 @@ impl NodeRecord {
             removed: false,
             lost: false,
             previous_ids: Vec::new(),
+            is_ephemeral: false,
         }
     }
 

@@ -27,6 +27,9 @@ pub struct OperatorNotes {
     /// Earlier snapshots name chunks that are gone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shrunk_ms: Option<u64>,
+    /// The highest id of a removed node whose record was deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forgotten_node: Option<NodeId>,
 }
 
 pub(crate) struct Notes;

@@ -427,6 +427,7 @@ subjects! {
     Accounts = "accounts";
     AuditEntries = "entries of the audit log";
     Label = "label";
+    ExternalId = "issuer or subject";
     OpenUploads = "unfinished uploads";
     PasswordHash = "hash of the password";
     Tokens = "tokens";

@@ -28,11 +28,31 @@ pub enum SettingUnit {
     BytesPerSecond,
     /// 1 for on, 0 for off.
     Switch,
+    /// The index of one of these words.
+    Choice(&'static [&'static str]),
+}
+
+/// The value of `accounts.registration`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Registration {
+    Closed,
+    ByInvitation,
+    Open,
+}
+
+impl From<u64> for Registration {
+    fn from(value: u64) -> Self {
+        match value {
+            1 => Self::ByInvitation,
+            2 => Self::Open,
+            _ => Self::Closed,
+        }
+    }
 }
 
 macro_rules! settings {
     ($(
-        $name:ident = $text:literal, $unit:ident, default $default:expr, $min:expr => $max:expr,
+        $name:ident = $text:literal, $unit:ident $(($words:expr))?, default $default:expr, $min:expr => $max:expr,
         $about:literal;
     )*) => {
         /// A setting that exists.
@@ -49,7 +69,7 @@ macro_rules! settings {
 
             #[must_use]
             pub fn unit(self) -> SettingUnit {
-                match self { $(Self::$name => SettingUnit::$unit,)* }
+                match self { $(Self::$name => SettingUnit::$unit $(($words))?,)* }
             }
 
             #[must_use]
@@ -126,13 +146,15 @@ settings! {
         "whether the renditions that browsers need are made whole, and not only where they are watched";
     RedundancyCopies = "redundancy.copies", Count, default 3, 2 => SLOT_NODES_MAX as u64,
         "how many replicas a video gets unless it has a scheme of its own, or is erasure coded";
+    AccountsRegistration = "accounts.registration", Choice(&["closed", "invitation", "open"]), default 0, 0 => 2,
+        "who may register: nobody, people with an invitation, or everybody who reaches the library";
 }
 
 impl SettingName {
     /// The command version that brought it.
     pub(crate) fn command_version(self) -> u32 {
         match self {
-            Self::RenditionsBackground | Self::RedundancyCopies => 14,
+            Self::RenditionsBackground | Self::RedundancyCopies | Self::AccountsRegistration => 14,
             Self::LiveGrace => 13,
             Self::TierAuto
             | Self::TierAfter

@@ -26,7 +26,7 @@ pub const ENDED_KEEP_MS: u64 = 30 * 86_400_000;
 pub enum Grant {
     /// Calls to the API, within these scopes.
     Api { scopes: BTreeSet<Scope> },
-    /// A login with a password, which ends when the password changes. It has all scopes.
+    /// A login, which ends when the password changes. It has all scopes.
     Session,
     /// Lets a node join. `used_by` is the key of the join request that has used it.
     Join { is_reusable: bool, used_by: Option<Uuid> },
@@ -75,6 +75,10 @@ pub struct TokenRecord {
     /// For a link, the token that made it. `None` before command version 9, and after a restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub made_by: Option<Hash>,
+    /// For the session of an application: how often it was refreshed. Only the refresh token with this
+    /// number is valid.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refreshes: Option<u64>,
 }
 
 impl TokenRecord {
@@ -89,6 +93,7 @@ impl TokenRecord {
             expires_ms: None,
             revoked_ms: None,
             made_by: None,
+            refreshes: None,
         }
     }
 

@@ -53,6 +53,12 @@ impl UpgradeRecord {
         self.version >= PIECES_VERSION
     }
 
+    /// Whether a token that has ended makes room when the table of tokens is full.
+    #[must_use]
+    pub fn evicts_ended_tokens(&self) -> bool {
+        self.version >= 14
+    }
+
     pub fn require_live(&self) -> Result<(), Rejection> {
         self.require(LIVE_VERSION)
     }

@@ -11,6 +11,7 @@ mod library;
 pub(crate) mod live;
 pub(crate) mod node_goals;
 pub(crate) mod nodes;
+mod organisation;
 pub(crate) mod pieces;
 pub(crate) mod placement;
 pub(crate) mod random;

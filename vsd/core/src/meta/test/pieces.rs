@@ -159,6 +159,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         Command::SettingSet { name: SettingName::RedundancyCopies, value: 2 },
         placed(1),
     ]);
+    all.extend(organisation::commands());
     all.into_iter().map(|command| CommandEntry { wall_ms: 1, client: None, command }).collect()
 }
 

@@ -61,6 +61,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
             name: "eva".to_owned(),
             changes,
             created_ms: 5,
+            external_id: None,
         }
         .into(),
         RestoreCommand::Link(link(4, None)).into(),

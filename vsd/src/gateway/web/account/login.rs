@@ -8,19 +8,21 @@ use axum::{
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use vs_core::token::Secret;
-use vs_wire::v1;
+use vs_core::{error::Failure, token::Secret};
+use vsd_core::meta::table::settings::Registration;
 
 use crate::{
-    access::{cookie::set_cookie, passwords::SESSION_LIFETIME, tokens::revoke},
+    access::{
+        cookie::Cookie, passwords::SESSION_LIFETIME, registration::registration_in, tokens::log_out,
+    },
     call::Call,
     gateway::{
-        state::Shared,
+        state::{Gateway, Shared},
         web::parts::{
             errors::form_again,
             forms::{Fields, SMALL_FORM},
             frame::Frame,
-            urls::on_this_site,
+            urls::{on_this_site, with_query},
         },
     },
     http::{problem::Reply, request::Params},
@@ -36,8 +38,12 @@ pub(crate) struct LoginForm {
     next: String,
 }
 
-pub(crate) async fn page(call: Call, Params(form): Params<LoginForm>) -> Response {
-    show(&call, &form, Markup::default())
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    Params(form): Params<LoginForm>,
+) -> Response {
+    show(&gateway, &call, &form, Markup::default())
 }
 
 pub(crate) async fn login(
@@ -48,28 +54,30 @@ pub(crate) async fn login(
     let secret = Secret(rand::random());
     let password = std::mem::take(&mut form.password);
     let meta = &gateway.services.meta;
-    let login =
-        gateway.access.passwords.login(meta, &call, &form.name, password, secret.hash(), "browser");
+    let login = gateway.access.logins.passwords.login(
+        meta,
+        &call,
+        &form.name,
+        password,
+        secret.hash(),
+        "browser",
+    );
     match login.await {
         Ok(()) => logged_in(&call, secret, &form.next),
-        Err(failure) => form_again(failure, |note| show(&call, &form, note)),
+        Err(failure) => form_again(failure, |note| show(&gateway, &call, &form, note)),
     }
 }
 
 /// Gives the browser its session, and sends it on.
 pub(super) fn logged_in(call: &Call, session: Secret, next: &str) -> Response {
-    let cookie = set_cookie(&session.reveal(), SESSION_LIFETIME.as_secs(), call.uses_tls);
+    let cookie = Cookie::Session.set(&session.reveal(), SESSION_LIFETIME.as_secs(), call.uses_tls);
     ([(header::SET_COOKIE, cookie)], Redirect::to(on_this_site(next))).into_response()
 }
 
 pub(crate) async fn logout(State(gateway): Shared, call: Call) -> Reply {
-    if let Some(holder) = call.caller.holder() {
-        let id = holder.token.hash.to_string();
-        let request = v1::RevokeTokenRequest { id, dry_run: false, ends_links: Some(false) };
-        revoke(&gateway.services.meta, &call, &request).await?;
-    }
+    log_out(&gateway.services.meta, &call).await?;
 
-    let cookie = set_cookie("", 0, call.uses_tls);
+    let cookie = Cookie::Session.set("", 0, call.uses_tls);
     Ok(([(header::SET_COOKIE, cookie)], Redirect::to("/login")).into_response())
 }
 
@@ -85,22 +93,37 @@ pub(super) fn tls_note(call: &Call) -> Markup {
     }
 }
 
-fn show(call: &Call, form: &LoginForm, note: Markup) -> Response {
+/// The log-in page, with the reason why single sign-on has failed.
+pub(super) fn show_failure(gateway: &Gateway, call: &Call, failure: Failure) -> Response {
+    form_again(failure, |note| show(gateway, call, &LoginForm::default(), note))
+}
+
+fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Response {
+    let provider = gateway.access.logins.provider.as_ref();
+    let is_open = registration_in(&gateway.services.meta.local().view()) == Ok(Registration::Open);
+
     let content = html! {
         form.fields.login method="post" action="/login" {
             h1 { "Log in" }
             (note)
+            @if let Some(provider) = provider {
+                // The cookie has to be set for the host that the provider sends the browser back to.
+                @let path = with_query("/auth/oidc/login", &[("next", &form.next)]);
+                a.button.primary href={ (provider.site) (path) } { "Log in with " (provider.config.name) }
+                p.muted { "Or use a password of this library:" }
+            }
             input type="hidden" name="next" value=(form.next);
             label {
                 "Name"
                 input name="name" value=(form.name) autocomplete="username" autocapitalize="none"
-                    required autofocus;
+                    required autofocus[provider.is_none()];
             }
             label {
                 "Password"
                 input type="password" name="password" autocomplete="current-password" required;
             }
-            button.primary { "Log in" }
+            button.primary[provider.is_none()] { "Log in" }
+            @if is_open { p { "New here? " a href="/register" { "Create an account" } "." } }
             p.muted {
                 "No password yet, or forgotten it? Ask the person who runs this library for an "
                 "invitation."

@@ -3,3 +3,5 @@
 pub(super) mod login;
 pub(super) mod password;
 pub(super) mod people;
+pub(super) mod register;
+pub(super) mod sign_on;

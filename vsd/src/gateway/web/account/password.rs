@@ -13,7 +13,10 @@ use vsd_core::meta::table::Scope;
 
 use super::login::{logged_in, tls_note};
 use crate::{
-    access::{invitations::Invitation, passwords::PASSWORD_CHARS},
+    access::{
+        invitations::Invitation,
+        passwords::{PASSWORD_CHARS, open_browser_session},
+    },
     call::Call,
     gateway::{
         state::Shared,
@@ -39,13 +42,11 @@ pub(crate) struct PasswordForm {
     again: String,
 }
 
-impl PasswordForm {
-    fn new_password(&self) -> Result<String, Failure> {
-        if self.password != self.again {
-            return Err(invalid("the two passwords differ").hint("type the same one twice"));
-        }
-        Ok(self.password.clone())
+pub(super) fn typed_twice(password: &str, again: &str) -> Result<String, Failure> {
+    if password != again {
+        return Err(invalid("the two passwords differ").hint("type the same one twice"));
     }
+    Ok(password.to_owned())
 }
 
 /// Opening it does not use the invitation up, since messengers open links to preview them.
@@ -63,7 +64,12 @@ pub(crate) async fn accept(
     let meta = &gateway.services.meta;
     let invitation = Invitation::find(meta, &secret).await?;
 
-    let accepted = async { invitation.accept(meta, &call, form.new_password()?).await };
+    let accepted = async {
+        let password = typed_twice(&form.password, &form.again)?;
+        let account =
+            gateway.access.logins.registrations.accept(meta, &call, &invitation, password).await?;
+        open_browser_session(meta, &account).await
+    };
     Ok(match Box::pin(accepted).await {
         Ok(session) => logged_in(&call, session, "/"),
         Err(failure) => {
@@ -86,6 +92,12 @@ fn show_welcome(call: &Call, name: &str, note: Markup) -> Response {
 }
 
 pub(crate) async fn page(call: Call) -> Response {
+    let account = call.caller.holder().map(|holder| &holder.account);
+    if account.is_some_and(|it| it.external_id.is_some() && it.password_hash.is_none()) {
+        let content =
+            html! { p { "You log in with single sign-on, so change your password there." } };
+        return Frame::titled("Change password").narrow(&call, content);
+    }
     show_change(&call, Markup::default())
 }
 
@@ -95,8 +107,10 @@ pub(crate) async fn change(
     Fields(form): Fields<PasswordForm, SMALL_FORM>,
 ) -> Response {
     let changed = async {
-        let request =
-            v1::ChangePasswordRequest { password: form.new_password()?, current: form.current };
+        let request = v1::ChangePasswordRequest {
+            password: typed_twice(&form.password, &form.again)?,
+            current: form.current,
+        };
         gateway.access.change_own_password(&call, request).await
     };
     let links = match Box::pin(changed).await {
@@ -134,7 +148,7 @@ fn show_change(call: &Call, note: Markup) -> Response {
     Frame::titled("Change password").around(call, content)
 }
 
-fn new_password_fields(call: &Call) -> Markup {
+pub(super) fn new_password_fields(call: &Call) -> Markup {
     let least = PASSWORD_CHARS.start();
     html! {
         label {

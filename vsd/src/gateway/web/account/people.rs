@@ -189,7 +189,8 @@ fn person_form(person: &v1::Account) -> Markup {
                 span.muted {
                     " · " (person.role)
                     @if person.used_bytes > 0 { " · " (human_bytes(person.used_bytes)) }
-                    @if !person.has_password { " · no password yet" }
+                    @if !person.issuer.is_empty() { " · single sign-on" }
+                    @else if !person.has_password { " · no password yet" }
                 }
             }
             form.fields method="post" aria-label=(person.name) {

@@ -7,6 +7,7 @@ use axum::{
     response::{IntoResponse, Redirect, Response},
 };
 use maud::{Markup, html};
+use vs_client::trace::Span;
 use vs_core::error::{ErrorCode, Failure};
 
 use super::{frame::Frame, urls::with_query};
@@ -22,13 +23,16 @@ const SHORT_ID_CHARS: usize = 8;
 
 /// The middleware that shows a browser a page instead of the JSON of a [`Problem`].
 pub(crate) async fn problems_as_pages(call: Call, request: Request, next: Next) -> Response {
-    let wants_page = wants_page(request.headers()) && !is_dav_path(request.uri().path());
+    if !wants_page(request.headers()) || is_dav_path(request.uri().path()) {
+        return next.run(request).await;
+    }
+
     // A form cannot be sent again by a redirect.
     let asked = request.uri().path_and_query().filter(|_| request.method().is_safe());
     let asked = asked.map_or("/".to_owned(), ToString::to_string);
 
     let response = next.run(request).await;
-    let Some(problem) = response.extensions().get::<Problem>().filter(|_| wants_page) else {
+    let Some(problem) = response.extensions().get::<Problem>() else {
         return response;
     };
 
@@ -45,6 +49,7 @@ pub(crate) fn problem_page(call: &Call, Problem(status, failure): &Problem) -> R
         .empty {
             h1.sentence { (what) }
             @for sentence in more { p.sentence { (sentence) "." } }
+            @if let Some(id) = Span::current().trace_id() { p.muted { "Request " (id) } }
             button data-back hidden { "Go back" } " "
             @if call.link.is_none() { a.button href="/" { "Back to the library" } }
         }
@@ -98,6 +103,7 @@ fn in_general(code: ErrorCode) -> (&'static str, &'static str) {
             ("you are not logged in", "try again, or ask for an invitation")
         }
         ErrorCode::Denied => ("you may not do that", ask),
+        ErrorCode::OtherServer => ("a service that the library needs has failed", ask),
         ErrorCode::NoSpace => ("the library is full", ask),
         ErrorCode::NotSupported => ("this has to wait until an upgrade is finished", ask),
         _ if code.is_retryable() => ("the library is not ready right now", "try again in a minute"),

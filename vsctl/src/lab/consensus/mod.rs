@@ -1,14 +1,13 @@
 //! `vsctl lab consensus`: one chunk's write and one Raft round, from the steps that the nodes have
 //! recorded.
 
-use std::{
-    collections::HashMap,
-    time::{Duration, UNIX_EPOCH},
-};
+mod steps;
+mod timeline;
+
+use std::time::{Duration, UNIX_EPOCH};
 
 use clap::{Args, ValueEnum};
 use futures::future::join_all;
-use serde::Serialize;
 use vs_client::connect::Client;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -22,21 +21,17 @@ use vs_wire::{
 use super::{
     clips::TestVideos,
     cluster::Cluster,
+    site::{Page, Site},
     upload::{purge_test_video, upload_ready_video},
 };
-use crate::{
-    app::App,
-    output::{
-        self,
-        human::number,
-        schema::{Column, Schema, keys},
-    },
-};
+use crate::{app::App, output};
+use steps::{STEPS, StepRow, Steps, rows};
 
 const AFTER_HELP: &str = "\
 Examples:
   vsctl lab consensus
   vsctl lab consensus --scenario node-failure -o json
+  vsctl lab consensus --serve
 
 It uploads a test video, edits it and purges it. Times count from the first
 step of each part.";
@@ -45,15 +40,17 @@ const LAB_MS_MAX: u32 = 60_000;
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 /// Followers learn of a commit with the next heartbeat.
 const SETTLE_TIME: Duration = Duration::from_millis(500);
-const EDIT_COMMAND: &str = "VideoEdit";
 
 /// Show a chunk's quorum write and a Raft round, step by step
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ConsensusArgs {
-    /// What happens
-    #[arg(long, value_name = "NAME", value_enum, default_value_t = Scenario::Normal)]
-    scenario: Scenario,
+    /// What happens [default: normal, or with --serve each in turn]
+    #[arg(long, value_name = "NAME", value_enum)]
+    scenario: Option<Scenario>,
+    /// Draw the steps in a browser [default: on a free port]
+    #[arg(long, value_name = "PORT", num_args = 0..=1, default_missing_value = "0")]
+    serve: Option<u16>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -68,49 +65,53 @@ enum Scenario {
     Conflict,
 }
 
-#[derive(Debug, Default, Serialize)]
-struct StepRow {
-    part: &'static str,
-    at_us: u64,
-    node: String,
-    kind: String,
-    peer: Option<String>,
-    entries: Vec<u64>,
-    text: String,
-}
-
-static STEPS: Schema = Schema {
-    id: "kind",
-    keys: keys::<StepRow>,
-    columns: &[
-        Column::text("part", "PART"),
-        Column::custom("at_us", "MS", |row, _| format!("{:.1}", number(row, "at_us") as f64 / 1e3))
-            .right(),
-        Column::text("node", "NODE"),
-        Column::text("text", "STEP"),
-    ],
-};
-
-/// Steps, each with the node or client that took it.
-type Steps = Vec<(String, Step)>;
-
 /// Plays the scenario while the nodes record their steps, and prints those steps.
 pub(crate) async fn run(
-    ConsensusArgs { scenario }: ConsensusArgs,
+    ConsensusArgs { scenario, serve }: ConsensusArgs,
     app: &App,
 ) -> anyhow::Result<Exit> {
     STEPS.check(&app.style)?;
     let cluster = Cluster::find(app, false).await?;
     cluster.check_size()?;
-    let kills = scenario == Scenario::NodeFailure;
+    let scenarios = match (scenario, serve) {
+        (None, Some(_)) => Scenario::value_variants().to_vec(),
+        _ => vec![scenario.unwrap_or(Scenario::Normal)],
+    };
+
     if app.dry_run {
         app.print_plan(&format!(
             "plan: {}upload, edit and purge a test video",
-            if kills { "kill the leader; " } else { "" }
+            if scenarios.contains(&Scenario::NodeFailure) { "kill the leader; " } else { "" }
         ));
         return Ok(Exit::Ok);
     }
 
+    let Some(port) = serve else {
+        output::list(
+            &app.style,
+            &STEPS,
+            &Box::pin(record(scenarios[0], &cluster, app)).await?,
+            None,
+        )?;
+        return Ok(Exit::Ok);
+    };
+
+    let site = Site::bind(port).await?;
+    let mut pages = Vec::new();
+    for scenario in scenarios {
+        let described = scenario.to_possible_value().expect("none is hidden");
+        let name = described.get_name().to_owned();
+        app.print_message(&format!("recording the scenario {name}"));
+
+        let steps = Box::pin(record(scenario, &cluster, app)).await?;
+        let about = described.get_help().map(ToString::to_string).unwrap_or_default();
+        pages.push(Page { name, content: timeline::draw(&about, &steps) });
+    }
+    site.serve("Consensus, step by step", &pages, app).await
+}
+
+async fn record(scenario: Scenario, cluster: &Cluster, app: &App) -> anyhow::Result<Vec<StepRow>> {
+    let kills = scenario == Scenario::NodeFailure;
     let _lock = cluster.lock()?;
     let mut clips = TestVideos::from_file_or_ffmpeg(None)?;
     cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;
@@ -162,8 +163,7 @@ pub(crate) async fn run(
         cluster.inject_process_fault(leader, Blow::Kill, Duration::ZERO).await?;
         cluster.wait_until_healthy(RECOVERY_TIMEOUT).await?;
     }
-    output::list(&app.style, &STEPS, &rows(played?), None)?;
-    Ok(Exit::Ok)
+    Ok(rows(played?))
 }
 
 /// Fetches the steps that the nodes have recorded, and tells them to record for `for_ms`.
@@ -234,76 +234,4 @@ async fn edit(
         steps.extend(result?);
     }
     Ok(steps)
-}
-
-/// The steps of the election, the first chunk and the edits, in order of time. Heartbeats and other
-/// commands are left out.
-fn rows(mut steps: Steps) -> Vec<StepRow> {
-    steps.sort_by_key(|(_, step)| step.at_us);
-    let chunk = steps
-        .iter()
-        .find(|(_, step)| step.kind() == StepKind::Put)
-        .map(|(_, step)| step.chunk.clone());
-    let edits: Vec<_> = steps
-        .iter()
-        .filter(|(_, step)| step.detail == EDIT_COMMAND)
-        .flat_map(|(_, step)| step.entries.clone())
-        .collect();
-
-    let mut rows: Vec<StepRow> = Vec::new();
-    let mut part_starts = HashMap::new();
-    for (node, mut step) in steps {
-        step.entries.retain(|index| edits.contains(index));
-        let part = match step.kind() {
-            StepKind::Kill | StepKind::Vote => "election",
-            _ if Some(&step.chunk) == chunk.as_ref() => "chunk",
-            _ if node == "client" || !step.entries.is_empty() => "raft",
-            _ => continue,
-        };
-
-        let earlier =
-            rows.iter().filter(|row| row.kind == step.kind && row.entries == step.entries).count();
-        let at_us = step.at_us - *part_starts.entry(part).or_insert(step.at_us);
-        let text = describe(&step, earlier);
-        rows.push(StepRow {
-            part,
-            at_us,
-            node,
-            kind: step.kind,
-            peer: step.peer.map(|id| NodeId(id).to_string()),
-            entries: step.entries,
-            text,
-        });
-    }
-    rows
-}
-
-/// A step in words. `earlier` counts the steps before it of the same kind and with the same
-/// entries.
-fn describe(step: &Step, earlier: usize) -> String {
-    let peer = NodeId(step.peer.unwrap_or(0));
-    let detail = &step.detail;
-    let entries = step.entries.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
-
-    match step.kind() {
-        StepKind::Put => format!("sends chunk {:.8} to {peer}: {detail}", step.chunk),
-        StepKind::Durable => format!(
-            "hears that {peer} has synced it: copy {}{}",
-            earlier + 1,
-            if earlier == 1 { ", a quorum" } else { "" }
-        ),
-        StepKind::Failed => {
-            format!("cannot write it to {peer}: {}", detail.rsplit(": ").next().unwrap_or_default())
-        }
-        StepKind::Vote => format!("asked {peer} for its vote: {detail}"),
-        StepKind::Append => format!("appends the edit to its log as entry {entries}"),
-        StepKind::Send => format!("sends entry {entries} to {peer}, as leader of {detail}"),
-        StepKind::Ack => format!("hears that {peer} has synced entry {entries}"),
-        StepKind::Apply => format!(
-            "applies entry {entries}{}{}",
-            if earlier == 0 { ": a majority has it" } else { "" },
-            if detail == "Rejected" { "; refused" } else { "" }
-        ),
-        _ => format!("{detail} {peer}"),
-    }
 }

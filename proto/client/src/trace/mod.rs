@@ -1,0 +1,13 @@
+//! Traces in the format of OpenTelemetry (`monitoring.md#traces`).
+//!
+//! Invariants:
+//! - Until [`Traces::start`] is called, a span is one atomic load and no header is sent.
+//! - No request waits for the collector. Spans that do not fit into the queue are dropped.
+
+mod command;
+mod export;
+mod span;
+
+pub use command::CommandTrace;
+pub use export::{Traces, collector_url};
+pub use span::{Span, add_traceparent};

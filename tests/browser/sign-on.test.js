@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict';
+import { createPublicKey } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createRemoteJWKSet, jwtVerify } from 'jose';
+import { Node, PATIENCE_MS, clock, folder, until } from './nodes.js';
+import { scenario, visit } from './players.js';
+import { CLIENT_SECRET, Provider, newKey } from './provider.js';
+
+const PASSWORD = 'correct-horse-battery';
+
+async function libraryOf(provider, keys) {
+  // vsctl would otherwise still be logged in to the previous library.
+  rmSync(join(folder, '.config'), { recursive: true, force: true });
+  const secretFile = join(folder, 'client-secret');
+  writeFileSync(secretFile, CLIENT_SECRET, { mode: 0o600 });
+  const node = await Node.withAccounts(`oidc.issuer=${provider.issuer}`, `oidc.client_secret_file=${secretFile}`);
+  provider.configure(node.url, keys);
+  return node;
+}
+
+async function accounts(node) {
+  const { items } = JSON.parse(await node.vsctl('user', 'ls', '-o', 'json'));
+  return items.map(({ name, role }) => `${name} ${role}`);
+}
+
+async function signOn(page, node, subject) {
+  await page.context().clearCookies();
+  await page.goto(`${node.url}/browse/folders`);
+  await page.getByRole('link', { name: 'Log in with single sign-on' }).click();
+  await page.locator('[name=login]').fill(subject);
+  await page.locator('[name=password]').fill('any');
+  await page.getByRole('button', { name: 'Sign-in' }).click();
+  await page.getByRole('button', { name: 'Continue' }).click();
+  await page.waitForURL(`${node.url}/**`);
+}
+
+scenario('people sign on as their subject, with the role of their group, also after a restore', {}, () => visit({}, async (page) => {
+  const provider = await Provider.start();
+  let node = await libraryOf(provider, [newKey('RS256')]);
+  await node.vsctl('user', 'add', 'eva', '--role', 'admin');
+  provider.people = {
+    1: { preferred_username: 'Eva', groups: ['staff', 'vs-uploaders'] },
+    2: { preferred_username: 'guest', groups: ['staff'] },
+  };
+
+  const callback = page.waitForRequest('**/auth/oidc/callback*');
+  await signOn(page, node, '1');
+  assert.equal(page.url(), `${node.url}/browse/folders`);
+  assert.deepEqual(await accounts(node), ['admin admin', 'eva admin', 'eva-2 uploader']);
+
+  await signOn(page, node, '2');
+  await page.getByRole('alert').getByText('has no role').waitFor();
+  assert.equal((await page.request.get(`${node.url}/videos`)).status(), 401);
+
+  // This browser has begun a log-in, but not that one.
+  await page.goto((await callback).url());
+  await page.getByRole('alert').getByText('another window').waitFor();
+
+  await node.vsctl('backup', 'create', 'backup');
+  node = await libraryOf(provider, provider.keys);
+  await node.vsctl('backup', 'restore', 'backup');
+  provider.people[1] = { preferred_username: 'renamed', groups: ['vs-viewers'] };
+  await signOn(page, node, '1');
+  assert.deepEqual(await accounts(node), ['admin admin', 'eva admin', 'eva-2 viewer']);
+  provider.stop();
+}));
+
+scenario('the tokens of the provider work by its published keys, and ours by ours', {}, async () => {
+  const provider = await Provider.start();
+  const keys = ['RS256', 'PS256', 'ES256', 'EdDSA'].map(newKey);
+  const node = await libraryOf(provider, keys);
+  provider.people.bot = { groups: ['vs-operators'] };
+  const ask = async (token) => {
+    const answer = await fetch(`${node.url}/metrics`, { headers: { authorization: `Bearer ${await token}` } });
+    return `${answer.status} ${await answer.text()}`;
+  };
+
+  for (const key of keys) assert.match(await ask(provider.token('bot', {}, key)), /^200 .*via="oidc"} 1/s);
+
+  const claims = (await provider.token('bot')).split('.')[1];
+  const unsigned = Buffer.from(JSON.stringify({ alg: 'none', kid: keys[0].kid })).toString('base64url');
+  const publicKey = createPublicKey(keys[0].privateKey).export({ format: 'der', type: 'spki' });
+  const now = Math.floor(Date.now() / 1000);
+  for (const [token, answer] of [
+    [provider.token('bot', { iss: `${provider.issuer}/other` }), /^401 .*issuer/],
+    [provider.token('bot', { aud: 'another-client' }), /^401 .*audience/],
+    [provider.token('bot', { aud: undefined }), /^401 .*no claim `aud`/],
+    [provider.token('bot', { exp: now - 1 }), /^401 .*expired/],
+    [provider.token('bot', { exp: undefined }), /^401 .*no claim `exp`/],
+    [provider.token('bot', { nbf: now + 3000 }), /^401 .*not valid yet/],
+    [provider.token('bot', { groups: [] }), /^403 .*no role/],
+    [provider.token('bot', { groups: 'vs-viewers' }), /^403 .*needs the role operator/],
+    [provider.token('bot', {}, { ...keys[1], kid: keys[0].kid }), /^401 .*signature/],
+    [provider.token('bot', {}, { ...keys[0], alg: 'HS256', privateKey: publicKey }), /^401 .*shared secret/],
+    [`${unsigned}.${claims}.`, /^401 .*not a signed JWT/],
+  ]) assert.match(await ask(token), answer);
+
+  // Long answers check their token again, and must know this kind.
+  const events = await fetch(`${node.url}/events/stream`, {
+    headers: { authorization: `Bearer ${await provider.token('bot')}` },
+    signal: AbortSignal.timeout(PATIENCE_MS),
+  });
+  await node.upload(await clock('news.mp4', 1));
+  let received = '';
+  for await (const bytes of events.body) if ((received += Buffer.from(bytes)).includes('news')) break;
+  assert.match(received, /news/);
+
+  // An older token does not bring back a role that a newer one has lost.
+  assert.match(await ask(provider.token('demoted', { iat: now, groups: 'vs-viewers' })), /^403/);
+  assert.match(await ask(provider.token('demoted', { iat: now - 9, groups: 'vs-admins' })), /^403/);
+
+  provider.configure(node.url, [newKey('RS256')]);
+  await until('the new key to work', async () => (await ask(provider.token('bot'))).startsWith('200'));
+  assert.match(await ask(provider.token('bot', {}, keys[0])), /^401 .*the key that it names/);
+
+  provider.stop();
+  assert.match(await ask(provider.token('bot')), /^200/);
+  await assert.rejects(node.vsctl('doctor'), ({ stdout }) => /oidc.*cannot connect/s.test(stdout));
+
+  // Passwords work without the provider, and a proxy can check the token that they give.
+  await node.vsctl('settings', 'set', 'accounts.registration', 'open');
+  await visit({}, async (page) => {
+    await page.goto(node.url);
+    await page.getByRole('link', { name: 'Create an account' }).click();
+    await page.getByLabel('New password').fill(PASSWORD);
+    await page.getByLabel('Once more').fill(PASSWORD);
+    await page.getByLabel('Name').fill('ben');
+    await page.getByRole('button', { name: 'Save' }).click();
+    await page.waitForURL(`${node.url}/`);
+  });
+  const login = await fetch(`${node.url}/auth/login`, { method: 'POST', body: JSON.stringify({ name: 'ben', password: PASSWORD }) });
+  const published = createRemoteJWKSet(new URL(`${node.url}/.well-known/jwks.json`));
+  const { payload } = await jwtVerify((await login.json()).access_token, published, { audience: 'v-stack' });
+  assert.deepEqual([payload.preferred_username, payload.role, payload.exp - payload.iat], ['ben', 'viewer', 86_400]);
+});

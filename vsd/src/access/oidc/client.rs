@@ -1,0 +1,84 @@
+//! Requests to the provider, whose endpoints may be on several hosts.
+
+use std::time::Duration;
+
+use http_body_util::{BodyExt, Limited};
+use hyper::{Method, Request, Uri, header};
+use serde::{Deserialize, de::DeserializeOwned};
+use vs_client::outbound::http::HttpClient;
+use vs_core::error::{ErrorCode, Failure};
+
+use crate::config::is_safe_url;
+
+const TIMEOUT: Duration = Duration::from_secs(10);
+const ANSWER_BYTES_MAX: usize = 1 << 20;
+const ERROR_CHARS_MAX: usize = 300;
+
+/// One request. With a form it is a `POST`.
+#[derive(Default)]
+pub(super) struct Query<'a> {
+    pub(super) url: &'a str,
+    pub(super) authorization: Option<String>,
+    pub(super) form: &'a [(&'a str, &'a str)],
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Refusal {
+    error: String,
+    error_description: String,
+}
+
+impl Query<'_> {
+    pub(super) async fn send<T: DeserializeOwned>(
+        self,
+        authorities_pem: &str,
+    ) -> Result<T, Failure> {
+        let url = checked_url(self.url)?;
+        let mut request = Request::builder()
+            .uri(url.path_and_query().map_or("/", |path| path.as_str()))
+            .header(header::ACCEPT, "application/json");
+        if let Some(authorization) = self.authorization {
+            request = request.header(header::AUTHORIZATION, authorization);
+        }
+        if !self.form.is_empty() {
+            request = request
+                .method(Method::POST)
+                .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded");
+        }
+        let form = serde_urlencoded::to_string(self.form).map_err(failed)?;
+        let request = request.body(form.into()).map_err(failed)?;
+
+        let http = HttpClient::new(&url, authorities_pem)?;
+        let exchange = async {
+            let (head, body) = http.send(request).await.map_err(failed)?.into_parts();
+            let body = Limited::new(body, ANSWER_BYTES_MAX).collect().await.map_err(failed)?;
+            Ok::<_, Failure>((head.status, body.to_bytes()))
+        };
+        let answer = tokio::time::timeout(TIMEOUT, exchange).await;
+        let (status, body) = answer
+            .map_err(|_| failed(format!("{url} has not answered in {} s", TIMEOUT.as_secs())))??;
+
+        if !status.is_success() {
+            let Refusal { error, error_description } =
+                serde_json::from_slice(&body).unwrap_or_default();
+            return Err(failed(
+                format!("{url} has answered {status} {error} {error_description}").trim_end(),
+            ));
+        }
+        serde_json::from_slice(&body)
+            .map_err(|error| failed(format!("the answer of {url} is not valid: {error}")))
+    }
+}
+
+pub(super) fn checked_url(url: &str) -> Result<Uri, Failure> {
+    url.parse()
+        .ok()
+        .filter(is_safe_url)
+        .ok_or_else(|| failed(format!("it names `{url}`, which is no URL with TLS")))
+}
+
+pub(super) fn failed(why: impl ToString) -> Failure {
+    let why: String = why.to_string().chars().take(ERROR_CHARS_MAX).collect();
+    Failure::new(ErrorCode::OtherServer, "the provider of oidc.issuer has failed").because(why)
+}

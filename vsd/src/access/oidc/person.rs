@@ -1,0 +1,149 @@
+//! Reads from the provider's claims who somebody is, and which role they have.
+
+use serde::Deserialize;
+use serde_json::{Map, Value};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::fold,
+};
+use vsd_core::meta::table::accounts::{AccountRole, ExternalId, NAME_CHARS_MAX, is_name_char};
+
+use crate::{access::jwt::check::refused, config::OidcConfig};
+
+/// Leaves room for the number that a second person of this name gets.
+const WISHED_NAME_CHARS_MAX: usize = NAME_CHARS_MAX - "-1000".len();
+
+/// What the provider says in a token, or at its endpoint for user information.
+#[derive(Deserialize)]
+pub(crate) struct Claims {
+    pub(super) sub: String,
+    #[serde(default)]
+    pub(crate) exp: u64,
+    #[serde(default)]
+    iat: u64,
+    pub(super) nonce: Option<String>,
+    /// The client that the token was made for.
+    pub(super) azp: Option<String>,
+    preferred_username: Option<String>,
+    /// `oidc.role_claim` may name any of these.
+    #[serde(flatten)]
+    others: Map<String, Value>,
+}
+
+/// Somebody whom the provider vouches for.
+#[derive(Debug)]
+pub(crate) struct Person {
+    pub(crate) id: ExternalId,
+    /// Only for a new account. It identifies nobody.
+    pub(crate) name: String,
+    pub(crate) role: AccountRole,
+    /// When the provider has said so.
+    pub(crate) issued_s: u64,
+}
+
+impl Claims {
+    pub(crate) fn person(&self, config: &OidcConfig) -> Result<Person, Failure> {
+        if self.sub.is_empty() {
+            return Err(refused("its subject is empty"));
+        }
+
+        let name = self.name();
+        let role = self.role(config).ok_or_else(|| {
+            let claim = &config.role_claim;
+            let why = match self.named(claim) {
+                Some(_) => format!("the claim `{claim}` names no group that has one"),
+                None => format!("the provider has sent no claim `{claim}`"),
+            };
+            tracing::warn!(name, why, "a person of oidc.issuer has no role");
+            Failure::new(ErrorCode::Denied, "this person has no role in the library")
+                .because(why)
+                .hint("ask the person who runs this library")
+        })?;
+        Ok(Person {
+            id: ExternalId { issuer: config.issuer.clone(), subject: self.sub.clone() },
+            name,
+            role,
+            issued_s: self.iat,
+        })
+    }
+
+    pub(super) fn is_complete(&self, config: &OidcConfig) -> bool {
+        self.preferred_username.is_some() && self.named(&config.role_claim).is_some()
+    }
+
+    /// Adds those claims of `more` that are missing.
+    pub(super) fn fill_in(&mut self, more: Self) {
+        self.preferred_username = self.preferred_username.take().or(more.preferred_username);
+        for (name, value) in more.others {
+            self.others.entry(name).or_insert(value);
+        }
+    }
+
+    /// Dots lead into objects, as in Keycloak's `realm_access.roles`, unless a claim has the whole name.
+    fn named(&self, name: &str) -> Option<&Value> {
+        self.others.get(name).or_else(|| {
+            let (first, rest) = name.split_once('.')?;
+            rest.split('.').try_fold(self.others.get(first)?, |value, key| value.get(key))
+        })
+    }
+
+    /// The highest role that one of the person's groups has.
+    fn role(&self, config: &OidcConfig) -> Option<AccountRole> {
+        let groups = match self.named(&config.role_claim)? {
+            Value::Array(several) => several.as_slice(),
+            one => std::slice::from_ref(one),
+        };
+        let is_member = |name: &String| groups.iter().any(|group| group.as_str() == Some(name));
+
+        let roles = [
+            (AccountRole::Admin, &config.admins),
+            (AccountRole::Operator, &config.operators),
+            (AccountRole::Uploader, &config.uploaders),
+            (AccountRole::Viewer, &config.viewers),
+        ];
+        roles.into_iter().find(|(_, names)| names.iter().any(is_member)).map(|(role, _)| role)
+    }
+
+    fn name(&self) -> String {
+        let wished = fold(self.preferred_username.as_ref().unwrap_or(&self.sub)).replace(' ', ".");
+        let allowed = wished.chars().filter(|c| is_name_char(*c));
+
+        // A name that begins with a dash would be read as a flag.
+        let name: String = allowed
+            .skip_while(|c| !c.is_ascii_alphanumeric())
+            .take(WISHED_NAME_CHARS_MAX)
+            .collect();
+        if name.is_empty() { "user".to_owned() } else { name }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_highest_role_is_found_in_each_form_of_claim() {
+        let claims = json!({
+            "sub": "7",
+            "preferred_username": "--Ána <Lee>",
+            "groups": ["vs-viewers", 5, "vs-operators", "vs-admins-old"],
+            "realm_access": {"roles": ["vs-uploaders"]},
+            "https://example.org/role": "vs-admins",
+        });
+        let claims: Claims = serde_json::from_value(claims).expect("they are claims");
+        assert_eq!(claims.name(), "ana.lee");
+
+        for (claim, role) in [
+            ("groups", Some(AccountRole::Operator)),
+            ("realm_access.roles", Some(AccountRole::Uploader)),
+            ("https://example.org/role", Some(AccountRole::Admin)),
+            ("realm_access", None),
+            ("missing.roles", None),
+        ] {
+            let config = OidcConfig { role_claim: claim.to_owned(), ..OidcConfig::default() };
+            assert_eq!(claims.role(&config), role, "{claim}");
+        }
+    }
+}
