@@ -6235,6 +6235,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l affected -d 'How many of the three nodes have the profile' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l traces -d 'A trace, or a folder of them [default: three built in]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l real -d 'Also play a test video from the cluster through each profile [default: 60]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l serve -d 'Draw buffers and stalls in a browser [default: on a free port]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -6266,10 +6267,11 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcomm
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from smart-vs-naive" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l scenario -d 'What happens' -r -f -a "normal\t'One edit'
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l scenario -d 'What happens [default: normal, or with --serve each in turn]' -r -f -a "normal\t'One edit'
 concurrent\t'Three edits at once, through different nodes'
 node-failure\t'The leader is killed first'
 conflict\t'Two edits at once that expect the same revision'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l serve -d 'Draw the steps in a browser [default: on a free port]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand lab; and __fish_seen_subcommand_from consensus" -l token-file -d 'Read the token from this file, - for stdin' -r -F

@@ -2,6 +2,7 @@
 
 use serde::Deserialize;
 use serde_json::{Map, Value};
+use unicode_normalization::UnicodeNormalization;
 use vs_core::{
     error::{ErrorCode, Failure},
     text::fold,
@@ -106,7 +107,7 @@ impl Claims {
 
     fn name(&self) -> String {
         let wished = fold(self.preferred_username.as_ref().unwrap_or(&self.sub)).replace(' ', ".");
-        let allowed = wished.chars().filter(|c| is_name_char(*c));
+        let allowed = wished.nfd().filter(|c| is_name_char(*c));
 
         // A name that begins with a dash would be read as a flag.
         let name: String = allowed
