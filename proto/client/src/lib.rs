@@ -13,4 +13,5 @@ pub mod outbound;
 pub mod read;
 pub mod s3;
 pub mod sidecar;
+pub mod span;
 pub mod trace;

@@ -4,7 +4,7 @@ use nix::sys::signal::Signal;
 use vs_tests::{
     claim::free_port,
     http,
-    line::{text, vsctl},
+    line::text,
     media::Clip,
     process::signal,
     program::{self, Running},
@@ -87,7 +87,7 @@ fn nodes_without_data_come_and_go_and_leave_nothing_behind() {
     assert!(admin.ls(&[]).is_empty());
 
     let id = admin.upload(&Clip::Short.path(), &[]).id;
-    assert!(!vsctl(admin, &format!("show {id}")).ok().out().contains("degraded"));
+    assert_eq!(admin.show(&id)["redundancy"]["degraded"], 0);
 
     // One that is stopped has left when its process ends.
     let _ = working.interrupt();

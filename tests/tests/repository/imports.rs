@@ -117,7 +117,10 @@ const LAYERS: &[(&str, &[&str])] = &[
             "options",
         ],
     ),
-    ("proto/client/src", &["s3", "outbound", "cli", "read", "sidecar", "faulty_link", "connect"]),
+    (
+        "proto/client/src",
+        &["s3", "trace", "outbound", "cli", "read", "sidecar", "faulty_link", "connect", "span"],
+    ),
 ];
 /// Crates without folders of their own: only circles are looked for.
 const FLAT: &[&str] = &["vsplay/core/src", "proto/core/src", "proto/json/src"];

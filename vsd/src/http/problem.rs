@@ -7,7 +7,7 @@ use axum::{
 };
 use schemars::JsonSchema;
 use serde::Serialize;
-use vs_client::trace::Span;
+use vs_client::span::Span;
 use vs_core::error::{ErrorCode, Failure};
 
 use super::response::json_as;

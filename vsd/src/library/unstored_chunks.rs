@@ -7,7 +7,7 @@ use bytes::Bytes;
 use futures::{FutureExt, future::BoxFuture};
 use moka::{future::Cache, policy::EvictionPolicy};
 use tokio::{task::block_in_place, time::timeout};
-use vs_client::trace::Span;
+use vs_client::span::Span;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::ChunkHash,

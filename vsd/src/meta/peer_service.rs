@@ -10,7 +10,7 @@ use openraft::raft::{AppendEntriesRequest, InstallSnapshotRequest, VoteRequest, 
 use serde::Serialize;
 use tokio::{io::AsyncReadExt, net::TcpStream, runtime::Handle, time::timeout};
 use tonic::{Request, Response, Status};
-use vs_client::{connect::connection::NodeStream, trace::Span};
+use vs_client::{connect::connection::NodeStream, span::Span};
 use vs_core::{
     codec,
     error::{ErrorCode, Failure},

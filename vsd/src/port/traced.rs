@@ -15,7 +15,7 @@ use axum::{
 use bytes::Bytes;
 use hyper::body::{Frame, SizeHint};
 use tonic::metadata::MetadataMap;
-use vs_client::trace::Span;
+use vs_client::span::Span;
 use vs_core::error::ErrorCode;
 use vs_wire::set_request_id;
 

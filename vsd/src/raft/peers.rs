@@ -33,7 +33,7 @@ use vs_client::{
         connection::{self, open_stream},
         tls::{Credentials, distrust_in},
     },
-    trace::add_traceparent,
+    span::add_traceparent,
 };
 use vs_core::{
     error::{ErrorCode, Failure},

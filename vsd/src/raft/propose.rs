@@ -13,7 +13,7 @@ use tokio::{
     sync::{Semaphore, mpsc, oneshot},
     time::Instant,
 };
-use vs_client::trace::Span;
+use vs_client::span::Span;
 use vs_core::{codec, id::NodeId};
 use vs_wire::v1;
 use vsd_core::meta::{

@@ -13,7 +13,7 @@ use tokio::{
     time::Instant,
 };
 use tokio_util::sync::CancellationToken;
-use vs_client::trace::Span;
+use vs_client::span::Span;
 use vs_core::id::NodeId;
 use vs_wire::v1;
 

@@ -8,7 +8,7 @@ use bytes::{Bytes, BytesMut};
 use futures::{SinkExt, Stream, StreamExt, channel::mpsc, future::try_join};
 use vs_client::{
     connect::{Client, channel::call as call_node},
-    trace::Span,
+    span::Span,
 };
 use vs_core::{
     error::{ErrorCode, Failure},

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use tokio::sync::{OnceCell, OwnedSemaphorePermit};
 use tokio_util::sync::CancellationToken;
-use vs_client::trace::Span;
+use vs_client::span::Span;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,

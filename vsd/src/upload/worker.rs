@@ -2,7 +2,7 @@
 
 use std::{collections::hash_map::Entry, time::Instant};
 
-use vs_client::trace::Span;
+use vs_client::span::Span;
 use vs_core::{error::Failure, id::UploadId, sync::lock};
 use vsd_core::{
     cluster::NodeHost,

@@ -32,7 +32,7 @@ use super::{
     connection::{Connector, root_cause},
     tls::{Credentials, distrust_in},
 };
-use crate::trace::add_traceparent;
+use crate::span::add_traceparent;
 
 /// Head start of each endpoint over the next one.
 const STAGGER: Duration = Duration::from_millis(250);

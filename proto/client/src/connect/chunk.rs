@@ -24,7 +24,7 @@ use super::{
     connection::{Connector, root_cause},
     tls::Credentials,
 };
-use crate::trace::add_traceparent;
+use crate::span::add_traceparent;
 
 /// How long a node may take to accept a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);

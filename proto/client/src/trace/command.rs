@@ -10,10 +10,8 @@ use hyper::HeaderMap;
 use opentelemetry::trace::TraceContextExt;
 use vs_core::error::{ErrorCode, Failure};
 
-use super::{
-    export::{Traces, collector_url},
-    span::{OF_PROCESS, Span, TRACEPARENT},
-};
+use super::export::{Traces, collector_url};
+use crate::span::{OF_PROCESS, Span, TRACEPARENT};
 
 const URL_VARIABLE: &str = "VS_TRACES_URL";
 

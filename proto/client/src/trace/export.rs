@@ -16,8 +16,7 @@ use opentelemetry_sdk::{
 use prost::Message;
 use vs_core::error::{ErrorCode, Failure};
 
-use super::span::TRACER;
-use crate::outbound::http::HttpClient;
+use crate::{outbound::http::HttpClient, span::TRACER};
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(3);
 const PATH: &str = "/v1/traces";

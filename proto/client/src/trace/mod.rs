@@ -6,8 +6,6 @@
 
 mod command;
 mod export;
-mod span;
 
 pub use command::CommandTrace;
 pub use export::{Traces, collector_url};
-pub use span::{Span, add_traceparent};

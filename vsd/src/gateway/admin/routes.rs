@@ -23,11 +23,11 @@ static NAMES: LazyLock<Vec<String>> =
     LazyLock::new(|| all().iter().map(|route| route.spec.name()).collect());
 
 /// Whether a request is for one of these routes.
-pub(in crate::gateway) fn is_administration(method: &str, path: &str) -> bool {
+pub(crate) fn is_administration(method: &str, path: &str) -> bool {
     NAMES.iter().any(|name| matches_route(name, method, path))
 }
 
-pub(in crate::gateway) fn all() -> Vec<Route<Arc<Gateway>>> {
+pub(crate) fn all() -> Vec<Route<Arc<Gateway>>> {
     vec![
         Route::new("POST /nodes", ADMIN, nodes::invite)
             .summary("Make a token with which a new node joins")

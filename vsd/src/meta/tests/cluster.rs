@@ -203,7 +203,7 @@ async fn any_node_serves_reads_and_writes() {
 
 /// Transfers leadership, and returns the new leader. A leader refuses a voter that it has not heard
 /// from lately, as happens right after its election, so this asks until it has.
-pub(crate) async fn transfer_to(meta: &Meta, to: NodeId) -> NodeId {
+async fn transfer_to(meta: &Meta, to: NodeId) -> NodeId {
     for _ in 0..600 {
         match meta.transfer_leadership(Some(to)).await {
             Err(MetaError::NoTransferTarget { .. }) => {

@@ -22,9 +22,7 @@ use tokio::{
 use vs_core::sync::lock;
 
 use super::{
-    cluster::{
-        Member, assert_replicas_equal, propose_with_retry, start_three, transfer_to, wait_until,
-    },
+    cluster::{Member, assert_replicas_equal, propose_with_retry, start_three, wait_until},
     upload_begin, upload_id,
 };
 use crate::meta::PREFACE;
@@ -118,6 +116,18 @@ impl Proxy {
     }
 }
 
+/// The disorder can spoil a transfer, so it is tried again.
+async fn make_leader(member: &Member) {
+    for _ in 0..100 {
+        if member.meta().leader_term().is_some() {
+            return;
+        }
+        let _ = member.meta().transfer_leadership(Some(member.node)).await;
+        sleep(Duration::from_millis(100)).await;
+    }
+    panic!("{} does not become the leader", member.node);
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn repeated_and_reordered_messages_lose_no_write_and_show_no_old_state() {
     let mut members = start_three().await;
@@ -129,7 +139,7 @@ async fn repeated_and_reordered_messages_lose_no_write_and_show_no_old_state() {
     propose_with_retry(members[0].meta(), upload_begin(0)).await;
 
     for (round, leader) in (0..ROUNDS).zip(members.iter().cycle()) {
-        transfer_to(leader.meta(), leader.node).await;
+        make_leader(leader).await;
         let writes = round * WRITES_PER_ROUND..(round + 1) * WRITES_PER_ROUND;
         for (newest, writer) in writes.zip(members.iter().cycle()) {
             propose_with_retry(writer.meta(), upload_begin(newest)).await;

@@ -160,7 +160,13 @@ proptest! {
     /// Each fragment of the source has four frames, which the encoder writes as I, P, B, B.
     #[test]
     fn pieces_keep_every_time_and_leave_no_gap_at_any_frame_rate(
-        steps in vec([prop_oneof![9 => 90u64..9_000, 1 => 90_000u64..9_000_000], prop_oneof![3_600u64..3_601, 90u64..200_000]], 1..40),
+        steps in vec(
+            [
+                prop_oneof![9 => 90u64..9_000, 1 => 90_000u64..9_000_000],
+                prop_oneof![3_600u64..3_601, 90u64..200_000],
+            ],
+            1..40,
+        ),
     ) {
         let mut times = vec![0];
         for step in steps.iter().flat_map(|[a, b]| [b, a, a, b]) {

@@ -7,7 +7,7 @@ use axum::{
     response::{IntoResponse, Redirect, Response},
 };
 use maud::{Markup, html};
-use vs_client::trace::Span;
+use vs_client::span::Span;
 use vs_core::error::{ErrorCode, Failure};
 
 use super::{frame::Frame, urls::with_query};

@@ -15,16 +15,16 @@ use opentelemetry::{
 };
 use opentelemetry_sdk::{propagation::TraceContextPropagator, trace::SdkTracer};
 
-pub(super) const TRACEPARENT: &str = "traceparent";
+pub(crate) const TRACEPARENT: &str = "traceparent";
 const VALUE_CHARS_MAX: usize = 256;
 
-pub(super) static TRACER: OnceLock<SdkTracer> = OnceLock::new();
+pub(crate) static TRACER: OnceLock<SdkTracer> = OnceLock::new();
 /// In a client, all tasks work for one command.
-pub(super) static OF_PROCESS: OnceLock<Context> = OnceLock::new();
+pub(crate) static OF_PROCESS: OnceLock<Context> = OnceLock::new();
 
 /// A piece of work, which ends with its last clone. The default does nothing.
 #[derive(Clone, Debug, Default)]
-pub struct Span(pub(super) Option<Context>);
+pub struct Span(pub(crate) Option<Context>);
 
 impl Span {
     /// For a request that has arrived. Without `traceparent` it begins a new trace.
