@@ -399,6 +399,7 @@ test_pages! {
     s3: "man/guide/s3.md",
     search: "man/guide/search.md",
     security: "man/guide/security.md",
+    single_sign_on: "man/guide/single-sign-on.md",
     space: "man/guide/space.md",
     upgrade: "man/guide/upgrade.md",
     web: "man/guide/web.md",

@@ -220,6 +220,8 @@ struct Playback {
     version: Version,
     /// Tracks and their segments, once the asset is finished.
     plays: Option<Vec<(String, Hash, Vec<Segment>)>>,
+    /// The same of its drafts, which may grow or go.
+    drafts: Vec<(String, Hash, Vec<Segment>)>,
 }
 
 pub(crate) fn playback_fingerprint(tables: &MemKvStore) -> PlaybackFingerprint {
@@ -228,18 +230,30 @@ pub(crate) fn playback_fingerprint(tables: &MemKvStore) -> PlaybackFingerprint {
     let playback = |asset: &AssetRecord| Playback {
         since: asset.placement_epoch,
         version: asset.version,
-        plays: asset.is_finished().then(|| plays(View::new(tables), asset)),
+        plays: asset
+            .is_finished()
+            .then(|| plays(View::new(tables), asset, |track| !track.is_draft())),
+        drafts: if asset.is_finished() {
+            plays(View::new(tables), asset, Track::is_draft)
+        } else {
+            Vec::new()
+        },
     };
     PlaybackFingerprint(live.map(|(id, asset)| (id, playback(&asset))).collect())
 }
 
-fn plays(view: View<'_>, asset: &AssetRecord) -> Vec<(String, Hash, Vec<Segment>)> {
+fn plays(
+    view: View<'_>,
+    asset: &AssetRecord,
+    is_meant: fn(&Track) -> bool,
+) -> Vec<(String, Hash, Vec<Segment>)> {
     let parts: Vec<_> = view.parts_of(asset).map(|part| part.expect("stored")).collect();
     let segments = |track: &Track| {
         let of_track = parts.iter().filter(|part| part.track == track.name);
         of_track.flat_map(|part| part.segments.clone()).collect()
     };
-    asset.tracks.iter().map(|track| (track.name.clone(), track.sha256, segments(track))).collect()
+    let tracks = asset.tracks.iter().filter(|track| is_meant(track));
+    tracks.map(|track| (track.name.clone(), track.sha256, segments(track))).collect()
 }
 
 impl PlaybackFingerprint {
@@ -253,6 +267,14 @@ impl PlaybackFingerprint {
                 was.version <= is.version,
                 "{id} went back to an older version after {command:?}"
             );
+
+            for (name, _, pieces) in &was.drafts {
+                let now = is.drafts.iter().find(|(other, ..)| other == name);
+                assert!(
+                    now.is_none_or(|(.., now)| now.starts_with(pieces)),
+                    "a piece of {name} has changed after {command:?}"
+                );
+            }
 
             // Only adding or removing a track may change what plays.
             let mut expected = was.plays.clone();
