@@ -81,6 +81,7 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl login 192.168.1.20:7400 --user", "", End::AsksForPassword),
     ("vsctl login", "exec < admin.token", End::Succeeds),
     ("vsctl user add", "", End::AsksForPassword),
+    ("vsctl user rm ana", "vsctl user add ana", End::Succeeds),
     ("vsctl user passwd", AS_ANA, End::AsksForPassword),
     ("vsctl logout", AS_ANA, End::Succeeds),
     ("vsctl download ID", "mkdir dir && cd dir", End::Succeeds),
@@ -240,7 +241,7 @@ impl Scene {
         let _ = tools
             .shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(",")))
             .ok();
-        if mentions(&["token", "login", "invite", "cluster secure", "share Wedding"]) {
+        if mentions(&["token", "login", "invite", "user rm", "cluster secure", "share Wedding"]) {
             let _ =
                 tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
         }
