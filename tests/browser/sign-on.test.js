@@ -126,7 +126,7 @@ scenario('the tokens of the provider work by its published keys, and ours by our
     await page.getByLabel('New password').fill(PASSWORD);
     await page.getByLabel('Once more').fill(PASSWORD);
     await page.getByLabel('Name').fill('ben');
-    await page.getByRole('button', { name: 'Save' }).click();
+    await page.getByRole('button', { name: 'Create the account' }).click();
     await page.waitForURL(`${node.url}/`);
   });
   const login = await fetch(`${node.url}/auth/login`, { method: 'POST', body: JSON.stringify({ name: 'ben', password: PASSWORD }) });

@@ -25,6 +25,7 @@ row! {
         version: String = node.version.clone(),
         pub weight: Option<f64> = weight(node.weight_milli),
         voter: bool = node.voter,
+        ephemeral: bool = node.ephemeral,
     }
 }
 

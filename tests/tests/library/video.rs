@@ -73,6 +73,7 @@ const NODE_KEYS: &[&str] = &[
     "version",
     "weight",
     "voter",
+    "ephemeral",
 ];
 const CLUSTER_KEYS: &[&str] = &["leader", "term", "quorum", "voters", "members"];
 const REPORT_KEYS: &[&str] = &[

@@ -4,7 +4,7 @@ use nix::sys::signal::Signal;
 use vs_tests::{
     claim::free_port,
     http,
-    line::text,
+    line::{text, vsctl},
     media::Clip,
     process::signal,
     program::{self, Running},
@@ -28,8 +28,13 @@ impl<'a> Pod<'a> {
     }
 
     fn launch(&self) -> Running {
+        self.run_script("exec \"$0\"")
+    }
+
+    /// `$0` is the start script of the container.
+    fn run_script(&self, script: &str) -> Running {
         let admin = self.library.admin();
-        let mut shell = admin.shell_command("exec \"$0\"");
+        let mut shell = admin.shell_command(script);
         shell
             .arg(repo::root().join("config/deploy/start-node"))
             .env("PEERS", self.library.node.addr())
@@ -73,6 +78,7 @@ fn nodes_without_data_come_and_go_and_leave_nothing_behind() {
     let serving = gateway.start();
     let working = worker.start();
     await_members(&library, &["n1", "n2", "n3"]);
+    vsctl(admin, "node ls").ok().says(&["n2 (ephemeral)"]);
 
     let mut smoke_test = admin.other_user("job").shell_command("exec \"$0\"");
     smoke_test
@@ -92,6 +98,8 @@ fn nodes_without_data_come_and_go_and_leave_nothing_behind() {
     // One that is stopped has left when its process ends.
     let _ = working.interrupt();
     assert_eq!(ids(&library, ["node", "ls"]), ["n1", "n2"]);
+    let with_old_files = worker.run_script("exec vsd serve --join $PEERS --token-file $JOIN_TOKEN");
+    with_old_files.wait().says(&["with an empty node.data_dir"]);
 
     // One that crashes comes back as another node.
     admin.configure(&[("repair.grace", "1s")]);

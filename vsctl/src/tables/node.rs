@@ -79,12 +79,11 @@ pub(crate) static NODE_MOVES: Schema =
     Schema { id: "id", keys: || keys_and::<NodeMoveRow>("reads_failed"), columns: NODES.columns };
 
 fn show_node_id(node: &Value, _: &Style) -> String {
-    let raft_role = match (&node["leader"], &node["voter"]) {
-        (Value::Bool(true), _) => " (leader)",
-        (_, Value::Bool(true)) => " (voter)",
-        _ => "",
-    };
-    text(node, "id") + raft_role
+    let id = text(node, "id");
+    match ["leader", "voter", "ephemeral"].into_iter().find(|kind| node[*kind] == true) {
+        Some(kind) => format!("{id} ({kind})"),
+        None => id,
+    }
 }
 
 /// The used and the total size of a node's disks.

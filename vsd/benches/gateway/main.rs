@@ -5,6 +5,7 @@
 mod common;
 mod crowd;
 mod pieces;
+mod traces;
 mod viewer;
 
 use std::{
@@ -46,8 +47,11 @@ const PARTS: [Part; 2] = [
 
 fn main() -> ExitCode {
     common::exit(
-        Options::parse(&common::args(), &[&PARTS.map(|part| part.name)[..], &["crowd"]].concat())
-            .and_then(|options| measure(&options)),
+        Options::parse(
+            &common::args(),
+            &[&PARTS.map(|part| part.name)[..], &["traces", "crowd"]].concat(),
+        )
+        .and_then(|options| measure(&options)),
     )
 }
 
@@ -68,6 +72,9 @@ fn measure(options: &Options) -> BenchResult<()> {
         let pieces = list_pieces(vsd.addr, &format!("/videos/{id}"))?;
         beside_nginx(&mut table, part, &dir, &vsd, &pieces, rounds)?;
         players(&mut table, &vsd, &pieces, watched_s)?;
+    }
+    if options.wants("traces") {
+        traces::measure(&mut table, root.path(), rounds)?;
     }
     if options.wants("crowd") {
         crowd::measure(&mut table, root.path(), options.is_quick)?;

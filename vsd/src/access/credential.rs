@@ -47,7 +47,12 @@ impl Shown {
             Some((_, text)) if text.split('.').count() == 3 => {
                 Some(Self::Jwt(text.trim().to_owned()))
             }
-            Some((_, text)) => Some(Self::Secret(Credential::bearer(&text.parse()?, cluster)?)),
+            Some((_, text)) => {
+                let token = text.parse().map_err(|failure: Failure| {
+                    failure.hint("send a whole token that begins with vs1_, or an access_token")
+                })?;
+                Some(Self::Secret(Credential::bearer(&token, cluster)?))
+            }
             None => session_in(headers, uses_tls)
                 .map(|secret| Self::Secret(Credential::Cookie(secret.hash()))),
         })

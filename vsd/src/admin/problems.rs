@@ -127,6 +127,11 @@ pub(super) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) ->
         };
         let what = format!("{id} is {}: {heard}, at {}", node.state, node.addr);
         match node.status() {
+            NodeState::Down if node.ephemeral => problems.push(Problem::warning(
+                Subject::Nodes,
+                what,
+                "it is ephemeral, so the leader will remove it",
+            )),
             NodeState::Down => {
                 let remedy = format!("start it, or give it up with `vsctl node rm {id} --lost`");
                 problems.push(Problem::failure(Subject::Nodes, what, remedy));

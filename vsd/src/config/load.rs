@@ -141,7 +141,17 @@ impl Values {
             .clone()
             .try_into::<Config>()
             .map(|_| table)
-            .map_err(|error| error.message().to_owned())
+            .map_err(|error| without_type_names(error.message()))
+    }
+}
+
+/// serde names the Rust type of a number, which says nothing to a user.
+fn without_type_names(message: &str) -> String {
+    match message.rsplit_once(", expected ") {
+        Some((found, "u8" | "u16" | "u32" | "u64" | "usize")) => {
+            format!("{found}, expected a whole number in the range that `man vsd.toml` gives")
+        }
+        _ => message.to_owned(),
     }
 }
 
@@ -244,6 +254,15 @@ mod tests {
             environment: owned(environment),
             overrides: owned(overrides),
         })
+    }
+
+    #[test]
+    fn a_wrong_number_is_explained_without_its_type() {
+        for value in ["-1", "300", "\"half\""] {
+            let refused = from(&format!("[traces]\nsample_percent = {value}"), &[], &[]);
+            let said = format!("{:?}", refused.expect_err("refused"));
+            assert!(said.contains("expected a whole number"), "{said}");
+        }
     }
 
     #[test]

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use vs_core::{
-    error::{ErrorCode, Failure},
-    id::NodeId,
-};
+use vs_core::{error::Failure, id::NodeId};
 use vsd_core::meta::Command;
 
-use crate::{config::Config, meta::handle::Meta};
+use crate::{
+    config::Config,
+    meta::{admission::ephemeral_removed, handle::Meta},
+};
 
 const LEAVE_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -32,11 +32,7 @@ pub(crate) async fn leave(meta: &Meta) {
 /// An ephemeral node that was removed has to end, so that its supervisor starts a new one.
 pub(crate) fn check_not_removed(meta: &Meta) -> Result<(), Failure> {
     if meta.removal().is_some() && is_ephemeral(meta, meta.node()) {
-        return Err(Failure::new(
-            ErrorCode::Conflict,
-            "this ephemeral node was removed from the cluster",
-        )
-        .hint("start it again with an empty node.data_dir"));
+        return Err(ephemeral_removed());
     }
     Ok(())
 }

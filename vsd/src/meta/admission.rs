@@ -30,6 +30,12 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 pub(crate) const JOIN_HINT: &str =
     "save the output of `vsctl node token` in a file, and add `--token-file FILE`";
 
+/// Such a node has no chunks, so unlike others it gains nothing from `vsd rejoin`.
+pub(crate) fn ephemeral_removed() -> Failure {
+    Failure::new(ErrorCode::Conflict, "this ephemeral node was removed from the cluster")
+        .hint("start it again with an empty node.data_dir")
+}
+
 /// The refusal of a node that has no valid certificate or join token.
 pub(crate) fn token_needed() -> Failure {
     Failure::new(ErrorCode::Unauthenticated, "this cluster takes a node only with a join token")
@@ -239,6 +245,9 @@ impl MetaNode {
         let known = self.state.read().view().node(node).map_err(MetaError::from)?;
         let is_older = join.incarnation < me.incarnation;
         let membership = self.leadership.metrics().membership_config;
+        if known.as_ref().is_some_and(|known| known.removed && known.is_ephemeral) {
+            return Err(ephemeral_removed());
+        }
         if known.as_ref().is_some_and(|known| known.removed) {
             let member = self.peers.addr(self.node).unwrap_or_default();
             return Err(Failure {

@@ -568,6 +568,7 @@ pub(crate) fn node_info(record: &NodeRecord, live: v1::NodeInfo) -> v1::NodeInfo
         version: record.spec.release().to_owned(),
         command_version: record.spec.command_version(),
         joined_at_ms: record.joined_ms,
+        ephemeral: record.is_ephemeral,
         ..live
     }
 }

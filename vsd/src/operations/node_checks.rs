@@ -75,11 +75,11 @@ pub(super) async fn run(
     }
     checks.extend(security(config, services, call, fix).await);
     checks.push(election_timing(config, services).await);
-    checks.extend(sign_on(config).await);
+    checks.extend(sign_on(config, services).await);
     checks
 }
 
-async fn sign_on(config: &Config) -> Option<Check> {
+async fn sign_on(config: &Config, services: &Services) -> Option<Check> {
     let provider = Provider::of(config).transpose()?;
     let probe = async {
         let provider = provider?;
@@ -88,7 +88,10 @@ async fn sign_on(config: &Config) -> Option<Check> {
     };
 
     Some(match Box::pin(probe).await {
-        Ok(detail) => Check::new("oidc", detail),
+        Ok(detail) => Check::new("oidc", detail).warn_if(
+            services.meta.tls().is_open(),
+            "nobody is asked to log in until you run `vsctl cluster secure`",
+        ),
         Err(Failure { what, why, .. }) => Check::new("oidc", format!("{what}: {}", why.join("; ")))
             .fail_if(true, "check the section [oidc] of vsd.toml, and that the provider runs"),
     })

@@ -3271,6 +3271,9 @@ pub struct NodeInfo {
     /// Absent until the node has reported, and for a node of an earlier release.
     #[prost(message, optional, tag = "24")]
     pub report: ::core::option::Option<NodeReport>,
+    /// It keeps no data, and leaves the cluster when it stops or dies.
+    #[prost(bool, tag = "25")]
+    pub ephemeral: bool,
 }
 /// What a node says of itself that other nodes show or warn of.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -6,8 +6,10 @@ use super::{
     *,
 };
 use crate::meta::table::{
-    AccountRole, Grant, NodeSpec, Role, SettingName, TokenRecord, accounts::ExternalId,
+    AccountRole, Grant, NodeSpec, Role, SettingName, TokenRecord,
+    accounts::ExternalId,
     nodes::GONE_NODES_KEPT,
+    tokens::{TOKENS_MAX, Tokens},
 };
 
 const SESSION: Hash = Hash([7; 32]);
@@ -95,6 +97,28 @@ fn a_refresh_prolongs_a_session_unless_it_has_expired() {
             Some(after_ms)
         );
     }
+}
+
+#[test]
+fn a_full_table_of_tokens_gives_up_an_ended_one_but_none_that_works() {
+    let mut meta = secured();
+    let hash_of = |no: usize| Hash::of(&no.to_le_bytes());
+    let session =
+        |no, owner| TokenRecord::new(hash_of(no), Grant::Session, Some(account(owner)), "");
+    let log_in = |no| AccessCommand::TokenAdd(session(no, 2)).into();
+
+    // Commands would take minutes to fill it.
+    let mut txn = Txn::new(&meta.tables);
+    for no in 0..TOKENS_MAX - meta.view().tokens().expect("readable").len() {
+        let expires_ms = (no == 0).then_some(0);
+        txn.put::<Tokens>(&hash_of(no), &TokenRecord { expires_ms, ..session(no, 3) });
+    }
+    let writes = txn.into_writes();
+    meta.tables.write(writes);
+
+    assert_eq!(meta.run(log_in(TOKENS_MAX)), Response::Done);
+    assert_eq!(meta.view().token(hash_of(0)).expect("readable"), None);
+    assert!(code(&meta.run(log_in(TOKENS_MAX + 1))).is_some());
 }
 
 #[test]

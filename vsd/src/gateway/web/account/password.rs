@@ -85,7 +85,7 @@ fn show_welcome(call: &Call, name: &str, note: Markup) -> Response {
             p { "Choose a password. With it and this name, you can log in on any device." }
             (note)
             label { "Name" input value=(name) autocomplete="username" readonly; }
-            (new_password_fields(call))
+            (new_password_fields(call, "Save"))
         }
     };
     Frame::titled("Welcome").around(call, content)
@@ -142,13 +142,13 @@ fn show_change(call: &Call, note: Markup) -> Response {
                 "Current password"
                 input type="password" name="current" autocomplete="current-password" required;
             }
-            (new_password_fields(call))
+            (new_password_fields(call, "Save"))
         }
     };
     Frame::titled("Change password").around(call, content)
 }
 
-pub(super) fn new_password_fields(call: &Call) -> Markup {
+pub(super) fn new_password_fields(call: &Call, button: &str) -> Markup {
     let least = PASSWORD_CHARS.start();
     html! {
         label {
@@ -159,7 +159,7 @@ pub(super) fn new_password_fields(call: &Call) -> Markup {
         label {
             "Once more" input type="password" name="again" autocomplete="new-password" required;
         }
-        button.primary { "Save" }
+        button.primary { (button) }
         (tls_note(call))
     }
 }

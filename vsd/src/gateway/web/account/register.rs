@@ -64,7 +64,7 @@ fn show(call: &Call, name: &str, note: Markup) -> Response {
                 "Name, of letters and digits without spaces"
                 input name="name" value=(name) autocomplete="username" autocapitalize="none" required autofocus;
             }
-            (new_password_fields(call))
+            (new_password_fields(call, "Create the account"))
             p { "Have an account? " a href="/login" { "Log in" } "." }
         }
     };
