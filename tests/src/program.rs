@@ -135,13 +135,18 @@ impl Running {
     }
 
     /// Waits until it ends.
-    pub fn wait(mut self) -> Output {
+    pub fn wait(self) -> Output {
+        self.wait_beyond(Duration::ZERO)
+    }
+
+    /// The same for a command that was told to run for the time `planned`.
+    pub fn wait_beyond(mut self, planned: Duration) -> Output {
         let started = Instant::now();
         let status = loop {
             if let Some(status) = self.child.try_wait().expect("a child can be waited for") {
                 break status;
             }
-            if started.elapsed() > TIMEOUT {
+            if started.elapsed() > planned + TIMEOUT {
                 let _ = self.child.kill();
                 panic!("the command hangs: {}", self.command);
             }

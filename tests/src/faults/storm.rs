@@ -245,6 +245,9 @@ fn damage(cluster: &mut Cluster, rng: &mut Rng, at: usize) {
         node.delete_chunks();
         return node.launch();
     }
+
+    // It may have come back only a moment ago.
+    cluster.node_mut(at).await_ready();
     let one_in = rng.below(4) + 1;
     let chunks = list_chunks(cluster.node(at));
     let chosen: Vec<_> = chunks.iter().filter(|_| rng.below(one_in) == 0).collect();

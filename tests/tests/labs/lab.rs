@@ -1,5 +1,7 @@
 //! `vsctl lab` on clusters of `vsd dev`, and its refusal on all others.
 
+use std::time::Duration;
+
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -103,7 +105,8 @@ fn assert_promises_hold(runs: &[&str]) {
 fn promises_hold_for_minutes_with_faults_of_two_nodes_at_a_time() {
     let dev = Dev::start_with_timing(5, Timing::Standard);
     let args = ["lab", "chaos", "--minutes", "4", "-o", "json", "--pause-max", PAUSE_MAX];
-    let output = dev.tools().vsctl(&args).ok();
+    let lab = program::start(dev.tools().command("vsctl").args(args), None);
+    let output = lab.wait_beyond(Duration::from_secs(4 * 60)).ok();
     let report = output.json();
     let injected = assert_held(&output, &report, 2);
     eprintln!("{} faults, seed {}", injected.len(), report["seed"]);
