@@ -174,7 +174,7 @@ mod tests {
         let info =
             v1::NodeInfo { id: 2, voter: true, weight_milli: 500, ..v1::NodeInfo::default() };
         let keys = "id addr roles zone state leader disk_used_bytes disk_total_bytes chunks \
-                    latency_ms version weight voter";
+                    latency_ms version weight voter ephemeral";
         assert_keys(&NODES, &NodeRow::new(&info, None), keys);
         let detail = NodeDetailRow::new(&info, None, None);
         assert_keys(&NODE_DETAIL, &detail, &format!("{keys} joined_at heard_ms member"));

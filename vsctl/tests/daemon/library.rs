@@ -156,7 +156,7 @@ async fn node_ls_and_status_match_the_spec() {
     let keys: Vec<_> = nodes["items"][0].as_object().unwrap().keys().cloned().collect();
     let contract = "id addr roles zone state leader disk_used_bytes disk_total_bytes chunks \
                     latency_ms version";
-    assert_eq!(keys.join(" "), format!("{contract} weight voter"));
+    assert_eq!(keys.join(" "), format!("{contract} weight voter ephemeral"));
     assert_eq!(
         (&nodes["items"][0]["id"], &nodes["items"][0]["latency_ms"]),
         (&json!("n1"), &Value::Null)
