@@ -15,7 +15,7 @@ const WHOLE = ['chromium', 'chromium-browser'];
 const onPath = (name) => process.env.PATH.split(':').map((dir) => join(dir, name));
 let browser;
 
-// On a machine that has only loopback, WebRTC needs the whole browser.
+/** @param {{isWhole?: boolean}} options On a machine that has only loopback, WebRTC needs the whole browser. */
 export const launch = ({ isWhole = IS_FULL } = {}) => chromium.launch({
   executablePath: (isWhole ? WHOLE : [SHELL, ...WHOLE]).flatMap(onPath).find(existsSync) ?? assert.fail('chromium is not on PATH'),
   args: ['--disable-gpu', '--disable-quic', '--disable-audio-output', '--autoplay-policy=no-user-gesture-required',

@@ -41,6 +41,8 @@ const NOT_MADE = 'The library cannot deliver this part just now. Trying again…
 /** A video that changes more often than this is gone. */
 const CHANGE_MS_MIN = 10_000;
 const PROGRESS_POLL_MS = 20_000;
+/** A stall this close to the end is the end. */
+const LAST_MOMENT_S = 0.25;
 
 /** @param {string} text An empty one hides the message. */
 export function showTrouble(text) {
@@ -318,6 +320,12 @@ export class Stream {
     const { BUFFER_STALLED_ERROR, BUFFER_ADD_CODEC_ERROR } = Hls.ErrorDetails;
     const isStall = error.details === BUFFER_STALLED_ERROR && !this.video.seeking;
     this.#hasStalled ||= isStall;
+
+    // hls.js misses the end of a track that is shorter than the others, once it has played past it.
+    if (isStall && this.video.duration - this.video.currentTime < LAST_MOMENT_S) {
+      hls.trigger(Hls.Events.BUFFER_EOS, {});
+      return;
+    }
 
     const isTooLarge =
       isStall &&
