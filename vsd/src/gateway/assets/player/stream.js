@@ -323,7 +323,7 @@ export class Stream {
 
     // hls.js misses the end of a track that is shorter than the others, once it has played past it.
     if (isStall && this.video.duration - this.video.currentTime < LAST_MOMENT_S) {
-      hls.trigger(Hls.Events.BUFFER_EOS, {});
+      hls.trigger(Hls.Events.BUFFER_EOS, { type: null });
       return;
     }
 
