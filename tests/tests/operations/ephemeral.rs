@@ -98,7 +98,10 @@ fn nodes_without_data_come_and_go_and_leave_nothing_behind() {
     // One that is stopped has left when its process ends.
     let _ = working.interrupt();
     assert_eq!(ids(&library, ["node", "ls"]), ["n1", "n2"]);
-    let with_old_files = worker.run_script("exec vsd serve --join $PEERS --token-file $JOIN_TOKEN --data-dir $VSD_NODE_DATA_DIR-ephemeral/data");
+    let with_old_files = worker.run_script(
+        "exec vsd serve --join $PEERS --token-file $JOIN_TOKEN \
+         --data-dir $VSD_NODE_DATA_DIR-ephemeral/data",
+    );
     with_old_files.wait().says(&["with an empty node.data_dir"]);
 
     // One that crashes comes back as another node.
