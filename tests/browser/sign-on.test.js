@@ -8,13 +8,18 @@ import { scenario, visit } from './players.js';
 import { CLIENT_SECRET, Provider, newKey } from './provider.js';
 
 const PASSWORD = 'correct-horse-battery';
+const SECRET_FILE = join(folder, 'client-secret');
 
-async function libraryOf(provider, keys) {
+// Returns the settings for its node.
+function prepareLibrary(provider) {
   // vsctl would otherwise still be logged in to the previous library.
   rmSync(join(folder, '.config'), { recursive: true, force: true });
-  const secretFile = join(folder, 'client-secret');
-  writeFileSync(secretFile, CLIENT_SECRET, { mode: 0o600 });
-  const node = await Node.withAccounts(`oidc.issuer=${provider.issuer}`, `oidc.client_secret_file=${secretFile}`);
+  writeFileSync(SECRET_FILE, CLIENT_SECRET, { mode: 0o600 });
+  return [`oidc.issuer=${provider.issuer}`, `oidc.client_secret_file=${SECRET_FILE}`];
+}
+
+async function libraryOf(provider, keys) {
+  const node = await Node.withAccounts(...prepareLibrary(provider));
   provider.configure(node.url, keys);
   return node;
 }
@@ -66,6 +71,19 @@ scenario('people sign on as their subject, with the role of their group, also af
   provider.stop();
 }));
 
+scenario('doctor finds a library that asks nobody to log in, and a wrong client secret', {}, async () => {
+  const provider = await Provider.start();
+  const node = await Node.create(undefined, ...prepareLibrary(provider));
+  provider.configure(node.url, [newKey('RS256')]);
+  const report = () => node.vsctl('doctor', '-o', 'json').catch(({ stdout }) => stdout);
+
+  assert.match(await report(), /nobody is asked to log in/);
+
+  writeFileSync(SECRET_FILE, 'mistyped');
+  assert.match(await report(), /the provider refuses this library/);
+  provider.stop();
+});
+
 scenario('the tokens of the provider work by its published keys, and ours by ours', {}, async () => {
   const provider = await Provider.start();
   const keys = ['RS256', 'PS256', 'ES256', 'EdDSA'].map(newKey);
@@ -94,6 +112,7 @@ scenario('the tokens of the provider work by its published keys, and ours by our
     [provider.token('bot', {}, { ...keys[1], kid: keys[0].kid }), /^401 .*signature/],
     [provider.token('bot', {}, { ...keys[0], alg: 'HS256', privateKey: publicKey }), /^401 .*shared secret/],
     [`${unsigned}.${claims}.`, /^401 .*not a signed JWT/],
+    ['half-a-token', /begins with vs1_, or an access_token/],
   ]) assert.match(await ask(token), answer);
 
   // Long answers check their token again, and must know this kind.

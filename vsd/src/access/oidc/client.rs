@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use http_body_util::{BodyExt, Limited};
-use hyper::{Method, Request, Uri, header};
+use hyper::{Method, Request, StatusCode, Uri, body::Bytes, header};
 use serde::{Deserialize, de::DeserializeOwned};
 use vs_client::outbound::http::HttpClient;
 use vs_core::error::{ErrorCode, Failure};
@@ -22,6 +22,12 @@ pub(super) struct Query<'a> {
     pub(super) form: &'a [(&'a str, &'a str)],
 }
 
+pub(super) struct Answer {
+    url: Uri,
+    status: StatusCode,
+    body: Bytes,
+}
+
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Refusal {
@@ -30,10 +36,7 @@ struct Refusal {
 }
 
 impl Query<'_> {
-    pub(super) async fn send<T: DeserializeOwned>(
-        self,
-        authorities_pem: &str,
-    ) -> Result<T, Failure> {
+    pub(super) async fn send(self, authorities_pem: &str) -> Result<Answer, Failure> {
         let url = checked_url(self.url)?;
         let mut request = Request::builder()
             .uri(url.path_and_query().map_or("/", |path| path.as_str()))
@@ -58,15 +61,29 @@ impl Query<'_> {
         let answer = tokio::time::timeout(TIMEOUT, exchange).await;
         let (status, body) = answer
             .map_err(|_| failed(format!("{url} has not answered in {} s", TIMEOUT.as_secs())))??;
+        Ok(Answer { url, status, body })
+    }
+}
 
+impl Answer {
+    /// RFC 6749 (5.2) has one error for wrong credentials, and one for a client that may not use codes.
+    pub(super) fn refuses_client(&self) -> bool {
+        matches!(self.refusal().error.as_str(), "invalid_client" | "unauthorized_client")
+    }
+
+    fn refusal(&self) -> Refusal {
+        serde_json::from_slice(&self.body).unwrap_or_default()
+    }
+
+    pub(super) fn parse<T: DeserializeOwned>(&self) -> Result<T, Failure> {
+        let Self { url, status, body } = self;
         if !status.is_success() {
-            let Refusal { error, error_description } =
-                serde_json::from_slice(&body).unwrap_or_default();
+            let Refusal { error, error_description } = self.refusal();
             return Err(failed(
                 format!("{url} has answered {status} {error} {error_description}").trim_end(),
             ));
         }
-        serde_json::from_slice(&body)
+        serde_json::from_slice(body)
             .map_err(|error| failed(format!("the answer of {url} is not valid: {error}")))
     }
 }

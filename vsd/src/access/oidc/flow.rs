@@ -16,7 +16,7 @@ use vs_core::{
 };
 
 use super::{
-    client::{Query, failed},
+    client::{Answer, Query, failed},
     person::{Claims, Person},
     provider::{Discovery, Provider},
 };
@@ -98,11 +98,10 @@ impl Provider {
     }
 
     pub(crate) async fn begin(&self, meta: &Meta, next: &str) -> Result<Departure, Failure> {
-        let random = || BASE64_URL_SAFE_NO_PAD.encode(rand::random::<[u8; 32]>());
         let attempt = Attempt {
-            state: random(),
-            nonce: random(),
-            verifier: random(),
+            state: random_text(),
+            nonce: random_text(),
+            verifier: random_text(),
             expires_ms: wall_ms() + as_millis(ATTEMPT_LIFETIME),
             next: if next.len() <= NEXT_BYTES_MAX { next } else { "/" }.to_owned(),
         };
@@ -138,7 +137,8 @@ impl Provider {
         }
 
         let discovery = &self.published(None).await?.discovery;
-        let tokens = self.redeem(discovery, attempt, &callback.code).await?;
+        let tokens: Tokens =
+            self.redeem(discovery, &attempt.verifier, &callback.code).await?.parse()?;
 
         let client_id = &self.config.client_id;
         let mut claims = self.verify(&Unverified::parse(&tokens.id_token)?, client_id).await?;
@@ -152,8 +152,10 @@ impl Provider {
             && let Some(url) = &discovery.userinfo_endpoint
         {
             let authorization = Some(format!("Bearer {}", tokens.access_token));
-            let more: Claims =
-                Query { url, authorization, form: &[] }.send(&self.authorities_pem).await?;
+            let more: Claims = Query { url, authorization, form: &[] }
+                .send(&self.authorities_pem)
+                .await?
+                .parse()?;
             if more.sub != claims.sub {
                 return Err(failed("its user information is about somebody else"));
             }
@@ -162,12 +164,25 @@ impl Provider {
         claims.person(&self.config)
     }
 
+    /// Checks now that the provider answers and knows this client. Returns how many keys it has.
+    pub(crate) async fn probe(&self) -> Result<usize, Failure> {
+        let published = self.fetch().await?;
+
+        // The code is made up, so the provider refuses either the code or the client.
+        let answer = self.redeem(&published.discovery, &random_text(), "vsctl-doctor").await?;
+        if answer.refuses_client() {
+            return Err(Failure::new(ErrorCode::OtherServer, "the provider refuses this library")
+                .because("oidc.client_id or the secret in oidc.client_secret_file is not the one that it knows"));
+        }
+        Ok(published.keys.len())
+    }
+
     async fn redeem(
         &self,
         discovery: &Discovery,
-        attempt: &Attempt,
+        verifier: &str,
         code: &str,
-    ) -> Result<Tokens, Failure> {
+    ) -> Result<Answer, Failure> {
         let client_id = &self.config.client_id;
         let authorization = self.client_secret.as_ref().map(|secret| {
             let [user, password] =
@@ -179,7 +194,7 @@ impl Provider {
         let mut form = vec![
             ("grant_type", "authorization_code"),
             ("code", code),
-            ("code_verifier", &attempt.verifier),
+            ("code_verifier", verifier),
             ("redirect_uri", &redirect_uri),
         ];
         if authorization.is_none() {
@@ -189,4 +204,8 @@ impl Provider {
             .send(&self.authorities_pem)
             .await
     }
+}
+
+fn random_text() -> String {
+    BASE64_URL_SAFE_NO_PAD.encode(rand::random::<[u8; 32]>())
 }

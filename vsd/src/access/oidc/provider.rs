@@ -47,7 +47,7 @@ struct RawKeys {
 
 pub(super) struct Published {
     pub(super) discovery: Discovery,
-    keys: Vec<Jwk>,
+    pub(super) keys: Vec<Jwk>,
     fetched_at: Instant,
 }
 
@@ -106,11 +106,6 @@ impl Provider {
         }))
     }
 
-    /// Asks the provider now, and returns how many keys it has.
-    pub(crate) async fn probe(&self) -> Result<usize, Failure> {
-        Ok(self.fetch().await?.keys.len())
-    }
-
     pub(crate) async fn verify(
         &self,
         token: &Unverified<'_>,
@@ -165,11 +160,11 @@ impl Provider {
         result
     }
 
-    async fn fetch(&self) -> Result<Published, Failure> {
+    pub(super) async fn fetch(&self) -> Result<Published, Failure> {
         let issuer = &self.config.issuer;
         let url = &format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
         let discovery: Discovery =
-            Query { url, ..Query::default() }.send(&self.authorities_pem).await?;
+            Query { url, ..Query::default() }.send(&self.authorities_pem).await?.parse()?;
         if discovery.issuer != *issuer {
             return Err(failed(format!(
                 "it calls itself `{}`, and oidc.issuer is `{issuer}`",
@@ -180,7 +175,8 @@ impl Provider {
 
         let raw: RawKeys = Query { url: &discovery.jwks_uri, ..Query::default() }
             .send(&self.authorities_pem)
-            .await?;
+            .await?
+            .parse()?;
         let mut keys: Vec<Jwk> =
             raw.keys.into_iter().filter_map(|key| serde_json::from_value(key).ok()).collect();
         keys.retain(|key| key.common.public_key_use != Some(PublicKeyUse::Encryption));
