@@ -11,7 +11,7 @@ use super::{
 
 /// What the variable parts of paths mean.
 const PATH_VARIABLES: [(&str, &str); 12] = [
-    ("action", "`pause`, `resume`, `cancel` or `retry`."),
+    ("action", "What to do with the job."),
     ("name", "Its name."),
     ("list", "The name of a list."),
     ("secret", "The secret of an invitation."),
@@ -24,6 +24,8 @@ const PATH_VARIABLES: [(&str, &str); 12] = [
     ("quality", "`source` or `low`."),
     ("number", "The number of a message."),
 ];
+
+const JOB_ACTIONS: [&str; 4] = ["pause", "resume", "cancel", "retry"];
 
 const ABOUT: &str = "Keys, units and error codes are those of `vsctl -o json`. `x-permission` is \
                      the scope that a route needs. `play` and `download` are the scope `read` or \
@@ -98,13 +100,13 @@ fn operation(route: &RouteSpec, schemas: &mut Schemas) -> Value {
 
 fn parameters(route: &RouteSpec, generator: &mut SchemaGenerator) -> Vec<Value> {
     let mut parameters = Vec::new();
-    let mut add = |name: &str, place: &str, is_required: bool, about: Value, kind: Value| {
+    let mut add = |name: &str, place: &str, is_required: bool, about: Value, schema: Value| {
         parameters.push(json!({
             "name": name,
             "in": place,
             "required": is_required,
             "description": about,
-            "schema": { "type": kind },
+            "schema": schema,
         }));
     };
 
@@ -113,19 +115,35 @@ fn parameters(route: &RouteSpec, generator: &mut SchemaGenerator) -> Vec<Value> 
     for name in variables {
         let about = PATH_VARIABLES.iter().find(|(known, _)| *known == name);
         let (_, about) = about.expect("every variable of a path is in PATH_VARIABLES");
-        add(name, "path", true, (*about).into(), "string".into());
+        let schema = match name {
+            "action" => json!({ "type": "string", "enum": JOB_ACTIONS }),
+            _ => json!({ "type": "string" }),
+        };
+        add(name, "path", true, (*about).into(), schema);
     }
 
     if let Some(schema_of) = route.query {
         let query = schema_of(generator).to_value();
         for (name, field) in query["properties"].as_object().into_iter().flatten() {
-            add(name, "query", false, field["description"].clone(), field["type"].clone());
+            add(
+                name,
+                "query",
+                false,
+                field["description"].clone(),
+                json!({ "type": field["type"] }),
+            );
         }
     }
 
     for header in &route.headers {
         let kind = if header.is_number { "integer" } else { "string" };
-        add(header.name, "header", header.is_required, header.about.into(), kind.into());
+        add(
+            header.name,
+            "header",
+            header.is_required,
+            header.about.into(),
+            json!({ "type": kind }),
+        );
     }
     parameters
 }
