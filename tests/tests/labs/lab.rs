@@ -104,9 +104,11 @@ fn assert_promises_hold(runs: &[&str]) {
 #[ignore = "takes minutes; run by `make long`"]
 fn promises_hold_for_minutes_with_faults_of_two_nodes_at_a_time() {
     let dev = Dev::start_with_timing(5, Timing::Standard);
-    let args = ["lab", "chaos", "--minutes", "4", "-o", "json", "--pause-max", PAUSE_MAX];
+    let minutes = 4;
+    let args =
+        ["lab", "chaos", "--minutes", &minutes.to_string(), "-o", "json", "--pause-max", PAUSE_MAX];
     let lab = program::start(dev.tools().command("vsctl").args(args), None);
-    let output = lab.wait_beyond(Duration::from_secs(4 * 60)).ok();
+    let output = lab.wait_beyond(Duration::from_secs(minutes * 60)).ok();
     let report = output.json();
     let injected = assert_held(&output, &report, 2);
     eprintln!("{} faults, seed {}", injected.len(), report["seed"]);

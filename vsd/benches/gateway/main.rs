@@ -46,13 +46,9 @@ const PARTS: [Part; 2] = [
 ];
 
 fn main() -> ExitCode {
-    common::exit(
-        Options::parse(
-            &common::args(),
-            &[&PARTS.map(|part| part.name)[..], &["traces", "crowd"]].concat(),
-        )
-        .and_then(|options| measure(&options)),
-    )
+    let mut names = PARTS.map(|part| part.name).to_vec();
+    names.extend(["traces", "crowd"]);
+    common::exit(Options::parse(&common::args(), &names).and_then(|options| measure(&options)))
 }
 
 fn measure(options: &Options) -> BenchResult<()> {

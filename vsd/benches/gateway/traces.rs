@@ -53,7 +53,8 @@ pub(crate) fn measure(table: &mut Table, root: &Path, rounds: usize) -> BenchRes
     let runtime = Runtime::new()?;
     let listener = runtime.block_on(TcpListener::bind("127.0.0.1:0"))?;
     let collector = format!("http://{}", listener.local_addr()?);
-    runtime.spawn(axum::serve(listener, Router::new().fallback(|_: Bytes| async {})).into_future());
+    let accepts_everything = Router::new().fallback(|_spans: Bytes| async {});
+    runtime.spawn(axum::serve(listener, accepts_everything).into_future());
 
     let video = make_video(root, 1, 10)?;
     let traced = Library::start(&root.join("traced"), &video, &collector)?;
@@ -70,8 +71,7 @@ pub(crate) fn measure(table: &mut Table, root: &Path, rounds: usize) -> BenchRes
     Ok(())
 }
 
-/// Times what a request does for traces, in this process, where they are off. Two builds, with and
-/// without these calls, would differ by less than two rounds do.
+/// Times what a request does for traces, in this process, where they are off.
 fn idle_calls_ns() -> f64 {
     let mut headers = HeaderMap::new();
     let began = Instant::now();

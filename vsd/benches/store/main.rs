@@ -10,9 +10,8 @@ mod common;
 mod disk;
 mod get;
 mod http;
-mod maintenance;
-
 mod index;
+mod maintenance;
 mod open;
 mod put;
 

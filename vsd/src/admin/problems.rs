@@ -356,3 +356,20 @@ pub(super) fn of_work(
     }
     problems
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_is_down_is_a_failure_unless_it_is_ephemeral() {
+        let cluster = v1::ClusterState { leader: Some(1), ..Default::default() };
+        let severities = |ephemeral| {
+            let node = v1::NodeInfo { state: "down".to_owned(), ephemeral, ..Default::default() };
+            Vec::from_iter(of_nodes(&cluster, &[&node]).iter().map(|problem| problem.severity))
+        };
+
+        assert_eq!(severities(false), [Severity::Failure]);
+        assert_eq!(severities(true), [Severity::Warning]);
+    }
+}

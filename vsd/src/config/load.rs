@@ -149,7 +149,7 @@ impl Values {
 fn without_type_names(message: &str) -> String {
     match message.rsplit_once(", expected ") {
         Some((found, "u8" | "u16" | "u32" | "u64" | "usize")) => {
-            format!("{found}, expected a whole number in the range that `man vsd.toml` gives")
+            format!("{found}, expected a whole number that is neither negative nor too large")
         }
         _ => message.to_owned(),
     }

@@ -12,7 +12,7 @@ use vsd_core::{
     repair::RepairStatus,
 };
 
-use crate::{join::ephemeral::is_ephemeral, meta::handle::Meta, repair::executor::RepairerHandle};
+use crate::{meta::handle::Meta, repair::executor::RepairerHandle};
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -62,7 +62,7 @@ fn observe_node(meta: &Meta, node: &v1::NodeInfo) -> Vec<Observation> {
     };
 
     // An ephemeral node needs no operator.
-    if node.is_removed() || is_ephemeral(meta, id) {
+    if node.is_removed() || node.ephemeral {
         return all_three(None, None);
     }
 

@@ -12,7 +12,7 @@ use crate::{
 
 const LEAVE_TIMEOUT: Duration = Duration::from_secs(3);
 
-pub(crate) fn is_ephemeral(meta: &Meta, node: NodeId) -> bool {
+fn is_ephemeral(meta: &Meta, node: NodeId) -> bool {
     meta.local().view().node(node).ok().flatten().is_some_and(|record| record.is_ephemeral)
 }
 

@@ -245,10 +245,10 @@ impl MetaNode {
         let known = self.state.read().view().node(node).map_err(MetaError::from)?;
         let is_older = join.incarnation < me.incarnation;
         let membership = self.leadership.metrics().membership_config;
-        if known.as_ref().is_some_and(|known| known.removed && known.is_ephemeral) {
-            return Err(ephemeral_removed());
-        }
-        if known.as_ref().is_some_and(|known| known.removed) {
+        if let Some(removed) = known.as_ref().filter(|known| known.removed) {
+            if removed.is_ephemeral {
+                return Err(ephemeral_removed());
+            }
             let member = self.peers.addr(self.node).unwrap_or_default();
             return Err(Failure {
                 code: ErrorCode::Conflict,

@@ -149,10 +149,7 @@ fn a_late_report_neither_undoes_a_replay_nor_moves_a_sink_back() {
 fn two_recoveries_from_one_state_leave_room_for_each_others_ids() {
     const NOW_MS: u64 = 1_800_000_000_000;
     let recover = |meta: &mut TestMeta, wall_ms| {
-        let mut txn = Txn::new(&meta.tables);
-        begin_incarnation(&mut txn, wall_ms).expect("readable");
-        let writes = txn.into_writes();
-        meta.tables.write(writes);
+        meta.change(|txn| begin_incarnation(txn, wall_ms)).expect("readable");
         last_id(meta)
     };
 

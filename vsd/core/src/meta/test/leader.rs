@@ -215,45 +215,39 @@ fn rewrite(view: View<'_>, asset: &AssetRecord, forged: bool, term: LeaderTerm) 
 /// What no command may change of a live asset.
 pub(crate) struct PlaybackFingerprint(BTreeMap<AssetId, Playback>);
 
+/// The name of a track, its hash and its segments.
+type PlayedTrack = (String, Hash, Vec<Segment>);
+
 struct Playback {
     since: Epoch,
     version: Version,
     /// Tracks and their segments, once the asset is finished.
-    plays: Option<Vec<(String, Hash, Vec<Segment>)>>,
+    plays: Option<Vec<PlayedTrack>>,
     /// The same of its drafts, which may grow or go.
-    drafts: Vec<(String, Hash, Vec<Segment>)>,
+    drafts: Vec<PlayedTrack>,
 }
 
 pub(crate) fn playback_fingerprint(tables: &MemKvStore) -> PlaybackFingerprint {
     let live =
         all::<Assets>(tables).into_iter().filter(|(_, asset)| asset.state == AssetState::Live);
-    let playback = |asset: &AssetRecord| Playback {
-        since: asset.placement_epoch,
-        version: asset.version,
-        plays: asset
-            .is_finished()
-            .then(|| plays(View::new(tables), asset, |track| !track.is_draft())),
-        drafts: if asset.is_finished() {
-            plays(View::new(tables), asset, Track::is_draft)
-        } else {
-            Vec::new()
-        },
-    };
-    PlaybackFingerprint(live.map(|(id, asset)| (id, playback(&asset))).collect())
+    PlaybackFingerprint(live.map(|(id, asset)| (id, playback(View::new(tables), &asset))).collect())
 }
 
-fn plays(
-    view: View<'_>,
-    asset: &AssetRecord,
-    is_meant: fn(&Track) -> bool,
-) -> Vec<(String, Hash, Vec<Segment>)> {
+fn playback(view: View<'_>, asset: &AssetRecord) -> Playback {
+    let (since, version) = (asset.placement_epoch, asset.version);
+    if !asset.is_finished() {
+        return Playback { since, version, plays: None, drafts: Vec::new() };
+    }
+
     let parts: Vec<_> = view.parts_of(asset).map(|part| part.expect("stored")).collect();
-    let segments = |track: &Track| {
+    let (mut plays, mut drafts) = (Vec::new(), Vec::new());
+    for track in &asset.tracks {
         let of_track = parts.iter().filter(|part| part.track == track.name);
-        of_track.flat_map(|part| part.segments.clone()).collect()
-    };
-    let tracks = asset.tracks.iter().filter(|track| is_meant(track));
-    tracks.map(|track| (track.name.clone(), track.sha256, segments(track))).collect()
+        let segments = of_track.flat_map(|part| part.segments.clone()).collect();
+        let list = if track.is_draft() { &mut drafts } else { &mut plays };
+        list.push((track.name.clone(), track.sha256, segments));
+    }
+    Playback { since, version, plays: Some(plays), drafts }
 }
 
 impl PlaybackFingerprint {

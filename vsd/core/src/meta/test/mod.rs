@@ -75,6 +75,15 @@ impl TestMeta {
         response
     }
 
+    /// Changes the tables directly, without a command.
+    pub(crate) fn change<T>(&mut self, change: impl FnOnce(&mut Txn<'_>) -> T) -> T {
+        let mut txn = Txn::new(&self.tables);
+        let result = change(&mut txn);
+        let writes = txn.into_writes();
+        self.tables.write(writes);
+        result
+    }
+
     pub(crate) fn view(&self) -> View<'_> {
         View::new(&self.tables)
     }

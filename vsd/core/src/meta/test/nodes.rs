@@ -227,10 +227,7 @@ fn a_mark_changes_nothing() {
 }
 
 fn next_incarnation(meta: &mut TestMeta) -> u64 {
-    let mut txn = Txn::new(&meta.tables);
-    let incarnation = begin_incarnation(&mut txn, 1).expect("bootstrapped");
-    let writes = txn.into_writes();
-    meta.tables.write(writes);
+    let incarnation = meta.change(|txn| begin_incarnation(txn, 1)).expect("bootstrapped");
     invariant::check(&meta.tables);
     incarnation
 }

@@ -108,13 +108,13 @@ fn a_full_table_of_tokens_gives_up_an_ended_one_but_none_that_works() {
     let log_in = |no| AccessCommand::TokenAdd(session(no, 2)).into();
 
     // Commands would take minutes to fill it.
-    let mut txn = Txn::new(&meta.tables);
-    for no in 0..TOKENS_MAX - meta.view().tokens().expect("readable").len() {
-        let expires_ms = (no == 0).then_some(0);
-        txn.put::<Tokens>(&hash_of(no), &TokenRecord { expires_ms, ..session(no, 3) });
-    }
-    let writes = txn.into_writes();
-    meta.tables.write(writes);
+    let room = TOKENS_MAX - meta.view().tokens().expect("readable").len();
+    meta.change(|txn| {
+        for no in 0..room {
+            let expires_ms = (no == 0).then_some(0);
+            txn.put::<Tokens>(&hash_of(no), &TokenRecord { expires_ms, ..session(no, 3) });
+        }
+    });
 
     assert_eq!(meta.run(log_in(TOKENS_MAX)), Response::Done);
     assert_eq!(meta.view().token(hash_of(0)).expect("readable"), None);

@@ -344,10 +344,7 @@ fn erasure_coded_asset_keeps_enough_members_to_read() {
     // The asset is marked as erasure-coded directly in the table.
     let mut coded = meta.asset(asset);
     coded.scheme = Scheme::ERASURE_CODED;
-    let mut txn = Txn::new(&meta.tables);
-    txn.put::<Assets>(&asset, &coded);
-    let writes = txn.into_writes();
-    meta.tables.write(writes);
+    meta.change(|txn| txn.put::<Assets>(&asset, &coded));
 
     let mut next = layout(epoch.next(), &[NodeId(1), NodeId(2)], SLOTS);
     let node = |id| LayoutNode {

@@ -184,10 +184,7 @@ fn upload_takeover_needs_stored_original_and_expired_lease() {
     let mut meta = TestMeta::new();
     let mut two = NodeRecord { id: NodeId(2), ..node(&meta) };
     two.spec.addr = "127.0.0.1:7401".to_owned();
-    let mut txn = Txn::new(&meta.tables);
-    txn.put::<nodes::Nodes>(&NodeId(2), &two);
-    let writes = txn.into_writes();
-    meta.tables.write(writes);
+    meta.change(|txn| txn.put::<nodes::Nodes>(&NodeId(2), &two));
     let asset = meta.open(begin(1));
     let take = Command::UploadTakeOver { upload: upload_id(1), node: NodeId(2) };
     assert_eq!(code(&meta.run(take.clone())), Some(ErrorCode::Conflict));
@@ -370,10 +367,7 @@ fn duplicate_upload_replaces_a_damaged_asset() {
     let first = meta.upload(1, 1);
     let mut record = meta.view().asset(first).expect("readable").expect("known");
     record.damaged = true;
-    let mut txn = Txn::new(&meta.tables);
-    txn.put::<Assets>(&first, &record);
-    let writes = txn.into_writes();
-    meta.tables.write(writes);
+    meta.change(|txn| txn.put::<Assets>(&first, &record));
     meta.run(Command::VideoTrash { video: video_id(1) });
 
     let second = meta.open(begin(2));
