@@ -71,17 +71,25 @@ impl Answer {
         matches!(self.refusal().error.as_str(), "invalid_client" | "unauthorized_client")
     }
 
+    /// Providers differ in their word for a wrong code. A proxy in front of one has none.
+    pub(super) fn refuses_code(&self) -> bool {
+        self.status == StatusCode::BAD_REQUEST && !self.refusal().error.is_empty()
+    }
+
     fn refusal(&self) -> Refusal {
         serde_json::from_slice(&self.body).unwrap_or_default()
+    }
+
+    pub(super) fn summary(&self) -> String {
+        let Self { url, status, .. } = self;
+        let Refusal { error, error_description } = self.refusal();
+        format!("{url} has answered {status} {error} {error_description}").trim_end().to_owned()
     }
 
     pub(super) fn parse<T: DeserializeOwned>(&self) -> Result<T, Failure> {
         let Self { url, status, body } = self;
         if !status.is_success() {
-            let Refusal { error, error_description } = self.refusal();
-            return Err(failed(
-                format!("{url} has answered {status} {error} {error_description}").trim_end(),
-            ));
+            return Err(failed(self.summary()));
         }
         serde_json::from_slice(body)
             .map_err(|error| failed(format!("the answer of {url} is not valid: {error}")))

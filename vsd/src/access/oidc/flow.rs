@@ -171,8 +171,16 @@ impl Provider {
         // The code is made up, so the provider refuses either the code or the client.
         let answer = self.redeem(&published.discovery, &random_text(), "vsctl-doctor").await?;
         if answer.refuses_client() {
+            let causes = format!(
+                "check oidc.client_id and the secret, and that the provider allows \
+                 client_secret_basic and the redirect URI {}",
+                self.redirect_uri()
+            );
             return Err(Failure::new(ErrorCode::OtherServer, "the provider refuses this library")
-                .because("oidc.client_id or the secret in oidc.client_secret_file is not the one that it knows"));
+                .because(format!("{}; {causes}", answer.summary())));
+        }
+        if !answer.refuses_code() {
+            return Err(failed(answer.summary()));
         }
         Ok(published.keys.len())
     }
