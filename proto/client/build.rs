@@ -1,13 +1,19 @@
-//! Tells the programs which commit they are built from. Without git, as in a source archive, they
-//! say that they do not know.
+//! Tells the programs of a release build which commit they are built from. Other builds, and those
+//! without git, say that they do not know.
 
-use std::process::Command;
+use std::{env, process::Command};
 
 fn main() {
+    println!("cargo::rerun-if-changed=build.rs");
+
+    // All programs depend on this crate, so each commit would cost minutes of compiling.
+    if env::var("PROFILE").as_deref() != Ok("release") {
+        return;
+    }
+
     // Only what moves when a commit is made: watching all of .git would build everything anew at
     // every `git status`.
     println!("cargo::rerun-if-changed=../../.git/logs/HEAD");
-    println!("cargo::rerun-if-changed=build.rs");
     let shown = Command::new("git").args(["log", "-1", "--format=%h %cs"]).output();
     let shown = shown
         .ok()

@@ -193,24 +193,28 @@ pub fn with_env_var(arg: clap::Arg, variable: &'static str) -> clap::Arg {
 /// The release, its commit and the date of the commit.
 #[must_use]
 pub fn version() -> &'static str {
-    static VERSION: LazyLock<String> =
-        LazyLock::new(|| format!("{RELEASE} ({} {})", commit(), commit_date()));
+    static VERSION: LazyLock<String> = LazyLock::new(|| match commit() {
+        UNKNOWN => format!("{RELEASE} (commit {UNKNOWN})"),
+        commit => format!("{RELEASE} ({commit} {})", commit_date()),
+    });
     &VERSION
 }
 
 /// The release without the commit, for generated files: they must not change with every commit.
 pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
+const UNKNOWN: &str = "unknown";
+
 /// The commit that this program was built from, or `unknown`.
 #[must_use]
 pub fn commit() -> &'static str {
-    option_env!("VS_COMMIT").filter(|text| !text.is_empty()).unwrap_or("unknown")
+    option_env!("VS_COMMIT").filter(|text| !text.is_empty()).unwrap_or(UNKNOWN)
 }
 
 /// The date of that commit, or `unknown`.
 #[must_use]
 pub fn commit_date() -> &'static str {
-    option_env!("VS_COMMIT_DATE").filter(|text| !text.is_empty()).unwrap_or("unknown")
+    option_env!("VS_COMMIT_DATE").filter(|text| !text.is_empty()).unwrap_or(UNKNOWN)
 }
 
 #[cfg(test)]
