@@ -31,6 +31,7 @@ mod maintenance;
 mod meta;
 mod metrics;
 mod operations;
+mod poll;
 mod port;
 mod raft;
 mod repair;

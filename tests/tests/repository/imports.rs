@@ -79,6 +79,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "metrics",
             "config",
             "system",
+            "poll",
             "steps",
             "at_once",
         ],

@@ -20,11 +20,12 @@ use crate::{
     config::Config,
     join::request::source_ip,
     meta::{admission::JOIN_HINT, handle::Meta},
+    poll::{BEAT, next_poll},
     raft::peers::call_addr,
     tls::node::TLS_FILE,
 };
 
-const POLL_INTERVAL: Duration = Duration::from_millis(200);
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
 const FETCH_TIMEOUT: Duration = Duration::from_secs(5);
 
 async fn propose(meta: &Meta, command: AccessCommand) -> Result<(), Failure> {
@@ -154,9 +155,9 @@ pub(crate) async fn keep_following(config: Arc<Config>, meta: Meta) {
         };
         if let Err(failure) = step.await {
             tracing::warn!(%failure, "cannot follow the cluster to TLS; will retry");
-            tokio::time::sleep(5 * POLL_INTERVAL).await;
+            tokio::time::sleep(RETRY_PAUSE).await;
         }
-        tokio::time::sleep(POLL_INTERVAL).await;
+        next_poll(BEAT).await;
     }
 }
 

@@ -61,6 +61,7 @@ use crate::{
         meta_node::{MetaOptions, OpenMode},
     },
     operations::upgrade::UpgradeTimer,
+    poll::next_poll,
     port::{
         gate::{Gate, Routers},
         listen,
@@ -78,7 +79,7 @@ use crate::{
     system::{
         exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal, wall_ms,
     },
-    testing::timing::timing_from_environment,
+    testing::timing::{heartbeat_interval, timing_from_environment},
     thumbnails::{files::ThumbnailFiles, pictures::Pictures, service::Thumbnails},
     tier::{reader::TierReader, service::TierService},
     tls::node::NodeTls,
@@ -625,6 +626,7 @@ fn meta_options(
         sealing_keys: Arc::new(SealingKeys::new(&config.node.data_dir)),
         timing,
         election_timeout: config.metadata.election_timeout.0,
+        heartbeat_interval: heartbeat_interval(timing, config.metadata.election_timeout.0),
     })
 }
 
@@ -679,7 +681,7 @@ async fn wait_for_fatal_error(meta: &Meta, restart_needed: &Notify) -> Failure {
             if let Err(failure) = ephemeral::check_not_removed(meta) {
                 return failure;
             }
-            tokio::time::sleep(FATAL_POLL_INTERVAL).await;
+            next_poll(FATAL_POLL_INTERVAL).await;
         }
     };
     tokio::select! {

@@ -12,7 +12,7 @@ use vsd_core::{
     repair::RepairStatus,
 };
 
-use crate::{meta::handle::Meta, repair::executor::RepairerHandle};
+use crate::{meta::handle::Meta, poll::next_poll, repair::executor::RepairerHandle};
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -22,7 +22,7 @@ type Observation = (Alarm, Option<String>);
 /// Runs for ever, and does nothing unless this node leads.
 pub(crate) async fn keep_watching(meta: Meta, repairer: RepairerHandle) {
     loop {
-        tokio::time::sleep(CHECK_INTERVAL).await;
+        next_poll(CHECK_INTERVAL).await;
         if let Err(failure) = update(&meta, &repairer).await {
             tracing::debug!(%failure, "cannot record an alarm; will retry");
         }

@@ -23,6 +23,7 @@ use vs_wire::v1;
 use crate::{
     config::Config,
     meta::handle::Meta,
+    poll::next_poll,
     storage::identity::{create_dir_synced, write_atomically},
     tls::node::TLS_FILE,
 };
@@ -134,7 +135,7 @@ impl MarkerFile {
         update();
         tokio::spawn(async move {
             loop {
-                tokio::time::sleep(UPDATE_INTERVAL).await;
+                next_poll(UPDATE_INTERVAL).await;
                 update();
             }
         });

@@ -31,7 +31,7 @@ use vsd_core::{
 use super::{
     convert,
     edge::Edge,
-    hub::{Hub, POLL_INTERVAL, Quality, Release, failure_of},
+    hub::{Hub, Quality, Release, failure_of},
     ports::{Ports, webrtc_addresses},
     presence::Presence,
     publication::Publication,
@@ -51,6 +51,7 @@ use crate::{
     library::find::{find_own_video, find_playable},
     meta::handle::Meta,
     metrics::Metrics,
+    poll::{BEAT, next_poll},
 };
 
 /// How many messages an account, or an address without one, may post in that time.
@@ -119,7 +120,7 @@ impl LiveService {
     pub(crate) async fn run(self: Arc<Self>) {
         loop {
             self.update_ports();
-            tokio::time::sleep(POLL_INTERVAL).await;
+            next_poll(BEAT).await;
         }
     }
 

@@ -27,6 +27,7 @@ use vsd_core::{
 };
 
 use crate::{
+    poll::{BEAT, next_poll},
     raft::{
         leadership::{CurrentLeader, Leadership, Metrics},
         peers::Peers,
@@ -53,7 +54,7 @@ const STATUS_HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 /// How long the leader may take to answer.
 const STATUS_HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often the state is rebuilt: watchers get a change within this time.
-const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+const REFRESH_INTERVAL: Duration = BEAT;
 /// With more nodes, heartbeats are answered with the state of the last refresh: building one takes
 /// long.
 const FRESH_ANSWER_NODES_MAX: usize = 16;
@@ -162,7 +163,6 @@ impl ClusterMonitor {
     }
 
     async fn refresh_loop(&self) {
-        let mut metrics = self.0.leadership.watch();
         loop {
             self.health().check_stall(self.0.leadership.now_ms());
 
@@ -176,8 +176,7 @@ impl ClusterMonitor {
                 }
                 Err(error) => tracing::error!(%error, "cannot build the cluster status"),
             }
-            tokio::time::sleep(REFRESH_INTERVAL).await;
-            metrics.mark_unchanged();
+            next_poll(REFRESH_INTERVAL).await;
         }
     }
 
@@ -248,9 +247,14 @@ impl ClusterMonitor {
                 tokio::spawn(find_removal(self.0.leadership.clone(), self.0.peers.clone()));
             }
 
+            let leader_changes = async {
+                while self.0.leadership.current_leader() == leads {
+                    next_poll(BEAT).await;
+                }
+            };
             tokio::select! {
-                () = tokio::time::sleep(STATUS_HEARTBEAT_INTERVAL) => {}
-                () = self.0.leadership.wait_until_deposed(leads) => {}
+                () = next_poll(STATUS_HEARTBEAT_INTERVAL) => {}
+                () = leader_changes => {}
             }
         }
     }

@@ -32,6 +32,7 @@ use vsd_core::{
 
 use super::cluster_view::{ClusterMonitor, disk_usage};
 use crate::{
+    poll::next_poll,
     raft::{
         leadership::{CurrentLeader, Leadership},
         log::RaftLog,
@@ -75,7 +76,7 @@ impl LeaderTasks {
         let mut warnings = WarnLimiter::default();
         let mut first_seen = BTreeMap::new();
         loop {
-            tokio::time::sleep(POLL_INTERVAL).await;
+            next_poll(POLL_INTERVAL).await;
             if let Err(error) = self.peers.update_addrs(&self.state.read().view()) {
                 tracing::error!(%error, "cannot read the addresses of the nodes");
             }

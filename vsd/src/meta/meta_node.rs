@@ -83,6 +83,7 @@ pub(crate) struct MetaOptions {
     pub(crate) timing: Timing,
     /// The shortest one, on a quiet machine.
     pub(crate) election_timeout: Duration,
+    pub(crate) heartbeat_interval: Duration,
 }
 
 /// What is expected in the folder.
@@ -159,6 +160,7 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         peers: peers.clone(),
         log: log.clone(),
         campaign_timeout: options.election_timeout,
+        heartbeat_interval: options.heartbeat_interval,
     };
     let reader = ReadIndexWorker {
         raft: raft.clone(),

@@ -82,6 +82,7 @@ fn options(dir: &Path) -> MetaOptions {
         sealing_keys: Default::default(),
         timing: Timing::STANDARD,
         election_timeout: Duration::from_millis(400),
+        heartbeat_interval: Duration::from_millis(100),
     }
 }
 

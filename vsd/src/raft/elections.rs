@@ -21,8 +21,10 @@ use super::{
     propose::Proposals,
     types::{MetaError, Raft, RaftId, leader_term},
 };
+use crate::poll::next_poll;
 
-const RAFT_HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
+/// It does not grow with `metadata.election_timeout`, since a follower may have a shorter one.
+pub(crate) const RAFT_HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 /// How often a cluster of one tries to elect itself.
 const SINGLE_VOTER_RETRY: Duration = Duration::from_millis(50);
 /// How many elections a node starts when it is asked to take over.
@@ -43,6 +45,7 @@ pub(crate) struct Elections {
     /// How long each election of a node that is to take over may take: longer than other nodes
     /// refuse to vote after hearing the old leader.
     pub(crate) campaign_timeout: Duration,
+    pub(crate) heartbeat_interval: Duration,
 }
 
 impl Elections {
@@ -52,10 +55,7 @@ impl Elections {
     }
 
     async fn send_heartbeats(&self) {
-        let mut beats = tokio::time::interval(RAFT_HEARTBEAT_INTERVAL);
-        beats.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
-            beats.tick().await;
             self.leadership.refresh();
             let leads = self.leadership.metrics().state == ServerState::Leader;
             if leads
@@ -64,13 +64,14 @@ impl Elections {
             {
                 return;
             }
+            next_poll(self.heartbeat_interval).await;
         }
     }
 
     async fn campaign_loop(&self) {
         let mut campaigned_term = None;
         loop {
-            if self.is_sole_voter() {
+            if self.is_sole_voter() && self.can_campaign() {
                 tokio::time::sleep(SINGLE_VOTER_RETRY).await;
             } else {
                 self.leadership.wait_for_election_timeout().await;
@@ -259,13 +260,17 @@ impl Elections {
             });
             asked.await
         });
-        while self.leadership.metrics().current_leader != Some(target.0) {
-            if asked.is_finished() && self.leadership.metrics().state == ServerState::Leader {
-                return Err(MetaError::NoTransferTarget { wanted: Some(target) });
+        loop {
+            let has_answered = asked.is_finished();
+            match self.leadership.metrics().current_leader {
+                Some(leader) if leader == target.0 => return Ok(()),
+                // This node still leads, or a third has won the election.
+                Some(_) if has_answered => {
+                    return Err(MetaError::NoTransferTarget { wanted: Some(target) });
+                }
+                _ => tokio::time::sleep(POLL_INTERVAL).await,
             }
-            tokio::time::sleep(POLL_INTERVAL).await;
         }
-        Ok(())
     }
 
     /// The next leader: a voter that answers and has most of the log.

@@ -35,6 +35,7 @@ use super::engine::{Batch, Checkpoint, Engine, Generation, Origin};
 use crate::{
     library::{find::asset_of, reader::NodeReader, service::Library},
     meta::handle::Meta,
+    poll::next_poll,
 };
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -90,7 +91,7 @@ impl Indexer {
             }
             sleep(POLL_INTERVAL).await;
             while self.last_event() == seen && began.elapsed() < IDLE_INTERVAL {
-                sleep(POLL_INTERVAL).await;
+                next_poll(POLL_INTERVAL).await;
             }
         }
     }

@@ -21,7 +21,7 @@ use nix::{
 };
 
 use super::{disk::STAT_BLOCK_BYTES, file_system::Quirks};
-use crate::metrics::Metrics;
+use crate::{metrics::Metrics, poll::next_poll};
 
 /// Enough for thousands of commands and a snapshot of a small library.
 const RESERVE_BYTES: u64 = 64 << 20;
@@ -84,7 +84,7 @@ impl MetaReserve {
                 let all = self.path.parent().map_or(0, disk_bytes);
                 self.metadata_bytes.store(all.saturating_sub(self.held_bytes()), Relaxed);
             }
-            tokio::time::sleep(POLL).await;
+            next_poll(POLL).await;
             self.adjust();
         }
     }

@@ -1,9 +1,11 @@
 //! Lets tests shorten the long waits of a node.
 
-use std::env;
+use std::{env, time::Duration};
 
 use vs_core::error::{ErrorCode, Failure};
 use vsd_core::timing::Timing;
+
+use crate::raft::elections::RAFT_HEARTBEAT_INTERVAL;
 
 /// This is a variable and no key of the configuration, so that the nodes of `vsd dev` inherit it
 /// and earlier builds in a mixed cluster ignore it.
@@ -24,4 +26,10 @@ pub(crate) fn timing_from_environment() -> Result<Timing, Failure> {
             .because("it can be `standard` or `short`, and only tests need it")
             .hint(format!("unset {VARIABLE}"))),
     }
+}
+
+/// Heartbeats are most of what an idle cluster costs. All nodes of a test have the same election
+/// timeout, so a longer one can do with fewer of them.
+pub(crate) fn heartbeat_interval(timing: Timing, election_timeout: Duration) -> Duration {
+    if timing == Timing::SHORT { election_timeout / 4 } else { RAFT_HEARTBEAT_INTERVAL }
 }

@@ -61,6 +61,7 @@ async fn after_a_failed_sync(root: &Path) {
         sealing_keys: Default::default(),
         timing: Timing::STANDARD,
         election_timeout: Duration::from_millis(400),
+        heartbeat_interval: Duration::from_millis(100),
         dir: data.meta(),
         cluster,
         incarnation: 0,

@@ -2,15 +2,16 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use tokio::time::sleep;
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 use vs_core::error::Failure;
 use vsd_core::meta::table::tiers::BucketAccess;
 
 use super::delivery;
-use crate::meta::handle::Meta;
+use crate::{
+    meta::handle::Meta,
+    poll::{BEAT, next_poll},
+};
 
-const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const KEY_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 struct RunningSink {
@@ -23,7 +24,7 @@ struct RunningSink {
 pub(crate) async fn keep_delivering(meta: Meta) {
     let mut running = BTreeMap::new();
     loop {
-        sleep(POLL_INTERVAL).await;
+        next_poll(BEAT).await;
         if let Err(failure) = reconcile(&meta, &mut running) {
             tracing::warn!(%failure, "cannot read the sinks; will retry");
         }
@@ -65,6 +66,6 @@ pub(crate) async fn keep_sealing_keys(meta: Meta) {
             // Whoever needs the secret reports a key that is lost.
             drop(meta.unseal(&sealed).await);
         }
-        sleep(KEY_CHECK_INTERVAL).await;
+        next_poll(KEY_CHECK_INTERVAL).await;
     }
 }
