@@ -85,7 +85,7 @@ impl Viewer {
         while !matches!(timeout(ANSWER_TIMEOUT, self.get(path)).await, Ok(Ok(()))) {
             self.experience.failures += 1;
             if Instant::now() >= self.leaves_at {
-                break;
+                return;
             }
             self.servers.rotate_left(1);
             sleep(RETRY_PAUSE).await;
