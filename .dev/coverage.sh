@@ -14,7 +14,7 @@ tools=$(rustc --print target-libdir)/../bin
 [ -x "$tools/llvm-cov" ] || rustup component add llvm-tools
 dir=$(realpath -m -- "${CARGO_TARGET_DIR:-target}")/coverage
 rm -rf -- "$dir/profiles"
-RUSTFLAGS="${RUSTFLAGS:-} -C instrument-coverage" CARGO_TARGET_DIR=$dir cargo build --quiet --release --config 'profile.release.lto=false' --package vs-sim
+RUSTFLAGS="${RUSTFLAGS:-} -C instrument-coverage" CARGO_TARGET_DIR=$dir cargo build --quiet --release --package vs-sim
 LLVM_PROFILE_FILE="$dir/profiles/%p-%m.profraw" "$dir/release/sim" --seeds "$seeds"
 "$tools/llvm-profdata" merge --sparse -o "$dir/sim.profdata" "$dir"/profiles/*.profraw
 "$tools/llvm-cov" export --summary-only --instr-profile "$dir/sim.profdata" "$dir/release/sim" > "$dir/summary.json"
