@@ -24,8 +24,8 @@
 #   make coverage [SEEDS=0..200] lines of the cores that the simulator goes through
 #   make fuzz [MINUTES=10]      so many minutes of hostile bytes for each decoder
 #   make nightly [MINUTES=60]   simulator, model, histories and fuzzers for so long each, and one summary of it
-#   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway, player and streams are, beside peers measured in the same run
-#   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one of the six, some of its parts, or only whether it runs
+#   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway, player, streams and encoding are, beside peers measured in the same run
+#   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one benchmark, some of its parts, or only whether it runs
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
@@ -36,6 +36,7 @@ SHELL := /bin/bash
 CARGO = . .dev/env.sh && cargo
 RELEASE_CARGO = export VS_ROCKSDB=source && $(CARGO)
 export RUSTC_WRAPPER ?= $(CURDIR)/.dev/rustc-wrapper.sh
+PROGRAMS = --package vsd --package vsctl --package vsplay
 RUN_TESTS = $(CARGO) run --quiet --profile test --package vs-test-runner --
 BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
 IN_ASSETS = cd vsd/src/gateway/assets && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
@@ -56,7 +57,7 @@ need-tests: need
 
 # the three programs, and nothing that only tests need
 build: need
-	@$(CARGO) build --package vsd --package vsctl --package vsplay --bins
+	@$(CARGO) build $(PROGRAMS) --bins
 
 # the programs as tests run them, and the tests
 test-build: need
@@ -72,7 +73,7 @@ PREFIX ?= /usr/local
 SUDO = $(shell mkdir -p "$(PREFIX)/bin" 2>/dev/null; [ -w "$(PREFIX)/bin" ] || echo sudo)
 
 release: need
-	@$(RELEASE_CARGO) build --release --package vsd --package vsctl --package vsplay --bins
+	@$(RELEASE_CARGO) build --release $(PROGRAMS) --bins
 
 deb: release
 	@cargo deb --version >/dev/null 2>&1 || cargo install --locked cargo-deb
@@ -118,7 +119,7 @@ fix: need-lint
 	  the_guide_lists_every_type
 
 long: test-build
-	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility:: --skip one_history_after \
+	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility::mixed_builds:: --skip one_history_after \
 	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus::
 	@$(CARGO) sim
 
@@ -171,11 +172,13 @@ nightly: need
 fuzz: need
 	@VS_FUZZ_MINUTES=$(or $(MINUTES),10) && export VS_FUZZ_MINUTES && $(CARGO) $(BLACK_BOX) --nocapture formats::fuzz::
 
-# all but the store are measured with the programs that people use
-bench: need $(if $(filter live encoding,$(or $(BENCH),live)),need-tests)
-	@$(if $(filter cluster redundancy gateway player live encoding,$(or $(BENCH),redundancy)),$(RELEASE_CARGO) build --release --package vsctl --package vsplay --bins)
-	@for bench in $(or $(BENCH),store cluster redundancy gateway player live encoding); do \
-	  $(RELEASE_CARGO) bench --package vsd --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
+# Benchmarks run the programs that people use. Both commands name the same packages, or cargo would compile the
+# libraries twice, with different features.
+BENCHES = $(or $(BENCH),store cluster redundancy gateway player live encoding)
+bench: need $(if $(filter live encoding,$(BENCHES)),need-tests)
+	@$(RELEASE_CARGO) build --release $(PROGRAMS) --bins $(addprefix --bench ,$(BENCHES))
+	@for bench in $(BENCHES); do \
+	  $(RELEASE_CARGO) bench $(PROGRAMS) --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
 	    $(if $(JSON),--json "$(abspath $(basename $(JSON)))-$$bench$(suffix $(JSON))") || exit 1; \
 	done
 

@@ -8,6 +8,7 @@ mod pool;
 mod process;
 mod report;
 mod schedule;
+mod search_path;
 
 use std::{
     env,
@@ -69,11 +70,14 @@ fn run(args: &Args) -> Result<bool> {
     }
     let tests = select(catalog.tests, args, &schedule)?;
 
+    let scripts = tempfile::tempdir().context("cannot create a temporary folder")?;
+    let search_path = search_path::with_quick_ffmpeg(&root, scripts.path())?;
+
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     let slots =
         Slots { shared: args.jobs.map_or(cores * TESTS_PER_CORE, NonZero::get), background: cores };
     let mut report = Report::begin(tests.len());
-    pool::run(schedule.order(tests), slots, &mut report)?;
+    pool::run(schedule.order(tests), slots, &search_path, &mut report)?;
 
     report.write_times(&built.target_dir.join("test-times.tsv"))?;
     if args.save_times {

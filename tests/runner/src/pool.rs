@@ -2,6 +2,7 @@
 
 use std::{
     collections::VecDeque,
+    ffi::OsStr,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -40,8 +41,13 @@ impl Slots {
     }
 }
 
-/// Runs all tests, and starts them in the given order.
-pub(crate) fn run(planned: Vec<Planned>, slots: Slots, report: &mut Report) -> Result<()> {
+/// Runs all tests, and starts them in the given order. `search_path` is their `PATH`.
+pub(crate) fn run(
+    planned: Vec<Planned>,
+    slots: Slots,
+    search_path: &OsStr,
+    report: &mut Report,
+) -> Result<()> {
     // Each test has a process group of its own, which Ctrl-C does not reach. Returning from here
     // kills them.
     let is_interrupted = Arc::new(AtomicBool::new(false));
@@ -60,7 +66,7 @@ pub(crate) fn run(planned: Vec<Planned>, slots: Slots, report: &mut Report) -> R
             while let Some(next) =
                 queue.pop_front_if(|next| slots.have_room(next.lane, &lanes(&running)))
             {
-                running.push(Running::start(next)?);
+                running.push(Running::start(next, search_path)?);
             }
         }
         if running.is_empty() {
@@ -86,12 +92,16 @@ fn lanes(running: &[Running]) -> Vec<Lane> {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
+    use std::{ffi::OsString, path::Path};
 
     use super::*;
     use crate::catalog::{Harness, Test};
 
     const PASS: &str = "echo 'test result: ok. 1 passed;'";
+
+    fn own_path() -> OsString {
+        std::env::var_os("PATH").unwrap_or_default()
+    }
 
     fn script(lane: Lane, folder: &Path, script: &str) -> Planned {
         let args = vec!["-ec".to_owned(), script.to_owned()];
@@ -127,7 +137,8 @@ mod tests {
         ];
 
         let mut report = Report::begin(planned.len());
-        run(planned, Slots { shared: 4, background: 1 }, &mut report).expect("the pool runs");
+        run(planned, Slots { shared: 4, background: 1 }, &own_path(), &mut report)
+            .expect("the pool runs");
         assert_eq!(report.last_line(), "4 passed, 0 failed, 0 skipped");
         assert!(report.is_success());
     }
@@ -140,7 +151,8 @@ mod tests {
             scripts.iter().map(|text| script(Lane::Shared, Path::new("."), text)).collect();
 
         let mut report = Report::begin(planned.len());
-        run(planned, Slots { shared: 1, background: 1 }, &mut report).expect("the pool runs");
+        run(planned, Slots { shared: 1, background: 1 }, &own_path(), &mut report)
+            .expect("the pool runs");
         assert_eq!(report.last_line(), "1 passed, 1 failed, 1 skipped");
         assert!(!report.is_success());
     }

@@ -1,6 +1,7 @@
 //! One test as a running process.
 
 use std::{
+    ffi::OsStr,
     fs::File,
     io::{Read, Seek},
     os::unix::process::CommandExt,
@@ -51,7 +52,7 @@ pub(crate) struct Ended {
 }
 
 impl Running {
-    pub(crate) fn start(planned: Planned) -> Result<Self> {
+    pub(crate) fn start(planned: Planned, search_path: &OsStr) -> Result<Self> {
         let test = &planned.test;
         let mut command = match planned.lane {
             Lane::Shared | Lane::Alone => Command::new(&test.program),
@@ -66,6 +67,7 @@ impl Running {
             .args(&test.args)
             .current_dir(&test.folder)
             .env("CARGO_MANIFEST_DIR", &test.folder)
+            .env("PATH", search_path)
             .process_group(0);
 
         let output =

@@ -12,5 +12,5 @@ pub use self::{
     dev::Dev,
     mount::Mount,
     node::{FirstStart, Node},
-    timing::Timing,
+    timing::{STANDARD_ELECTIONS, Timing},
 };

@@ -2,6 +2,10 @@
 
 use std::process::Command;
 
+/// Among the settings of a node, this keeps its elections and heartbeats as they are by default. It
+/// is not passed on, because earlier builds do not know the key.
+pub const STANDARD_ELECTIONS: &str = "metadata.election_timeout=400ms";
+
 /// The long waits of a node, which `vsd/core/src/timing.rs` lists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timing {
@@ -18,4 +22,10 @@ impl Timing {
             command.env("VS_TEST_TIMING", "short");
         }
     }
+}
+
+/// With short waits, a node sends four heartbeats in each election timeout. A setting of the test
+/// overrides this timeout.
+pub(super) fn slow_down_heartbeats(command: &mut Command) {
+    command.env("VSD_METADATA_ELECTION_TIMEOUT", "1s");
 }

@@ -255,11 +255,22 @@ fn a_stored_library_shrinks_only_after_the_cluster_version_has_risen() {
     assert_stops_clean(cluster.node_mut(0));
 }
 
+/// The other tests open and read the clusters of all releases.
 #[test]
-fn a_stored_cluster_can_be_opened_and_extended() {
+fn the_oldest_stored_cluster_can_be_opened_and_extended() {
+    assert_clusters_can_be_extended(&[repo::root().join("tests/fixtures/cf8cab9")]);
+}
+
+#[test]
+#[ignore = "takes a minute; run by `make long`"]
+fn every_stored_cluster_can_be_opened_and_extended() {
+    assert_clusters_can_be_extended(&fixtures());
+}
+
+fn assert_clusters_can_be_extended(fixtures: &[PathBuf]) {
     let _claim = Claim::wait_for(ADDRESSES);
-    for fixture in fixtures() {
-        let (stored, expected) = unpack(&fixture, "five-nodes");
+    for fixture in fixtures {
+        let (stored, expected) = unpack(fixture, "five-nodes");
         let Some(mut nodes) = nodes(&stored, &expected) else { continue };
         let tools = start(&mut nodes);
         let work_dir = nodes[0].work_dir();
