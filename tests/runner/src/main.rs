@@ -24,7 +24,7 @@ use clap::Parser;
 use crate::{catalog::Test, pool::Slots, report::Report, schedule::Schedule};
 
 /// Tests with real processes mostly wait, so several of them share a core.
-const TESTS_PER_CORE: usize = 2;
+const TESTS_PER_TWO_CORES: usize = 5;
 
 /// Runs the tests whose names contain one of the words, or all tests.
 #[derive(Debug, Parser)]
@@ -35,7 +35,7 @@ struct Args {
     /// Run only the tests that start no cluster
     #[arg(long)]
     quick: bool,
-    /// How many tests with real processes run at a time; by default two for each core
+    /// How many tests with real processes run at a time; by default five for two cores
     #[arg(long)]
     jobs: Option<NonZero<usize>>,
     /// Write the times of this run to tests/runner/times.toml, which orders later runs
@@ -74,8 +74,10 @@ fn run(args: &Args) -> Result<bool> {
     let search_path = search_path::with_quick_ffmpeg(&root, scripts.path())?;
 
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
-    let slots =
-        Slots { shared: args.jobs.map_or(cores * TESTS_PER_CORE, NonZero::get), background: cores };
+    let slots = Slots {
+        shared: args.jobs.map_or(cores * TESTS_PER_TWO_CORES / 2, NonZero::get),
+        background: cores,
+    };
     let mut report = Report::begin(tests.len());
     pool::run(schedule.order(tests), slots, &search_path, &mut report)?;
 

@@ -6,7 +6,7 @@ use std::{
 };
 
 use vs_tests::{
-    Cluster, FirstStart,
+    Cluster, FirstStart, STANDARD_ELECTIONS,
     media::{Clip, numbered},
     program,
     storage::{Video, await_healthy, chunk_count, moved_bytes},
@@ -32,7 +32,7 @@ fn only_copy(cluster: &Cluster) -> (Video, usize) {
 
 #[test]
 fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
-    let mut cluster = Cluster::start(3, &[]);
+    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
     let (video, at) = only_copy(&cluster);
     let other = (at + 1) % 3;
     let old = cluster.id(at, other).expect("it is listed");
@@ -48,6 +48,10 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
     await_healthy(cluster.tools(at), &[&video]);
     video.assert_reads(cluster.tools(at));
     assert_eq!(moved_bytes(&cluster), 0, "it has the slots of its old id");
+    wait_for("the old id to leave the members", || {
+        let status = cluster.status(other)?;
+        status["members"].as_array()?.iter().all(|member| member["id"] != old).then_some(())
+    });
     cluster.assert_replicas_agree();
 
     cluster.kill(at);
@@ -74,7 +78,7 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
 
 #[test]
 fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
-    let mut cluster = Cluster::start(3, &[]);
+    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
     let (video, at) = only_copy(&cluster);
     let other = (at + 1) % 3;
     let tools = cluster.tools(other).clone();
@@ -158,7 +162,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
 
 #[test]
 fn an_upload_goes_to_another_node_when_its_node_dies() {
-    let mut cluster = Cluster::start(3, &[]);
+    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
     let at = (cluster.await_leader() + 1) % 3;
     let file = numbered(Clip::Short, 1, &cluster.work_dir());
     let other = cluster.tools((at + 1) % 3).clone();

@@ -247,14 +247,9 @@ impl ClusterMonitor {
                 tokio::spawn(find_removal(self.0.leadership.clone(), self.0.peers.clone()));
             }
 
-            let leader_changes = async {
-                while self.0.leadership.current_leader() == leads {
-                    next_poll(BEAT).await;
-                }
-            };
             tokio::select! {
                 () = next_poll(STATUS_HEARTBEAT_INTERVAL) => {}
-                () = leader_changes => {}
+                () = self.0.leadership.wait_until_deposed(leads) => {}
             }
         }
     }
