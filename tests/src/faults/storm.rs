@@ -22,7 +22,7 @@ use std::{
 use vs_core::sync::lock;
 
 use crate::{
-    STANDARD_ELECTIONS,
+    Timing,
     hash::{sha256, sha256_of},
     load::{StopOnDrop, repeat},
     media::{Clip, numbered},
@@ -106,7 +106,8 @@ impl Library {
 /// When an acknowledged video is lost, or an answer is wrong.
 pub fn survive_storm(duration: Duration) {
     let mut rng = Rng::new();
-    let mut cluster = Cluster::start(NODES, &["storage.scrub_rate=1GiB/s", STANDARD_ELECTIONS]);
+    let mut cluster =
+        Cluster::start_timed(NODES, Timing::StandardElections, &["storage.scrub_rate=1GiB/s"]);
     let tools = cluster.any_node();
     tools.configure(&NO_DELAY);
 

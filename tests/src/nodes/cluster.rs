@@ -13,6 +13,7 @@ use tempfile::TempDir;
 use super::{
     node::{FirstStart, Node},
     observe,
+    timing::Timing,
 };
 use crate::{
     proxy::{Cut, Link},
@@ -32,6 +33,7 @@ pub struct Cluster {
     nodes: Vec<Node>,
     links: Vec<Link>,
     settings: Vec<String>,
+    timing: Timing,
     root: TempDir,
 }
 
@@ -50,10 +52,27 @@ impl Cluster {
     /// [`start`](Self::start) with a function that prepares each node before its first start.
     #[must_use]
     pub fn start_with(nodes: usize, settings: &[&str], prepare: impl Fn(usize, &mut Node)) -> Self {
+        Self::start_timed_with(nodes, Timing::Short, settings, prepare)
+    }
+
+    /// [`start`](Self::start) with other waits, which nodes that are added later have too.
+    #[must_use]
+    pub fn start_timed(nodes: usize, timing: Timing, settings: &[&str]) -> Self {
+        Self::start_timed_with(nodes, timing, settings, |_, _| ())
+    }
+
+    /// [`start_timed`](Self::start_timed) with a function that prepares each node.
+    #[must_use]
+    pub fn start_timed_with(
+        nodes: usize,
+        timing: Timing,
+        settings: &[&str],
+        prepare: impl Fn(usize, &mut Node),
+    ) -> Self {
         let root = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
         let settings =
             settings.iter().chain(&TRACED).map(|setting| (*setting).to_owned()).collect();
-        let mut cluster = Self { nodes: Vec::new(), links: Vec::new(), settings, root };
+        let mut cluster = Self { nodes: Vec::new(), links: Vec::new(), settings, timing, root };
         (0..nodes).for_each(|_| cluster.start_node(&prepare));
         cluster.await_voters();
         cluster.await_in_layout(&cluster.all());
@@ -86,6 +105,7 @@ impl Cluster {
             self.settings.iter().chain([&advertise]).map(String::as_str).collect();
         let mut node =
             Node::new(self.root.path().join(format!("n{}", at + 1)), first_start, &settings);
+        node.set_timing(self.timing);
         prepare(at, &mut node);
         node.start_at(ip(at), |addr| link.set_target(addr));
         self.nodes.push(node);

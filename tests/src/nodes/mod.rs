@@ -12,5 +12,5 @@ pub use self::{
     dev::Dev,
     mount::Mount,
     node::{FirstStart, Node},
-    timing::{STANDARD_ELECTIONS, Timing},
+    timing::Timing,
 };

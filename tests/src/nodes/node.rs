@@ -17,7 +17,7 @@ use nix::{
 };
 use tempfile::TempDir;
 
-use super::timing::{STANDARD_ELECTIONS, Timing, slow_down_heartbeats};
+use super::timing::{Timing, slow_down_heartbeats};
 use crate::{
     claim::free_port,
     http,
@@ -243,8 +243,7 @@ impl Node {
             .args(["--listen", self.addr(), "--data-dir"])
             .arg(self.data_dir());
         command.env("XDG_STATE_HOME", self.folder.join("home/state"));
-        let settings = self.settings.iter().filter(|setting| *setting != STANDARD_ELECTIONS);
-        command.args(settings.flat_map(|setting| ["--set", setting]));
+        command.args(self.settings.iter().flat_map(|setting| ["--set", setting]));
         command.env("HOME", self.folder.join("home")).env("TMPDIR", self.folder.join("tmp"));
         self.timing.apply_to(&mut command);
         if !self.has_standard_elections() {
@@ -255,8 +254,7 @@ impl Node {
 
     fn has_standard_elections(&self) -> bool {
         let is_earlier_build = self.program != program::path("vsd");
-        let is_asked_for = self.settings.iter().any(|setting| setting == STANDARD_ELECTIONS);
-        self.timing == Timing::Standard || is_earlier_build || is_asked_for
+        self.timing != Timing::Short || is_earlier_build
     }
 
     /// Starts the process without waiting until it is ready.

@@ -2,15 +2,13 @@
 
 use std::process::Command;
 
-/// Among the settings of a node, this keeps its elections and heartbeats as they are by default. It
-/// is not passed on, because earlier builds do not know the key.
-pub const STANDARD_ELECTIONS: &str = "metadata.election_timeout=400ms";
-
 /// The long waits of a node, which `vsd/core/src/timing.rs` lists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timing {
     /// Those of a real node, for tests of how long a failure is felt.
     Standard,
+    /// Short waits with the elections and heartbeats of a real node, for tests of elections.
+    StandardElections,
     /// For all other tests.
     Short,
 }
@@ -18,7 +16,7 @@ pub enum Timing {
 impl Timing {
     /// Makes every node that this command starts use these waits.
     pub fn apply_to(self, command: &mut Command) {
-        if self == Self::Short {
+        if self != Self::Standard {
             command.env("VS_TEST_TIMING", "short");
         }
     }

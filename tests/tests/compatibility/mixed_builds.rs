@@ -10,7 +10,7 @@ use std::{
 
 use serde_json::{Value, json};
 use vs_tests::{
-    Cluster, Node, Output, STANDARD_ELECTIONS, Tools,
+    Cluster, Node, Output, Timing, Tools,
     line::must,
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
@@ -27,9 +27,10 @@ use crate::media::encoding::{Gate, assert_follows_source, await_done, await_job,
 #[ignore = "needs earlier builds; run by `make mixed`"]
 fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
     let old = programs_named_by("VS_OLD_PROGRAMS");
-    let mut cluster = Cluster::start_with(
+    let mut cluster = Cluster::start_timed_with(
         3,
-        &["metadata.snapshot_entries=100", STANDARD_ELECTIONS],
+        Timing::StandardElections,
+        &["metadata.snapshot_entries=100"],
         |_, node| node.set_program(old.join("vsd")),
     );
     let upgrade = |cluster: &mut Cluster, at: usize| {
@@ -106,7 +107,7 @@ fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
 #[ignore = "needs earlier builds; run by `make mixed`"]
 fn the_previous_vsctl_reads_a_derived_original_also_with_two_of_five_nodes_down() {
     let old = programs_named_by("VS_PREVIOUS_PROGRAMS").join("vsctl");
-    let mut cluster = Cluster::start(5, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(5, Timing::StandardElections, &[]);
     let tools = cluster.tools(0).clone();
     let videos = [(1, "replicate:3"), (2, "erasure")].map(|(number, scheme)| {
         generate(&cluster, &tools, number, 20 << 20, &["--redundancy", scheme])
@@ -233,8 +234,9 @@ fn try_to_go_back(cluster: &mut Cluster, at: usize, old: &Path) -> Output {
 fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished() {
     let old = previous_vsd();
     let new = program::path("vsd");
-    let mut cluster =
-        Cluster::start_with(3, &[STANDARD_ELECTIONS], |_, node| node.set_program(old.clone()));
+    let mut cluster = Cluster::start_timed_with(3, Timing::StandardElections, &[], |_, node| {
+        node.set_program(old.clone())
+    });
     let tools = cluster.any_node();
     let work_dir = cluster.work_dir();
     let store =

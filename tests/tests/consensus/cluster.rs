@@ -10,7 +10,7 @@ use std::{
 use nix::sys::signal::Signal;
 use serde_json::Value;
 use vs_tests::{
-    Cluster, Cut, FirstStart, Node, Output, STANDARD_ELECTIONS, Tools,
+    Cluster, Cut, FirstStart, Node, Output, Timing, Tools,
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
     program, sha256,
@@ -70,7 +70,7 @@ fn assert_read_only(tools: &Tools, id: &str, title: &str) {
 /// AVL-1, first with the leader in the minority, then with a follower.
 #[test]
 fn a_minority_serves_stale_reads_and_refuses_changes_until_it_is_healed() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
     let id = cluster.tools(0).upload(&file, &["--title", "Before"]).id;
     let leader = cluster.await_leader();
@@ -105,7 +105,7 @@ fn a_minority_serves_stale_reads_and_refuses_changes_until_it_is_healed() {
 /// accepts one.
 #[test]
 fn a_node_with_a_new_disk_waits_for_the_others() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let _ = cluster.await_leader();
     cluster.kill_all(&[0, 1, 2]);
     let disk = cluster.work_dir().join("disk");
@@ -123,7 +123,7 @@ fn a_node_with_a_new_disk_waits_for_the_others() {
 
 #[test]
 fn one_of_three_nodes_is_read_only_until_another_one_returns() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let id = cluster.tools(0).upload(&Clip::Short.path(), &["--title", "Before"]).id;
 
     let survivor = cluster.await_leader();
@@ -164,7 +164,7 @@ fn one_of_three_nodes_is_read_only_until_another_one_returns() {
 
 #[test]
 fn no_edit_fails_when_the_leader_is_stopped() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let id = cluster.tools(0).upload(&Clip::Short.path(), &[]).id;
     let editor = cluster.any_node().other_user("editor");
 
@@ -199,7 +199,7 @@ fn no_edit_fails_when_the_leader_is_stopped() {
 
 #[test]
 fn a_rolling_restart_loses_nothing_and_fails_no_read() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
     let id = cluster.tools(0).upload(&file, &[]).id;
     let hash = sha256(&file);
@@ -246,7 +246,7 @@ fn a_rolling_restart_loses_nothing_and_fails_no_read() {
 /// same id.
 #[test]
 fn a_node_without_its_data_directory_returns_as_a_new_node() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let id = cluster.tools(0).upload(&Clip::Short.path(), &["--title", "Kept"]).id;
     let leader = cluster.await_leader();
     let replaced = cluster.others(leader)[0];
@@ -280,7 +280,7 @@ fn a_node_without_its_data_directory_returns_as_a_new_node() {
 
 #[test]
 fn a_node_of_another_cluster_is_refused() {
-    let mut cluster = Cluster::start(1, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(1, Timing::StandardElections, &[]);
     let mut other_cluster = Node::start(&[]);
     let id = other_cluster.tools().upload(&Clip::Short.path(), &[]).id;
     other_cluster.stop(Signal::SIGTERM);
@@ -321,7 +321,7 @@ fn a_clock_that_shows_2030_does_no_harm() {
             node.run_by(&["env", &preload, &offset, "FAKETIME_DONT_FAKE_MONOTONIC=1"]);
         }
     };
-    let mut cluster = Cluster::start_with(3, &[STANDARD_ELECTIONS], prepare);
+    let mut cluster = Cluster::start_timed_with(3, Timing::StandardElections, &[], prepare);
     assert_eq!(cluster.await_leader(), 0, "the first node leads, with the wrong clock");
 
     let [kept, trashed] = [1, 2].map(|number| {
@@ -355,7 +355,7 @@ fn a_clock_that_shows_2030_does_no_harm() {
 
 #[test]
 fn three_nodes_hold_three_replicas_and_any_one_of_them_is_enough() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
     let id = cluster.tools(0).upload(&file, &[]).id;
     let hash = sha256(&file);

@@ -5,7 +5,7 @@ use std::{fs, path::Path};
 
 use nix::sys::signal::Signal;
 use vs_tests::{
-    Cluster, FirstStart, Node, Output, STANDARD_ELECTIONS,
+    Cluster, FirstStart, Node, Output, Timing,
     media::{Clip, numbered},
     program::{self, vsd},
     sha256,
@@ -46,7 +46,7 @@ fn list_folder(folder: &Path) -> Vec<String> {
 
 #[test]
 fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
     let hash = sha256(&file);
     let copy = cluster.work_dir().join("copy.mp4");
@@ -133,7 +133,7 @@ fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() 
 
 #[test]
 fn lost_metadata_is_restored_from_a_saved_snapshot() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let file = numbered(Clip::Standard, 1, &cluster.work_dir());
     let hash = sha256(&file);
     let copy = cluster.work_dir().join("copy.mp4");

@@ -4,7 +4,7 @@
 use std::time::{Duration, Instant};
 
 use vs_tests::{
-    Cluster, STANDARD_ELECTIONS,
+    Cluster, Timing,
     faults::disturb,
     history::{History, Recording},
     random::Rng,
@@ -35,7 +35,7 @@ fn from_environment(name: &str, default: usize) -> usize {
 /// history.
 fn run_history(nodes: usize, (operations, changes): (usize, usize)) {
     let mut rng = Rng::new();
-    let mut cluster = Cluster::start(nodes, &[SNAPSHOT_ENTRIES, STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(nodes, Timing::StandardElections, &[SNAPSHOT_ENTRIES]);
     let recording = Recording::start(&cluster, CLIENTS, VIDEOS, &mut rng);
 
     let mut round = 0;
@@ -103,7 +103,7 @@ fn one_history_after_the_other_is_linearizable() {
 
 /// A history without faults.
 fn undisturbed_history() -> History {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let recording = Recording::start(&cluster, CLIENTS, VIDEOS, &mut Rng::new());
     recording.await_completed(INJECTED);
 

@@ -6,7 +6,7 @@ use std::{
 };
 
 use vs_tests::{
-    Cluster, FirstStart, STANDARD_ELECTIONS,
+    Cluster, FirstStart, Timing,
     media::{Clip, numbered},
     program,
     storage::{Video, await_healthy, chunk_count, moved_bytes},
@@ -32,7 +32,7 @@ fn only_copy(cluster: &Cluster) -> (Video, usize) {
 
 #[test]
 fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let (video, at) = only_copy(&cluster);
     let other = (at + 1) % 3;
     let old = cluster.id(at, other).expect("it is listed");
@@ -78,7 +78,7 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
 
 #[test]
 fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let (video, at) = only_copy(&cluster);
     let other = (at + 1) % 3;
     let tools = cluster.tools(other).clone();
@@ -162,7 +162,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
 
 #[test]
 fn an_upload_goes_to_another_node_when_its_node_dies() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let at = (cluster.await_leader() + 1) % 3;
     let file = numbered(Clip::Short, 1, &cluster.work_dir());
     let other = cluster.tools((at + 1) % 3).clone();

@@ -3,8 +3,7 @@
 use nix::sys::signal::Signal;
 use tempfile::TempDir;
 use vs_tests::{
-    Cluster, Mount, Node, STANDARD_ELECTIONS, media::Clip, process, program,
-    storage::await_ids_healthy,
+    Cluster, Mount, Node, Timing, media::Clip, process, program, storage::await_ids_healthy,
 };
 
 use super::stream::{
@@ -13,7 +12,7 @@ use super::stream::{
 
 #[test]
 fn viewers_miss_nothing_when_the_leader_dies_and_one_slice_when_the_receiver_does() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let leader = cluster.await_leader();
     let [receiver, gateway] = cluster.others(leader)[..] else { panic!("there are three nodes") };
     let stream = Stream::create(cluster.tools(gateway), "Wedding");
@@ -46,7 +45,7 @@ fn viewers_miss_nothing_when_the_leader_dies_and_one_slice_when_the_receiver_doe
 
 #[test]
 fn without_a_quorum_viewers_go_on_for_a_while_and_all_that_they_saw_is_recorded_later() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let stream = Stream::create(cluster.tools(0), "Wedding");
     let hls = stream.hls(cluster.node(0).addr(), "source");
     let hurried = &mut publisher(

@@ -9,7 +9,7 @@ use std::{
 
 use vs_core::{group::ChunkGroup, layout::Layout};
 use vs_tests::{
-    Cluster, Node, STANDARD_ELECTIONS, Tools,
+    Cluster, Node, Timing, Tools,
     load::{ClientLoad, LoadedVideo, StopOnDrop},
     media::{Clip, repeated_numbered},
     program,
@@ -168,7 +168,7 @@ fn expected_bytes(tools: &Tools, load: &ClientLoad, layouts: &[Layout]) -> u64 {
 
 #[test]
 fn five_layout_changes_within_a_minute_cause_no_client_errors() {
-    let mut cluster = Cluster::start(6, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(6, Timing::StandardElections, &[]);
     // without the node that will be removed
     let tools = cluster.tools(0).at(&cluster.endpoints()[..5].join(","));
     tools.configure(&[("drop.delay", "1s"), ("repair.rate", "4MiB/s")]);

@@ -39,7 +39,7 @@ fn a_folder_plays_in_the_order_of_its_episodes_and_a_list_skips_what_is_missing(
 
 #[test]
 fn one_killed_and_one_frozen_node_of_five_cost_no_stall() {
-    let mut cluster = Cluster::start_with(5, &[], |_, node| node.set_timing(Timing::Standard));
+    let mut cluster = Cluster::start_timed(5, Timing::Standard, &[]);
     let tools = cluster.any_node();
     let dir = cluster.work_dir();
     let videos = [(1, "replicate:3"), (2, "erasure")].map(|(number, scheme)| {

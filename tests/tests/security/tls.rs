@@ -23,7 +23,7 @@ use tempfile::TempDir;
 use vs_client::connect::tls::PROVIDER;
 use vs_core::token::{Secret, Token};
 use vs_tests::{
-    Cluster, FirstStart, Node, Output, STANDARD_ELECTIONS, Tools,
+    Cluster, FirstStart, Node, Output, Timing, Tools,
     claim::free_port,
     http,
     load::{StopOnDrop, repeat},
@@ -281,7 +281,7 @@ fn only_the_certificate_of_a_member_counts_and_a_removed_node_needs_a_new_token(
 
 #[test]
 fn a_running_cluster_moves_to_tls_under_load_and_then_survives_its_leader() {
-    let mut cluster = Cluster::start(3, &[STANDARD_ELECTIONS]);
+    let mut cluster = Cluster::start_timed(3, Timing::StandardElections, &[]);
     let admin = cluster.any_node();
     let work_dir = cluster.work_dir();
     let reader = admin.other_user("reader");
