@@ -29,6 +29,8 @@ async function accounts(node) {
   return items.map(({ name, role }) => `${name} ${role}`);
 }
 
+const doctor = (node) => node.vsctl('doctor', '-o', 'json').catch(({ stdout }) => stdout);
+
 async function signOn(page, node, subject) {
   await page.context().clearCookies();
   await page.goto(`${node.url}/browse/folders`);
@@ -71,16 +73,21 @@ scenario('people sign on as their subject, with the role of their group, also af
   provider.stop();
 }));
 
-scenario('doctor finds a library that asks nobody to log in, and a wrong client secret', {}, async () => {
+scenario('doctor finds a library that asks nobody to log in, a wrong client secret, and a blocked endpoint', {}, async () => {
   const provider = await Provider.start();
   const node = await Node.create(undefined, ...prepareLibrary(provider));
   provider.configure(node.url, [newKey('RS256')]);
-  const report = () => node.vsctl('doctor', '-o', 'json').catch(({ stdout }) => stdout);
 
-  assert.match(await report(), /nobody is asked to log in/);
+  assert.match(await doctor(node), /nobody is asked to log in/);
 
   writeFileSync(SECRET_FILE, 'mistyped');
-  assert.match(await report(), /the provider refuses this library/);
+  assert.match(await doctor(node), /the provider refuses this library/);
+
+  // A proxy in front of the provider can block one path, and then says nothing about the secret.
+  const answer = provider.answer;
+  provider.answer = (request, response) =>
+    request.url === '/token' ? response.writeHead(400).end('<h1>Blocked</h1>') : answer(request, response);
+  assert.match(await doctor(node), /\/token has answered 400 Bad Request/);
   provider.stop();
 });
 
@@ -152,4 +159,8 @@ scenario('the tokens of the provider work by its published keys, and ours by our
   const published = createRemoteJWKSet(new URL(`${node.url}/.well-known/jwks.json`));
   const { payload } = await jwtVerify((await login.json()).access_token, published, { audience: 'v-stack' });
   assert.deepEqual([payload.preferred_username, payload.role, payload.exp - payload.iat], ['ben', 'viewer', 86_400]);
+
+  await node.kill();
+  await node.start(['--set', 'oidc.issuer=', '--set', 'oidc.client_secret_file=']);
+  assert.match(await doctor(node), /no oidc.issuer, so bot cannot log in here/);
 });

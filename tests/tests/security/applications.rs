@@ -75,6 +75,7 @@ fn a_session_works_at_every_node_until_it_is_revoked_or_a_refresh_token_is_used_
     assert!(works(&third, one) && works(&third, other));
     assert!(text(&refresh(&first, one, 401)["detail"]).contains("used before"));
     assert!(!works(&third, one));
+    assert!(cluster.node(0).log().contains("a refresh token was used twice"));
     wait_for("the other node to know", || (!works(&third, other)).then_some(()));
     refresh(&third, other, 401);
 

@@ -91,6 +91,10 @@ pub(crate) async fn refresh(
         .await?;
 
     if state.view().token(session)?.is_none_or(|now| now.revoked_ms.is_some()) {
+        tracing::warn!(
+            account = account.name,
+            "a refresh token was used twice, so its session has ended"
+        );
         return Err(refused("the session has ended")
             .because("this refresh token was used before, so it may have been stolen"));
     }

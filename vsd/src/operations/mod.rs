@@ -12,5 +12,6 @@ pub(crate) mod probes;
 pub(crate) mod safety;
 mod search_checks;
 pub(crate) mod service;
+mod sign_on_check;
 mod sink_check;
 pub(crate) mod upgrade;

@@ -11,7 +11,6 @@ use std::{
 use futures::future::join_all;
 use nix::sys::resource::{Resource, getrlimit};
 use vs_core::{
-    error::Failure,
     id::NodeId,
     text::{counted, shell_quote_path},
     unit::{human_bytes, human_duration},
@@ -25,13 +24,10 @@ use vsd_core::{
 
 use super::{
     check::{Check, list_or},
-    search_checks,
+    search_checks, sign_on_check,
 };
 use crate::{
-    access::{
-        first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE},
-        oidc::provider::Provider,
-    },
+    access::first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE},
     admin::{problems::STORAGE_FAULT_REMEDY, services::Services},
     call::Call,
     config::Config,
@@ -75,26 +71,8 @@ pub(super) async fn run(
     }
     checks.extend(security(config, services, call, fix).await);
     checks.push(election_timing(config, services).await);
-    checks.extend(sign_on(config, services).await);
+    checks.extend(sign_on_check::run(config, services).await);
     checks
-}
-
-async fn sign_on(config: &Config, services: &Services) -> Option<Check> {
-    let provider = Provider::of(config).transpose()?;
-    let probe = async {
-        let provider = provider?;
-        let keys = counted(provider.probe().await?, "key");
-        Ok(format!("the provider has {keys}; the redirect URI is {}", provider.redirect_uri()))
-    };
-
-    Some(match Box::pin(probe).await {
-        Ok(detail) => Check::new("oidc", detail).warn_if(
-            services.meta.tls().is_open(),
-            "nobody is asked to log in until you run `vsctl cluster secure`",
-        ),
-        Err(Failure { what, why, .. }) => Check::new("oidc", format!("{what}: {}", why.join("; ")))
-            .fail_if(true, "check the section [oidc] of vsd.toml, and that the provider runs"),
-    })
 }
 
 fn sum(services: &Services, of: fn(&Stats) -> u64) -> u64 {
@@ -322,7 +300,11 @@ async fn security(config: &Config, services: &Services, call: &Call, fix: bool) 
             fs::set_permissions(file, fs::Permissions::from_mode(mode & !0o007))
         })
     };
-    let readable = if open.is_empty() { "no secret".to_owned() } else { names.join(", ") };
+    let readable = if open.is_empty() {
+        "other users cannot read them".to_owned()
+    } else {
+        format!("every user can read {}", names.join(", "))
+    };
     let token = root.join(ADMIN_TOKEN_FILE);
 
     [
@@ -330,7 +312,7 @@ async fn security(config: &Config, services: &Services, call: &Call, fix: bool) 
         Check::new("certificate", certificate)
             .fail_if(days == Some(0), renew)
             .warn_if(days.is_some_and(|days| days < CERTIFICATE_DAYS_MIN), renew),
-        Check::new("secret-files", format!("every user can read {readable}"))
+        Check::new("secret-files", readable)
             .fail_if(!open.is_empty(), format!("chmod o= {}", names.join(" ")))
             .fix(fix, close)
             .await,

@@ -36,6 +36,14 @@ struct Refusal {
 }
 
 impl Query<'_> {
+    /// Sends it, and reads the answer as JSON. A refusal is a failure.
+    pub(super) async fn fetch<T: DeserializeOwned>(
+        self,
+        authorities_pem: &str,
+    ) -> Result<T, Failure> {
+        self.send(authorities_pem).await?.parse()
+    }
+
     pub(super) async fn send(self, authorities_pem: &str) -> Result<Answer, Failure> {
         let url = checked_url(self.url)?;
         let mut request = Request::builder()
@@ -73,7 +81,8 @@ impl Answer {
 
     /// Providers differ in their word for a wrong code. A proxy in front of one has none.
     pub(super) fn refuses_code(&self) -> bool {
-        self.status == StatusCode::BAD_REQUEST && !self.refusal().error.is_empty()
+        let is_refusal = self.status == StatusCode::BAD_REQUEST && !self.refusal().error.is_empty();
+        is_refusal && !self.refuses_client()
     }
 
     fn refusal(&self) -> Refusal {

@@ -152,10 +152,8 @@ impl Provider {
             && let Some(url) = &discovery.userinfo_endpoint
         {
             let authorization = Some(format!("Bearer {}", tokens.access_token));
-            let more: Claims = Query { url, authorization, form: &[] }
-                .send(&self.authorities_pem)
-                .await?
-                .parse()?;
+            let more: Claims =
+                Query { url, authorization, form: &[] }.fetch(&self.authorities_pem).await?;
             if more.sub != claims.sub {
                 return Err(failed("its user information is about somebody else"));
             }

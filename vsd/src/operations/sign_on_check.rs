@@ -1,0 +1,51 @@
+//! The check `oidc`: whether people can sign on at this node.
+
+use vs_core::{error::Failure, text::counted};
+use vsd_core::meta::table::{AccountRecord, Role};
+
+use super::check::Check;
+use crate::{access::oidc::provider::Provider, admin::services::Services, config::Config};
+
+const NAME: &str = "oidc";
+
+/// `None` where single sign-on is neither set up nor needed.
+pub(super) async fn run(config: &Config, services: &Services) -> Option<Check> {
+    let Some(provider) = Provider::of(config).transpose() else {
+        return missing_provider(config, services);
+    };
+    let probe = async {
+        let provider = provider?;
+        let keys = counted(provider.probe().await?, "key");
+        Ok(format!(
+            "the provider has {keys}; it has to allow the redirect URI {}",
+            provider.redirect_uri()
+        ))
+    };
+
+    Some(match Box::pin(probe).await {
+        Ok(detail) => Check::new(NAME, detail).warn_if(
+            services.meta.tls().is_open(),
+            "nobody is asked to log in until you run `vsctl cluster secure`",
+        ),
+        Err(Failure { what, why, .. }) => Check::new(NAME, format!("{what}: {}", why.join("; ")))
+            .fail_if(true, "check the section [oidc] of vsd.toml, and that the provider runs"),
+    })
+}
+
+/// The section is easy to forget on a new gateway.
+fn missing_provider(config: &Config, services: &Services) -> Option<Check> {
+    if !config.node.roles.contains(&Role::Gateway) {
+        return None;
+    }
+
+    let needs_provider =
+        |account: &&AccountRecord| account.external_id.is_some() && account.password_hash.is_none();
+    let accounts = services.meta.local().view().accounts().ok()?;
+    let name = &accounts.iter().find(needs_provider)?.name;
+
+    let detail = format!("this gateway has no oidc.issuer, so {name} cannot log in here");
+    Some(Check::new(NAME, detail).warn_if(
+        true,
+        "copy the section [oidc] from another gateway, or give such accounts a password",
+    ))
+}
