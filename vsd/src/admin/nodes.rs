@@ -145,7 +145,8 @@ impl Services {
                 ErrorCode::Conflict,
                 format!("{node} is {}, not down", before.state),
             )
-            .because("its chunks are not lost: without --lost they are moved first"));
+            .because("its chunks are not lost: without --lost they are moved first")
+            .hint("if it has just died, wait until `vsctl node ls` shows it as down"));
         }
 
         // Once the loss is accepted, only a dry run still lists the videos.
