@@ -544,9 +544,19 @@ pub(crate) fn ids_with_role(state: &v1::ClusterState, role: Role) -> Vec<NodeId>
     up_with_role(state, role).map(|node| NodeId(node.id)).collect()
 }
 
+/// The addresses of the nodes with a role that are up, and then of those without a report. A node
+/// that has just started has no reports yet.
+pub(crate) fn addrs_to_try(state: &v1::ClusterState, role: Role) -> Vec<String> {
+    let unreported = with_role(state, role).filter(|node| node.status() == NodeState::Unknown);
+    up_with_role(state, role).chain(unreported).map(|node| node.addr.clone()).collect()
+}
+
 fn up_with_role(state: &v1::ClusterState, role: Role) -> impl Iterator<Item = &v1::NodeInfo> {
-    let has_role = move |node: &&v1::NodeInfo| node.roles.iter().any(|name| name == role.as_str());
-    state.nodes.iter().filter(has_role).filter(|node| node.status().is_up())
+    with_role(state, role).filter(|node| node.status().is_up())
+}
+
+fn with_role(state: &v1::ClusterState, role: Role) -> impl Iterator<Item = &v1::NodeInfo> {
+    state.nodes.iter().filter(move |node| node.roles.iter().any(|name| name == role.as_str()))
 }
 
 /// A node as it is registered, with the live values of `live`.
@@ -569,5 +579,29 @@ pub(crate) fn node_info(record: &NodeRecord, live: v1::NodeInfo) -> v1::NodeInfo
         joined_at_ms: record.joined_ms,
         ephemeral: record.is_ephemeral,
         ..live
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nodes_without_a_report_are_tried_after_those_that_are_up() {
+        let node = |addr: &str, state: NodeState, role: Role| v1::NodeInfo {
+            addr: addr.to_owned(),
+            state: state.as_str().to_owned(),
+            roles: vec![role.as_str().to_owned()],
+            ..v1::NodeInfo::default()
+        };
+        let nodes = vec![
+            node("unreported", NodeState::Unknown, Role::Uploader),
+            node("down", NodeState::Down, Role::Uploader),
+            node("other role", NodeState::Unknown, Role::Storage),
+            node("up", NodeState::Up, Role::Uploader),
+        ];
+
+        let state = v1::ClusterState { nodes, ..v1::ClusterState::default() };
+        assert_eq!(addrs_to_try(&state, Role::Uploader), ["up", "unreported"]);
     }
 }

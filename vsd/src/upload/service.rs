@@ -10,7 +10,6 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
     limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
-    state::NodeState,
 };
 use vs_wire::v1::{self, SessionState};
 use vsd_core::{
@@ -28,7 +27,7 @@ use super::{
 use crate::{
     call::Call,
     ffmpeg::child::check_programs,
-    meta::cluster_view::addrs_with_role,
+    meta::cluster_view::addrs_to_try,
     rpc::{check_limit, page_start},
 };
 
@@ -90,12 +89,7 @@ impl Uploader {
 
         let mut others = self.meta().cluster_state();
         others.nodes.retain(|node| node.id != self.node().0);
-        // A gateway that has just started has no reports yet, and so tries them all.
-        for node in others.nodes.iter_mut().filter(|node| node.status() == NodeState::Unknown) {
-            node.set_status(NodeState::Up);
-        }
-
-        let uploaders = addrs_with_role(&others, Role::Uploader);
+        let uploaders = addrs_to_try(&others, Role::Uploader);
         if uploaders.is_empty() {
             return Err(Failure::new(
                 ErrorCode::Conflict,
