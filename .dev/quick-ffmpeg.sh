@@ -7,7 +7,8 @@
 # own programs with their own libraries, and differ in two ways:
 #
 # - The loader searches 200 libraries in turn for each of 40,000 symbols. LD_PRELOAD names the same libraries, and puts
-#   those first in which most searches end. That saves a third of a start.
+#   those first in which most searches end. That saves a third of a start. A symbol that two libraries define may then
+#   come from the other one, which happens to some of PulseAudio and libm.
 # - Every node asks for the version. It gets the answer that the program has given here.
 set -euo pipefail
 folder=$1

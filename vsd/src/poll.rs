@@ -1,7 +1,8 @@
 //! The pause of a background task that looks for work again and again.
 //!
 //! A node has dozens of such tasks, and most of their cost is that of waking a thread with cold
-//! caches. So all count their intervals from the same moment, and wake together.
+//! caches. So those that use this module count their intervals from the same moment, and wake
+//! together.
 
 use std::{sync::LazyLock, time::Duration};
 

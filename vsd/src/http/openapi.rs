@@ -25,8 +25,6 @@ const PATH_VARIABLES: [(&str, &str); 12] = [
     ("number", "The number of a message."),
 ];
 
-const JOB_ACTIONS: [&str; 4] = ["pause", "resume", "cancel", "retry"];
-
 const ABOUT: &str = "Keys, units and error codes are those of `vsctl -o json`. `x-permission` is \
                      the scope that a route needs. `play` and `download` are the scope `read` or \
                      a link, and `account` is any token of an account.";
@@ -115,8 +113,8 @@ fn parameters(route: &RouteSpec, generator: &mut SchemaGenerator) -> Vec<Value> 
     for name in variables {
         let about = PATH_VARIABLES.iter().find(|(known, _)| *known == name);
         let (_, about) = about.expect("every variable of a path is in PATH_VARIABLES");
-        let schema = match name {
-            "action" => json!({ "type": "string", "enum": JOB_ACTIONS }),
+        let schema = match route.typed_variable {
+            Some((typed, schema_of)) if typed == name => schema_of(generator).to_value(),
             _ => json!({ "type": "string" }),
         };
         add(name, "path", true, (*about).into(), schema);

@@ -31,6 +31,8 @@ pub(crate) struct RouteSpec {
     /// With its variable parts in braces.
     pub(super) path: &'static str,
     pub(super) summary: &'static str,
+    /// A variable of the path that takes only some values. All others take any text.
+    pub(super) typed_variable: Option<(&'static str, SchemaOf)>,
     /// The struct that the query string is read into.
     pub(super) query: Option<SchemaOf>,
     pub(super) headers: Vec<Header>,
@@ -99,6 +101,7 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
             method,
             path,
             summary: "",
+            typed_variable: None,
             query: None,
             headers: Vec::new(),
             body: None,
@@ -110,6 +113,12 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
     /// Says in a few words what it does.
     pub(crate) fn summary(mut self, summary: &'static str) -> Self {
         self.spec.summary = summary;
+        self
+    }
+
+    /// This variable of its path is a `T`.
+    pub(crate) fn variable<T: JsonSchema>(mut self, name: &'static str) -> Self {
+        self.spec.typed_variable = Some((name, T::json_schema));
         self
     }
 

@@ -32,7 +32,7 @@ use vsd_core::{
 
 use super::cluster_view::{ClusterMonitor, disk_usage};
 use crate::{
-    poll::next_poll,
+    poll::{BEAT, next_poll},
     raft::{
         leadership::{CurrentLeader, Leadership},
         log::RaftLog,
@@ -45,7 +45,6 @@ use crate::{
     system::as_millis,
 };
 
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// A failure that lasts is logged again after this time.
 const WARN_INTERVAL: Duration = Duration::from_secs(60);
 /// How long an ephemeral node may be down, unless `repair.grace` is shorter.
@@ -76,7 +75,7 @@ impl LeaderTasks {
         let mut warnings = WarnLimiter::default();
         let mut first_seen = BTreeMap::new();
         loop {
-            next_poll(POLL_INTERVAL).await;
+            next_poll(BEAT).await;
             if let Err(error) = self.peers.update_addrs(&self.state.read().view()) {
                 tracing::error!(%error, "cannot read the addresses of the nodes");
             }

@@ -27,7 +27,7 @@ use super::{
     handle::Meta,
     meta_node::{MetaOptions, OpenMode},
 };
-use crate::raft::{database::OpenError, leadership};
+use crate::raft::{database::OpenError, elections::RAFT_HEARTBEAT_INTERVAL, leadership};
 
 /// Waits at the end of a test for Raft's threads, which close their databases in the background.
 /// RocksDB aborts if the process exits meanwhile.
@@ -82,7 +82,7 @@ fn options(dir: &Path) -> MetaOptions {
         sealing_keys: Default::default(),
         timing: Timing::STANDARD,
         election_timeout: Duration::from_millis(400),
-        heartbeat_interval: Duration::from_millis(100),
+        heartbeat_interval: RAFT_HEARTBEAT_INTERVAL,
     }
 }
 

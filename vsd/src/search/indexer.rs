@@ -35,10 +35,9 @@ use super::engine::{Batch, Checkpoint, Engine, Generation, Origin};
 use crate::{
     library::{find::asset_of, reader::NodeReader, service::Library},
     meta::handle::Meta,
-    poll::next_poll,
+    poll::{BEAT, next_poll},
 };
 
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Without events, the index is looked at this often, since it may have gone.
 const IDLE_INTERVAL: Duration = Duration::from_secs(2);
 /// The pauses between attempts at subtitles that cannot be read.
@@ -89,9 +88,9 @@ impl Indexer {
                 tracing::warn!(%failure, "cannot update the search index; will retry");
                 sleep((2 * began.elapsed()).clamp(IDLE_INTERVAL, FAILURE_PAUSE_MAX)).await;
             }
-            sleep(POLL_INTERVAL).await;
+            sleep(BEAT).await;
             while self.last_event() == seen && began.elapsed() < IDLE_INTERVAL {
-                next_poll(POLL_INTERVAL).await;
+                next_poll(BEAT).await;
             }
         }
     }
@@ -126,7 +125,7 @@ impl Indexer {
                 *retry = Retry::after((2 * retry.pause).min(RETRY_MAX));
                 return Ok(());
             }
-            sleep(POLL_INTERVAL).await;
+            sleep(BEAT).await;
         }
     }
 

@@ -11,7 +11,6 @@ use std::{
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::atomic::{AtomicU64, Ordering::Relaxed},
-    time::Duration,
 };
 
 use nix::{
@@ -21,7 +20,10 @@ use nix::{
 };
 
 use super::{disk::STAT_BLOCK_BYTES, file_system::Quirks};
-use crate::{metrics::Metrics, poll::next_poll};
+use crate::{
+    metrics::Metrics,
+    poll::{BEAT, next_poll},
+};
 
 /// Enough for thousands of commands and a snapshot of a small library.
 const RESERVE_BYTES: u64 = 64 << 20;
@@ -32,7 +34,6 @@ const DISK_TO_RESERVE_MIN: u64 = 25;
 const RELEASE_BELOW_BYTES: u64 = 8 << 20;
 /// The reserve is allocated again once this much is free.
 const ALLOCATE_ABOVE_BYTES: u64 = 4 * RESERVE_BYTES;
-const POLL: Duration = Duration::from_millis(250);
 const POLLS_PER_MEASUREMENT: u32 = 20;
 
 /// The reserve file of a metadata folder.
@@ -84,7 +85,7 @@ impl MetaReserve {
                 let all = self.path.parent().map_or(0, disk_bytes);
                 self.metadata_bytes.store(all.saturating_sub(self.held_bytes()), Relaxed);
             }
-            next_poll(POLL).await;
+            next_poll(BEAT).await;
             self.adjust();
         }
     }

@@ -23,6 +23,7 @@ use crate::{
         handle::Meta,
         meta_node::{MetaOptions, OpenMode},
     },
+    raft::elections::RAFT_HEARTBEAT_INTERVAL,
     storage::identity::DirOwner,
 };
 
@@ -61,7 +62,7 @@ async fn after_a_failed_sync(root: &Path) {
         sealing_keys: Default::default(),
         timing: Timing::STANDARD,
         election_timeout: Duration::from_millis(400),
-        heartbeat_interval: Duration::from_millis(100),
+        heartbeat_interval: RAFT_HEARTBEAT_INTERVAL,
         dir: data.meta(),
         cluster,
         incarnation: 0,

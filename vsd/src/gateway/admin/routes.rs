@@ -50,6 +50,7 @@ pub(crate) fn all() -> Vec<Route<Arc<Gateway>>> {
             .gives_json::<jobs::JobDetail>(),
         Route::new("POST /jobs/{id}/{action}", OPERATE, jobs::control)
             .summary("Pause, resume, cancel or retry it; a retry answers with the new job")
+            .variable::<jobs::Action>("action")
             .gives_json::<JobRow>(),
         Route::new("PUT /videos/{id}/redundancy", UPLOAD, storage::set_redundancy)
             .summary("Choose how it is stored, and with it all videos of the same content")
