@@ -23,7 +23,7 @@ use vsd_core::access::limits::address_group;
 use super::{
     audit_entry::PendingEntry,
     identify::Connection,
-    linger::{LINGER_BYTES_MAX, UPLOAD_LINGER_BYTES_MAX, lingering},
+    linger::lingering,
     metered::metered,
     pass::{Pass, Rules},
     permissions::DAV,
@@ -128,9 +128,7 @@ impl Gate {
         // The handlers take the call from here, and give it to the services.
         request.extensions_mut().insert(call.clone());
         if !is_grpc && !request.body().is_end_stream() {
-            let bytes_max =
-                if pass.is_upload() { UPLOAD_LINGER_BYTES_MAX } else { LINGER_BYTES_MAX };
-            request = lingering(request, bytes_max);
+            request = lingering(request);
         }
         let is_metered = admitted.is_ok() && pass.is_metered();
         if is_metered && !request.body().is_end_stream() {

@@ -19,9 +19,7 @@ use futures::StreamExt;
 use hyper::body::{Frame, SizeHint};
 
 /// A client stops sending when it sees the answer, so only what is on its way has to be read.
-pub(super) const UPLOAD_LINGER_BYTES_MAX: usize = 16 << 20;
-/// For all other requests, whose bodies are forms or JSON.
-pub(super) const LINGER_BYTES_MAX: usize = 64 << 10;
+const LINGER_BYTES_MAX: usize = 16 << 20;
 const LINGER_TIME_MAX: Duration = Duration::from_secs(5);
 
 struct Lingering {
@@ -29,13 +27,12 @@ struct Lingering {
     /// False while the client waits for `100 Continue`, which reading would send, and after the
     /// end.
     is_arriving: bool,
-    bytes_max: usize,
 }
 
 /// Makes the request's body outlast a handler that drops it unread.
-pub(super) fn lingering(request: Request, bytes_max: usize) -> Request {
+pub(super) fn lingering(request: Request) -> Request {
     let is_arriving = !request.headers().contains_key(header::EXPECT);
-    request.map(|body| Body::new(Lingering { body, is_arriving, bytes_max }))
+    request.map(|body| Body::new(Lingering { body, is_arriving }))
 }
 
 impl HttpBody for Lingering {
@@ -67,15 +64,15 @@ impl Drop for Lingering {
             && let Ok(runtime) = tokio::runtime::Handle::try_current()
         {
             let rest = std::mem::take(&mut self.body);
-            runtime.spawn(tokio::time::timeout(LINGER_TIME_MAX, discard(rest, self.bytes_max)));
+            runtime.spawn(tokio::time::timeout(LINGER_TIME_MAX, discard(rest)));
         }
     }
 }
 
-async fn discard(body: Body, bytes_max: usize) {
+async fn discard(body: Body) {
     let mut data = body.into_data_stream();
     let mut read_bytes = 0;
-    while read_bytes < bytes_max
+    while read_bytes < LINGER_BYTES_MAX
         && let Some(Ok(bytes)) = data.next().await
     {
         read_bytes += bytes.len();
