@@ -160,7 +160,8 @@ scenario('the tokens of the provider work by its published keys, and ours by our
   const { payload } = await jwtVerify((await login.json()).access_token, published, { audience: 'v-stack' });
   assert.deepEqual([payload.preferred_username, payload.role, payload.exp - payload.iat], ['ben', 'viewer', 86_400]);
 
+  // Of the four accounts, those of `bot` and `demoted` need the provider.
   await node.kill();
   await node.start(['--set', 'oidc.issuer=', '--set', 'oidc.client_secret_file=']);
-  assert.match(await doctor(node), /no oidc.issuer, so bot cannot log in here/);
+  assert.match(await doctor(node), /no oidc.issuer, so 2 accounts cannot log in here/);
 });

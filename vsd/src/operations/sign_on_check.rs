@@ -41,9 +41,13 @@ fn missing_provider(config: &Config, services: &Services) -> Option<Check> {
     let needs_provider =
         |account: &&AccountRecord| account.external_id.is_some() && account.password_hash.is_none();
     let accounts = services.meta.local().view().accounts().ok()?;
-    let name = &accounts.iter().find(needs_provider)?.name;
+    let locked_out = accounts.iter().filter(needs_provider).count();
+    if locked_out == 0 {
+        return None;
+    }
 
-    let detail = format!("this gateway has no oidc.issuer, so {name} cannot log in here");
+    let locked_out = counted(locked_out, "account");
+    let detail = format!("this gateway has no oidc.issuer, so {locked_out} cannot log in here");
     Some(Check::new(NAME, detail).warn_if(
         true,
         "copy the section [oidc] from another gateway, or give such accounts a password",
