@@ -144,6 +144,8 @@ impl Table {
         let target = row.target.map_or_else(String::new, Target::show);
         let name = row.peer.map_or_else(String::new, |(name, _)| format!("  / {name}"));
         let spread = match row.peer {
+            // Both figures are zero.
+            Some(_) if ratio.median().is_nan() => String::new(),
             Some(_) => format!("{:.2} ({least:.2}, {most:.2})", ratio.median()),
             None => format!("({}, {})", shown(least), shown(most)),
         };

@@ -70,10 +70,19 @@ impl Terminal {
         self.updates.try_iter().for_each(drop);
         let began = Instant::now();
         self.keys.write_all(key.as_bytes())?;
-        while !is_answer(&self.updates.recv_timeout(
-            Duration::from_secs(10).checked_sub(began.elapsed()).ok_or("no answer")?,
-        )?) {}
+        self.wait_for(is_answer)?;
         Ok(began.elapsed().as_secs_f64() * 1e3)
+    }
+
+    pub(crate) fn wait_for(&self, is_wanted: impl Fn(&str) -> bool) -> BenchResult<()> {
+        let until = Instant::now() + Duration::from_secs(10);
+        loop {
+            let left = until.checked_duration_since(Instant::now()).ok_or("no answer")?;
+            let update = self.updates.recv_timeout(left);
+            if is_wanted(&update.map_err(|_| "the player has ended, or does not answer")?) {
+                return Ok(());
+            }
+        }
     }
 }
 

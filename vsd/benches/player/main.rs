@@ -42,11 +42,12 @@ fn measure(options: &Options) -> BenchResult<()> {
     let id = tools.upload(&video, "auto")?;
 
     let play = |id: &str, mode: &str, bytes_per_s| {
-        let mut terminal = Terminal::open(
+        let terminal = Terminal::open(
             tools.command("vsplay")?.args([id, "--no-resume", "--video", mode]),
             bytes_per_s,
         )?;
-        terminal.press("\t", has_picture)?;
+        // With one node, the picture has the whole screen from the start.
+        terminal.wait_for(has_picture)?;
         sleep(Duration::from_secs(1));
         BenchResult::Ok(terminal)
     };
@@ -163,8 +164,6 @@ fn watch(terminal: &Terminal, rounds: u64) -> BenchResult<(Samples, Samples)> {
 /// While paused, so that the next frame is that of the seek. None is within the buffer.
 fn seeks(mut terminal: Terminal) -> BenchResult<Samples> {
     terminal.press(" ", |update| update.contains("PAUSED"))?;
-    // in a pane that fills the screen, digits choose panes
-    terminal.press("\x1b", has_picture)?;
     let seek = |digit: char| {
         sleep(Duration::from_millis(500));
         terminal.press(&digit.to_string(), has_picture)
