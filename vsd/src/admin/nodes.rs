@@ -307,8 +307,14 @@ impl Services {
     /// Compares the digests of all members' metadata at one index of the log.
     pub(crate) async fn compare_replicas(&self) -> Result<v1::VerifyReplicasResponse, Failure> {
         let index = self.meta.append_mark().await?;
-        let members = self.meta.cluster_state();
-        let nodes = self.meta.node_infos(&self.meta.stale().state.view())?;
+        let state = self.meta.read().await?;
+        let nodes = self.meta.node_infos(&state.view())?;
+
+        // The status of a follower is as old as its last heartbeat, and may list a removed node.
+        let mut members = self.meta.cluster_state();
+        let records = state.view().all_nodes()?;
+        let is_removed = |id| records.iter().any(|record| record.id.0 == id && record.removed);
+        members.members.retain(|member| !is_removed(member.id));
 
         let ask = async |member: &v1::Member| {
             if nodes
