@@ -4,7 +4,7 @@ use std::{sync::OnceLock, time::Duration};
 
 use futures::{StreamExt, stream::FuturesUnordered};
 use hyper_util::client::legacy::connect::HttpConnector;
-use tokio::time::{sleep, timeout};
+use tokio::{sync::watch, time::timeout};
 use tonic::{
     Request, Response, Status,
     metadata::AsciiMetadataValue,
@@ -102,10 +102,13 @@ impl Client {
         // A frozen node accepts connections too, so where there is a choice, each node is pinged
         // first. The ping only holds a frozen node back: errors are reported by `connect_one`.
         let pings = (endpoints.len() > 1).then(ChunkClient::new);
+        let failed_count = watch::Sender::new(0);
         let attempt = |(at, addr): (u32, String)| {
             let pings = pings.clone();
+            let mut failed_count = failed_count.subscribe();
             async move {
-                sleep(STAGGER * at).await;
+                // Nobody waits for the head start of endpoints that have failed already.
+                let _ = timeout(STAGGER * at, failed_count.wait_for(|count| *count >= at)).await;
                 if let Some(pings) = pings {
                     let _ = pings.ping(&addr, CONNECT_TIMEOUT).await;
                 }
@@ -127,6 +130,7 @@ impl Client {
                     }
                     Err(why) => errors.push(format!("{addr}  {why}")),
                 }
+                failed_count.send_modify(|count| *count += 1);
             }
             None
         };
@@ -284,5 +288,28 @@ pub async fn call<T>(
                 .because("whether the request took effect is unknown")
                 .hint("allow more time with `--timeout 2min`"))
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::net::TcpSocket;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn an_endpoint_that_refuses_does_not_delay_the_next() {
+        const ENDPOINTS: u32 = 200;
+
+        // A port that is bound and does not listen refuses, and no other test can take it.
+        let socket = TcpSocket::new_v4().expect("a socket is made");
+        socket.bind(([127, 0, 0, 1], 0).into()).expect("a port is free");
+        let addr = socket.local_addr().expect("it is bound");
+        let endpoints: Vec<_> = (0..ENDPOINTS).map(|_| addr.to_string()).collect();
+
+        let connected = Client::connect(&endpoints, STAGGER * ENDPOINTS / 2).await;
+
+        let failure = connected.expect_err("nothing listens");
+        assert_eq!(failure.why.len(), endpoints.len(), "each was tried in time");
     }
 }
