@@ -1,7 +1,9 @@
 //! Tells the programs of a release build which commit they are built from. Other builds, and those
 //! without git, say that they do not know.
 
-use std::{env, process::Command};
+use std::{env, path::Path, process::Command};
+
+const HEAD_LOG: &str = "../../.git/logs/HEAD";
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -12,8 +14,11 @@ fn main() {
     }
 
     // Only what moves when a commit is made: watching all of .git would build everything anew at
-    // every `git status`.
-    println!("cargo::rerun-if-changed=../../.git/logs/HEAD");
+    // every `git status`. Cargo takes a file that is missing, as in an archive, for a changed one.
+    if Path::new(HEAD_LOG).exists() {
+        println!("cargo::rerun-if-changed={HEAD_LOG}");
+    }
+
     let shown = Command::new("git").args(["log", "-1", "--format=%h %cs"]).output();
     let shown = shown
         .ok()
