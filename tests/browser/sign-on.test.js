@@ -59,6 +59,7 @@ scenario('people sign on as their subject, with the role of their group, also af
   await signOn(page, node, '2');
   await page.getByRole('alert').getByText('has no role').waitFor();
   assert.equal((await page.request.get(`${node.url}/videos`)).status(), 401);
+  assert.match(await node.vsctl('logs'), /has no role.*staff/);
 
   // This browser has begun a log-in, but not that one.
   await page.goto((await callback).url());

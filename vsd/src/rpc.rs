@@ -62,7 +62,8 @@ pub(crate) async fn answer<T>(result: impl Future<Output = Result<T, Failure>>) 
 pub(crate) fn find_account(view: &View<'_>, name: &str) -> Result<AccountRecord, Failure> {
     let found = view.account_named(name)?;
     found.ok_or_else(|| {
-        Failure::new(ErrorCode::NotFound, format!("no account `{name}`")).hint("vsctl user ls")
+        Failure::new(ErrorCode::NotFound, format!("no account `{name}`"))
+            .hint("`vsctl user ls` lists the accounts, and `vsctl user add` makes one")
     })
 }
 

@@ -40,7 +40,13 @@ fn missing_provider(config: &Config, services: &Services) -> Option<Check> {
 
     let needs_provider =
         |account: &&AccountRecord| account.external_id.is_some() && account.password_hash.is_none();
-    let accounts = services.meta.local().view().accounts().ok()?;
+    let accounts = match services.meta.local().view().accounts() {
+        Ok(accounts) => accounts,
+        Err(error) => {
+            let check = Check::new(NAME, format!("cannot read the accounts: {error}"));
+            return Some(check.fail_if(true, "stop this node and run `vsd fsck`"));
+        }
+    };
     let locked_out = accounts.iter().filter(needs_provider).count();
     if locked_out == 0 {
         return None;

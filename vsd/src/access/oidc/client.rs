@@ -36,8 +36,8 @@ struct Refusal {
 }
 
 impl Query<'_> {
-    /// Sends it, and reads the answer as JSON. A refusal is a failure.
-    pub(super) async fn fetch<T: DeserializeOwned>(
+    /// The answer has to be JSON, and a refusal is a failure.
+    pub(super) async fn send_and_parse<T: DeserializeOwned>(
         self,
         authorities_pem: &str,
     ) -> Result<T, Failure> {
@@ -80,9 +80,8 @@ impl Answer {
     }
 
     /// Providers differ in their word for a wrong code. A proxy in front of one has none.
-    pub(super) fn refuses_code(&self) -> bool {
-        let is_refusal = self.status == StatusCode::BAD_REQUEST && !self.refusal().error.is_empty();
-        is_refusal && !self.refuses_client()
+    pub(super) fn is_refusal_of_provider(&self) -> bool {
+        self.status == StatusCode::BAD_REQUEST && !self.refusal().error.is_empty()
     }
 
     fn refusal(&self) -> Refusal {

@@ -152,8 +152,9 @@ impl Provider {
             && let Some(url) = &discovery.userinfo_endpoint
         {
             let authorization = Some(format!("Bearer {}", tokens.access_token));
-            let more: Claims =
-                Query { url, authorization, form: &[] }.fetch(&self.authorities_pem).await?;
+            let more: Claims = Query { url, authorization, form: &[] }
+                .send_and_parse(&self.authorities_pem)
+                .await?;
             if more.sub != claims.sub {
                 return Err(failed("its user information is about somebody else"));
             }
@@ -177,7 +178,7 @@ impl Provider {
             return Err(Failure::new(ErrorCode::OtherServer, "the provider refuses this library")
                 .because(format!("{}; {causes}", answer.summary())));
         }
-        if !answer.refuses_code() {
+        if !answer.is_refusal_of_provider() {
             return Err(failed(answer.summary()));
         }
         Ok(published.keys.len())

@@ -13,6 +13,8 @@ use crate::{access::jwt::check::refused, config::OidcConfig};
 
 /// Leaves room for the number that a second person of this name gets.
 const WISHED_NAME_CHARS_MAX: usize = NAME_CHARS_MAX - "-1000".len();
+/// A person in a large directory can have hundreds.
+const LOGGED_GROUPS_MAX: usize = 20;
 
 /// What the provider says in a token, or at its endpoint for user information.
 #[derive(Deserialize)]
@@ -55,7 +57,8 @@ impl Claims {
                 Some(_) => format!("the claim `{claim}` names no group that has one"),
                 None => format!("the provider has sent no claim `{claim}`"),
             };
-            tracing::warn!(name, why, "a person of oidc.issuer has no role");
+            let groups: Vec<_> = self.groups(config).take(LOGGED_GROUPS_MAX).collect();
+            tracing::warn!(name, why, ?groups, "a person of oidc.issuer has no role");
             Failure::new(ErrorCode::Denied, "this person has no role in the library")
                 .because(why)
                 .hint("ask the person who runs this library")
@@ -88,13 +91,18 @@ impl Claims {
         })
     }
 
+    fn groups(&self, config: &OidcConfig) -> impl Iterator<Item = &str> {
+        let groups = match self.named(&config.role_claim) {
+            Some(Value::Array(several)) => several.as_slice(),
+            Some(one) => std::slice::from_ref(one),
+            None => &[],
+        };
+        groups.iter().filter_map(Value::as_str)
+    }
+
     /// The highest role that one of the person's groups has.
     fn role(&self, config: &OidcConfig) -> Option<AccountRole> {
-        let groups = match self.named(&config.role_claim)? {
-            Value::Array(several) => several.as_slice(),
-            one => std::slice::from_ref(one),
-        };
-        let is_member = |name: &String| groups.iter().any(|group| group.as_str() == Some(name));
+        let is_member = |name: &String| self.groups(config).any(|group| group == name);
 
         let roles = [
             (AccountRole::Admin, &config.admins),

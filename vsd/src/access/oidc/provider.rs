@@ -164,7 +164,7 @@ impl Provider {
         let issuer = &self.config.issuer;
         let url = &format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
         let discovery: Discovery =
-            Query { url, ..Query::default() }.fetch(&self.authorities_pem).await?;
+            Query { url, ..Query::default() }.send_and_parse(&self.authorities_pem).await?;
         if discovery.issuer != *issuer {
             return Err(failed(format!(
                 "it calls itself `{}`, and oidc.issuer is `{issuer}`",
@@ -174,7 +174,7 @@ impl Provider {
         checked_url(&discovery.authorization_endpoint)?;
 
         let raw: RawKeys = Query { url: &discovery.jwks_uri, ..Query::default() }
-            .fetch(&self.authorities_pem)
+            .send_and_parse(&self.authorities_pem)
             .await?;
         let mut keys: Vec<Jwk> =
             raw.keys.into_iter().filter_map(|key| serde_json::from_value(key).ok()).collect();
