@@ -19,8 +19,7 @@ async function playAndReport() {
 
   const video = Object.assign(document.querySelector('video'), { muted: true });
   const pressKey = (key) => document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
-  // WebKitGTK may hang in a seek that comes while it sets up its decoders, as that of hls.js to the first frame would.
-  await waitFor(() => video.buffered.length > 0 && video.buffered.end(0) > 60);
+  await waitFor(() => video.readyState >= video.HAVE_FUTURE_DATA);
   document.querySelector('media-play-button').click();
   await waitFor(() => video.currentTime > 1);
 
@@ -38,15 +37,19 @@ function miniBrowser() {
 
 test('other engines', FULL_ONLY, async (t) => {
   t.after(killNodes);
-  const node = await Node.create();
   write('film.en.srt', subtitles('Hello'));
-  const id = await node.upload(await clock('film.mp4', 600));
+  // At the clock's own rate the first picture is so late that hls.js seeks to it, and WebKitGTK may hang in that seek.
+  const film = await clock('film.mp4', 600, '-r 24');
 
   for (const [engine, command, ...args] of [
     ['Firefox', 'firefox-esr', '--headless', '--no-remote', '--profile', mkdtempSync(join(folder, 'firefox-'))],
     ['WebKit', 'xvfb-run', '--auto-servernum', miniBrowser(), '--autoplay-policy=allow'],
   ]) {
     await t.test(`${engine} plays, seeks and shows subtitles`, async (t) => {
+      // In a shared library, this engine would resume where the other has stopped, with its subtitles.
+      const node = await Node.create();
+      const id = await node.upload(film);
+
       const reports = [];
       const proxy = await startProxy(t, node.url, ({ url }) => {
         if (url.startsWith('/report?')) reports.push(decodeURIComponent(url.split('?')[1]));

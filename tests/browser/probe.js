@@ -17,7 +17,9 @@ window.probe = {
     if (window.dashjs) {
       window.dash = dashjs.MediaPlayer().create();
       const buffer = { fastSwitchEnabled: true, bufferTimeAtTopQuality: this.bufferSeconds, bufferTimeAtTopQualityLongForm: this.bufferSeconds };
-      dash.updateSettings({ streaming: { buffer, abr: { autoSwitchBitrate: { video: false } }, text: { defaultEnabled: false } } });
+      // After a pause of a busy machine near the end, dash.js would jump there, seek back from there, and stand still.
+      const gaps = { smallGapLimit: 0 };
+      dash.updateSettings({ streaming: { buffer, gaps, abr: { autoSwitchBitrate: { video: false } }, text: { defaultEnabled: false } } });
       dash.on('error', ({ error }) => this.errors.push(error.message));
       dash.initialize(video, mpd, true);
     } else {
