@@ -254,7 +254,7 @@ impl Node {
 
     fn has_standard_elections(&self) -> bool {
         let is_earlier_build = self.program != program::path("vsd");
-        self.timing != Timing::Short || is_earlier_build
+        self.timing.has_standard_elections() || is_earlier_build
     }
 
     /// Starts the process without waiting until it is ready.

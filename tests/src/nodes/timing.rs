@@ -16,8 +16,18 @@ pub enum Timing {
 impl Timing {
     /// Makes every node that this command starts use these waits.
     pub fn apply_to(self, command: &mut Command) {
-        if self != Self::Standard {
-            command.env("VS_TEST_TIMING", "short");
+        match self {
+            Self::Standard => {}
+            Self::StandardElections | Self::Short => {
+                command.env("VS_TEST_TIMING", "short");
+            }
+        }
+    }
+
+    pub(super) fn has_standard_elections(self) -> bool {
+        match self {
+            Self::Standard | Self::StandardElections => true,
+            Self::Short => false,
         }
     }
 }

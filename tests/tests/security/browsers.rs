@@ -67,10 +67,10 @@ fn a_download_over_http_2_survives_a_pause() {
 #[test]
 fn curl_gets_the_refusal_of_a_request_whose_body_is_still_on_its_way() {
     let library = Library::start(&[&format!("gateway.url=https://{NAME}")]);
+    let url = format!("https://{NAME}/nodes");
 
     // Whether the answer overtakes the body is a matter of chance, of about one in two.
     for _ in 0..12 {
-        let url = format!("https://{NAME}/nodes");
         let answer = run(curl(&library).args(["--no-fail", "--json", "{}", &url])).ok().json();
         assert_eq!(answer["status"], 401, "{answer}");
     }

@@ -40,6 +40,8 @@ use crate::{
 
 /// Without events, the index is looked at this often, since it may have gone.
 const IDLE_INTERVAL: Duration = Duration::from_secs(2);
+/// Lets events gather, and leaves the machine to others while a backlog is indexed.
+const ROUND_PAUSE: Duration = Duration::from_millis(250);
 /// The pauses between attempts at subtitles that cannot be read.
 const RETRY_MIN: Duration = Duration::from_secs(2);
 const RETRY_MAX: Duration = Duration::from_secs(120);
@@ -88,7 +90,7 @@ impl Indexer {
                 tracing::warn!(%failure, "cannot update the search index; will retry");
                 sleep((2 * began.elapsed()).clamp(IDLE_INTERVAL, FAILURE_PAUSE_MAX)).await;
             }
-            sleep(BEAT).await;
+            sleep(ROUND_PAUSE).await;
             while self.last_event() == seen && began.elapsed() < IDLE_INTERVAL {
                 next_poll(BEAT).await;
             }
@@ -125,7 +127,7 @@ impl Indexer {
                 *retry = Retry::after((2 * retry.pause).min(RETRY_MAX));
                 return Ok(());
             }
-            sleep(BEAT).await;
+            sleep(ROUND_PAUSE).await;
         }
     }
 
