@@ -33,7 +33,8 @@ trap clean_up EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-# Keep the user's contexts and unfinished uploads out of the demo.
+# Keep the user's library, contexts and unfinished uploads out of the demo.
+unset "${!VSCTL_@}" "${!VSPLAY_@}" "${!VSD_@}"
 export XDG_CONFIG_HOME="$scratch/config" XDG_STATE_HOME="$scratch/state"
 # The library is created under TMPDIR.
 export TMPDIR="$scratch"

@@ -14,7 +14,10 @@ fn demo(file: &str) -> Output {
     let mut command = bare(repo::root().join(".dev/demo.sh"));
     let target = build_dir().parent().expect("the build folder has a parent").to_owned();
     command.env("CARGO_TARGET_DIR", target).env("TMPDIR", folder.path()).env("HOME", folder.path());
+    // The demo would fail if it used this setting of the user, since there is no such context.
+    command.env("VSCTL_CONTEXT", "own-library");
     let output = run(command.arg(file)).ok();
+
     let remaining: Vec<_> = fs::read_dir(folder.path())
         .expect("the folder is readable")
         .flatten()
