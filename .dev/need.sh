@@ -3,6 +3,19 @@
 # With `lint`, `tests` or `browsers`, also what those need. Tests whose optional tool cannot be installed are skipped.
 set -euo pipefail
 
+is_at_least() {
+  printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet
+}
+
+# First, since cargo would say so only after packages are installed and RocksDB is compiled.
+rust_needed=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' "$(dirname "$0")/../Cargo.toml")
+rust_found=$(cargo --version 2>/dev/null | cut -d ' ' -f 2 || true)
+if ! is_at_least "${rust_found:-0}" "$rust_needed"; then
+  echo "missing: Rust $rust_needed or later (found: ${rust_found:-none}). Install it from https://rustup.rs, then open a new shell:" >&2
+  echo "  curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh" >&2
+  exit 1
+fi
+
 packages=()
 optional=()
 command -v g++ >/dev/null || packages+=(g++)
@@ -40,8 +53,12 @@ fi
 # Fails if this user may not install packages, or if installing fails.
 install() {
   local sudo=()
-  [ "$(id -u)" = 0 ] || sudo=(sudo -n)
-  command -v apt-get >/dev/null && "${sudo[@]}" true 2>/dev/null || return 1
+  command -v apt-get >/dev/null || return 1
+  if [ "$(id -u)" != 0 ]; then
+    command -v sudo >/dev/null || return 1
+    # Only a person at a terminal can answer the question for a password.
+    if [ -t 0 ]; then sudo=(sudo); else sudo=(sudo --non-interactive); fi
+  fi
 
   echo "installing $* …" >&2
   "${sudo[@]}" apt-get update -qq &&
@@ -67,14 +84,8 @@ if [ "${1:-}" = tests ] && ! "$(dirname "$0")/servers.sh" install garage >/dev/n
   echo "the tests of S3 will be skipped, since Garage cannot be installed" >&2
 fi
 
-if ! command -v cargo >/dev/null; then
-  echo "missing: Rust. Install it from https://rustup.rs, then open a new shell:" >&2
-  echo "  curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh" >&2
-  exit 1
-fi
-
 if [ -n "${1:-}" ]; then
-  if ! printf 'v18.19\n%s\n' "$(node --version)" | sort --version-sort --check=quiet; then
+  if ! is_at_least "$(node --version)" v18.19; then
     echo "missing: Node.js 18.19 or later. Install it from https://nodejs.org" >&2
     exit 1
   fi
