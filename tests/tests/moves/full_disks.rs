@@ -179,28 +179,39 @@ fn state(cluster: &Cluster, at: usize) -> String {
 
 /// Drains a node after a dry run, which must have the same result. `false` when it is refused,
 /// which changes nothing.
-fn drain(cluster: &Cluster, tools: &Tools, at: usize) -> bool {
-    wait_for("a drain during which the layout stays the same", || {
-        drain_within_one_layout(cluster, tools, at)
+fn drain(cluster: &Cluster, library: &Library<'_>, at: usize) -> bool {
+    wait_for("a drain during which layout and disks stay the same", || {
+        await_repair_idle(&library.tools);
+        library.await_collected(cluster);
+        library.disks.await_reported(cluster);
+        drain_while_nothing_changes(cluster, &library.tools, at)
     })
 }
 
-/// What the plan of a drain depends on: the layout, and how full the nodes say they are.
-fn plan_inputs(cluster: &Cluster, tools: &Tools) -> (Epoch, Vec<Value>) {
-    let nodes = poll_slowly("the list of nodes", || cluster.list_nodes(0));
-    let used_bytes = nodes.iter().map(|node| node["disk_used_bytes"].clone()).collect();
-    (layout(tools).epoch, used_bytes)
+/// What the plan of a drain depends on.
+#[derive(PartialEq)]
+struct PlanInputs {
+    epoch: Epoch,
+    /// How full each node believes each disk to be.
+    used_bytes: Vec<Value>,
 }
 
-/// `None` if the drain was refused and cannot be compared with the dry run, because the weights of
-/// the full nodes changed meanwhile, or a rebalance took a disk over the limit.
-fn drain_within_one_layout(cluster: &Cluster, tools: &Tools, at: usize) -> Option<bool> {
-    let id = cluster.id(at, 0).expect("the node is listed");
-    let dry_run = || tools.vsctl(&["node", "drain", &id, "--dry-run", "-o", "json"]);
+impl PlanInputs {
+    fn of(cluster: &Cluster, tools: &Tools) -> Self {
+        let known_to = |at| poll_slowly("the list of nodes", || cluster.list_nodes(at));
+        let rows = cluster.all().into_iter().flat_map(known_to);
+        let used_bytes = rows.map(|node| node["disk_used_bytes"].clone()).collect();
+        Self { epoch: layout(tools).epoch, used_bytes }
+    }
+}
 
-    let inputs = plan_inputs(cluster, tools);
-    let (epoch, _) = inputs;
-    let expected = dry_run();
+/// `None` if the drain was refused and cannot be compared with the dry run, because weights or disks
+/// have changed meanwhile.
+fn drain_while_nothing_changes(cluster: &Cluster, tools: &Tools, at: usize) -> Option<bool> {
+    let id = cluster.id(at, 0).expect("the node is listed");
+    let inputs = PlanInputs::of(cluster, tools);
+
+    let expected = tools.vsctl(&["node", "drain", &id, "--dry-run", "-o", "json"]);
     let plan = expected.json();
     let why: Vec<_> = plan["why"]
         .as_array()
@@ -215,30 +226,20 @@ fn drain_within_one_layout(cluster: &Cluster, tools: &Tools, at: usize) -> Optio
     );
 
     let output = tools.vsctl(&["node", "drain", &id, "-o", "json"]);
-    let is_as_in_dry_run = output.code == expected.code;
-    assert!(
-        is_as_in_dry_run || plan_inputs(cluster, tools) != inputs,
-        "not as in the dry run, though nothing has changed: {output}\n{expected}"
-    );
     if output.code == 0 {
+        // The drain itself makes one layout.
+        let have_weights_changed = layout(tools).epoch.0 > inputs.epoch.0 + 1;
+        assert!(expected.code == 0 || have_weights_changed, "{output}\n{expected}");
         assert_eq!(output.json()["state"], "draining", "{output}");
         return Some(true);
     }
+
     output.fails(11, "VS-E1101");
-    if !is_as_in_dry_run {
+    if PlanInputs::of(cluster, tools) != inputs {
         return None;
     }
     expected.fails(11, "VS-E1101");
-    assert!(output.err.contains("would be"), "{output}");
 
-    let later = dry_run().json();
-    if layout(tools).epoch != epoch {
-        return None;
-    }
-
-    // Disks change between the calls, so a node near the limit counts only if the later dry run
-    // names it too.
-    let later = later["why"].to_string();
     let others: BTreeSet<_> =
         cluster.others(at).into_iter().filter_map(|other| cluster.id(other, 0)).collect();
     for line in why {
@@ -247,8 +248,7 @@ fn drain_within_one_layout(cluster: &Cluster, tools: &Tools, at: usize) -> Optio
             others.contains(named) && line.contains("(limit 95 %)"),
             "it names a node without space: {line}"
         );
-        let reason = format!("{named} would be");
-        assert!(output.err.contains(&reason) || !later.contains(&reason), "{output}\n{expected}");
+        assert!(output.err.contains(&format!("{named} would be")), "{output}\n{expected}");
     }
 
     assert_eq!(state(cluster, at), "up");
@@ -309,13 +309,11 @@ fn assert_drains_once_there_is_space(
     let fill = || disks.fill(cluster.size());
     let drained = cluster.others(cluster.await_leader())[cluster.size() / 2];
 
-    disks.await_reported(&cluster);
-    assert!(!drain(&cluster, &tools, drained), "the others have no space for it: {} %", fill());
+    assert!(!drain(&cluster, &library, drained), "the others have no space for it: {} %", fill());
 
     let is_drained = percents.into_iter().any(|percent| {
         library.purge(&cluster, percent);
-        disks.await_reported(&cluster);
-        drain(&cluster, &tools, drained)
+        drain(&cluster, &library, drained)
     });
     assert!(is_drained, "there is enough space: {} %", fill());
 
