@@ -5,7 +5,7 @@
 #   make deb                    the Debian packages v-stack and v-stack-client, into target/debian
 #   make test                   everything CI runs
 #   make test ONLY=moves::      the tests that have these words in their names
-#   make check                  format, lints, and the tests that start no cluster
+#   make check                  format, lints, and the tests that start no process of vsd
 #   make lint / make fix        style and lints; fix also writes generated files
 #   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 200 seeds
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
@@ -107,20 +107,21 @@ lint: need-lint
 	@$(IN_ASSETS) tsc
 	@$(IN_LAB_SITE) biome check --error-on-warnings
 	@$(IN_LAB_SITE) tsc
-	@$(CARGO) fmt --all --check
+	@cargo fmt --all --check
 	@$(CARGO) clippy --workspace --all-targets -- -D warnings
 
 fix: need-lint
 	@$(IN_ASSETS) biome check --write
 	@$(IN_LAB_SITE) biome check --write
-	@$(CARGO) fmt --all
+	@cargo fmt --all
 	@$(CARGO) clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd::gateway::routes:: vs-tests::repository::drift:: vs-tests::formats:: \
 	  the_guide_lists_every_type
 
 long: test-build
 	@$(CARGO) $(BLACK_BOX) --ignored --nocapture --test-threads 1 --skip compatibility::mixed_builds:: --skip one_history_after \
-	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus::
+	  --skip events::brokers:: --skip search:: --skip s3:: --skip operations::nginx:: --skip operations::prometheus:: \
+	  --skip live::encoders::
 	@$(CARGO) sim
 
 mixed: test-build
@@ -183,4 +184,4 @@ bench: need $(if $(filter live encoding,$(BENCHES)),need-tests)
 	done
 
 clean:
-	@$(CARGO) clean
+	@cargo clean

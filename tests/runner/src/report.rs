@@ -104,8 +104,7 @@ impl Report {
         }
         if let Some(ignored) = ignored {
             println!(
-                "{ignored} more tests are left to `make long`, `make mixed` and `make nightly`, \
-                 and some to `make browsers`"
+                "{ignored} more tests are left to `make long` and other targets: see `make help`"
             );
         }
 
