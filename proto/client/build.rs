@@ -3,8 +3,6 @@
 
 use std::{env, path::Path, process::Command};
 
-const HEAD_LOG: &str = "../../.git/logs/HEAD";
-
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
 
@@ -14,19 +12,24 @@ fn main() {
     }
 
     // Only what moves when a commit is made: watching all of .git would build everything anew at
-    // every `git status`. Cargo takes a file that is missing, as in an archive, for a changed one.
-    if Path::new(HEAD_LOG).exists() {
-        println!("cargo::rerun-if-changed={HEAD_LOG}");
+    // every `git status`. Cargo treats a missing file as changed, and an archive has no .git.
+    let head_log = git(&["rev-parse", "--git-path", "logs/HEAD"]);
+    if Path::new(&head_log).exists() {
+        println!("cargo::rerun-if-changed={head_log}");
     }
 
-    let shown = Command::new("git").args(["log", "-1", "--format=%h %cs"]).output();
-    let shown = shown
-        .ok()
-        .filter(|output| output.status.success())
-        .map(|output| output.stdout)
-        .unwrap_or_default();
-    let shown = String::from_utf8_lossy(&shown);
-    let (commit, date) = shown.trim().split_once(' ').unwrap_or_default();
+    let shown = git(&["log", "-1", "--format=%h %cs"]);
+    let (commit, date) = shown.split_once(' ').unwrap_or_default();
     println!("cargo::rustc-env=VS_COMMIT={commit}");
     println!("cargo::rustc-env=VS_COMMIT_DATE={date}");
+}
+
+/// What git prints, or nothing if it fails.
+fn git(args: &[&str]) -> String {
+    match Command::new("git").args(args).output() {
+        Ok(output) if output.status.success() => {
+            String::from_utf8_lossy(&output.stdout).trim().to_owned()
+        }
+        _ => String::new(),
+    }
 }
