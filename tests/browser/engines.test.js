@@ -38,17 +38,17 @@ function miniBrowser() {
 test('other engines', FULL_ONLY, async (t) => {
   t.after(killNodes);
   write('film.en.srt', subtitles('Hello'));
-  // At the clock's own rate the first picture is so late that hls.js seeks to it, and WebKitGTK may hang in that seek.
-  const film = await clock('film.mp4', 600, '-r 24');
+  // At the default frame rate the first frame is so late that hls.js seeks to it, and WebKitGTK may hang in that seek.
+  const video = await clock('film.mp4', 600, '-r 24');
 
   for (const [engine, command, ...args] of [
     ['Firefox', 'firefox-esr', '--headless', '--no-remote', '--profile', mkdtempSync(join(folder, 'firefox-'))],
     ['WebKit', 'xvfb-run', '--auto-servernum', miniBrowser(), '--autoplay-policy=allow'],
   ]) {
     await t.test(`${engine} plays, seeks and shows subtitles`, async (t) => {
-      // In a shared library, this engine would resume where the other has stopped, with its subtitles.
+      // Each engine has its own node, so that it does not resume where the other has stopped, with its subtitles.
       const node = await Node.create();
-      const id = await node.upload(film);
+      const id = await node.upload(video);
 
       const reports = [];
       const proxy = await startProxy(t, node.url, ({ url }) => {

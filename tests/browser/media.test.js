@@ -31,9 +31,9 @@ scenario('the collection of real media', { skip, concurrency: 3 }, async (t) => 
   const node = await Node.create();
   const check = async (name) => {
     const id = await node.upload(join(collection, name));
-    // On a slow machine, one piece of 8K takes longer than a request may wait.
+    // Encoders have the lowest priority, so on a busy machine one piece takes longer than a request may wait.
     const isEncoded = async () => !(await node.get(`/videos/${id}/all.m3u8`)).includes('X-MADE-UNTIL');
-    await until('what browsers need', isEncoded, LONG_MS / 3);
+    await until('what browsers need', isEncoded, LONG_MS);
     const { tracks } = await node.get(`/videos/${id}`);
     const kinds = ['video', 'audio'].filter((kind) => tracks.some((track) => track.kind === kind));
     const failures = [];

@@ -17,7 +17,7 @@ window.probe = {
     if (window.dashjs) {
       window.dash = dashjs.MediaPlayer().create();
       const buffer = { fastSwitchEnabled: true, bufferTimeAtTopQuality: this.bufferSeconds, bufferTimeAtTopQualityLongForm: this.bufferSeconds };
-      // After a pause of a busy machine near the end, dash.js would jump there, seek back from there, and stand still.
+      // On a busy machine, dash.js would take a stall near the end for a gap, jump over it, and hang.
       const gaps = { smallGapLimit: 0 };
       dash.updateSettings({ streaming: { buffer, gaps, abr: { autoSwitchBitrate: { video: false } }, text: { defaultEnabled: false } } });
       dash.on('error', ({ error }) => this.errors.push(error.message));

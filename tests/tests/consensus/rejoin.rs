@@ -45,7 +45,7 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
     cluster.await_voters();
     assert_eq!(cluster.id(at, other).as_deref(), Some("n4"));
     assert_eq!(cluster.state(&old, other).as_deref(), Some("out"));
-    // Some nodes may still list the old id as a member, which is no replica that fails to answer.
+    // A follower may still list the old id as a member. Verify must not ask it.
     for asked in cluster.all() {
         let _ = cluster.tools(asked).vsctl(&["cluster", "verify"]).ok();
     }

@@ -311,10 +311,13 @@ impl Services {
         let nodes = self.meta.node_infos(&state.view())?;
 
         // The status of a follower is as old as its last heartbeat, and may list a removed node.
-        let mut members = self.meta.cluster_state();
-        let records = state.view().all_nodes()?;
-        let is_removed = |id| records.iter().any(|record| record.id.0 == id && record.removed);
-        members.members.retain(|member| !is_removed(member.id));
+        let cluster = self.meta.cluster_state();
+        let mut members = Vec::new();
+        for member in &cluster.members {
+            if !state.view().is_node_removed(NodeId(member.id))? {
+                members.push(member);
+            }
+        }
 
         let ask = async |member: &v1::Member| {
             if nodes
@@ -329,10 +332,10 @@ impl Services {
             }
             (member.id, self.meta.digest_of(NodeId(member.id), index).await)
         };
-        let digests = join_all(members.members.iter().map(ask)).await;
+        let digests = join_all(members.into_iter().map(ask)).await;
 
         // The reference is the leader's digest, or else that of the first member that has answered.
-        let leader = members.leader.unwrap_or_default();
+        let leader = cluster.leader.unwrap_or_default();
         let reference = digests
             .iter()
             .find(|(node, digest)| *node == leader && digest.is_ok())

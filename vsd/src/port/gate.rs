@@ -127,7 +127,7 @@ impl Gate {
 
         // The handlers take the call from here, and give it to the services.
         request.extensions_mut().insert(call.clone());
-        // A client of gRPC takes the status of its call from the answer, whatever follows it.
+        // gRPC needs no lingering, since its clients ignore a reset that follows the status.
         if !is_grpc && !request.body().is_end_stream() {
             request = lingering(request);
         }

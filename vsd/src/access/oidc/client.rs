@@ -79,8 +79,8 @@ impl Answer {
         matches!(self.refusal().error.as_str(), "invalid_client" | "unauthorized_client")
     }
 
-    /// Providers differ in their word for a wrong code. A proxy in front of one has none.
-    pub(super) fn is_refusal_of_provider(&self) -> bool {
+    /// Any word counts, since providers differ in theirs. The error page of a proxy has none.
+    pub(super) fn is_oauth_error(&self) -> bool {
         self.status == StatusCode::BAD_REQUEST && !self.refusal().error.is_empty()
     }
 

@@ -178,7 +178,7 @@ impl Provider {
             return Err(Failure::new(ErrorCode::OtherServer, "the provider refuses this library")
                 .because(format!("{}; {causes}", answer.summary())));
         }
-        if !answer.is_refusal_of_provider() {
+        if !answer.is_oauth_error() {
             return Err(failed(answer.summary()));
         }
         Ok(published.keys.len())
