@@ -63,7 +63,7 @@ pub(crate) fn find_account(view: &View<'_>, name: &str) -> Result<AccountRecord,
     let found = view.account_named(name)?;
     found.ok_or_else(|| {
         Failure::new(ErrorCode::NotFound, format!("no account `{name}`"))
-            .hint("`vsctl user ls` lists the accounts, and `vsctl user add` makes one")
+            .hint("`vsctl user ls` lists the accounts, and `vsctl user add` creates one")
     })
 }
 
