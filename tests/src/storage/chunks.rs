@@ -7,7 +7,8 @@ use serde_json::Value;
 use crate::{
     nodes::{Cluster, Node},
     program::keys,
-    wait::poll_none_slowly,
+    tools::Tools,
+    wait::{poll_none_slowly, poll_slowly},
 };
 
 /// Bytes in front of a chunk's payload on disk.
@@ -35,6 +36,14 @@ pub fn await_chunk_count(cluster: &Cluster, nodes: &[usize], chunks: u64) {
         let counts = nodes.iter().map(|at| (*at, chunk_count(cluster, &[*at])));
         counts.filter(|(_, count)| *count != chunks).collect()
     });
+}
+
+/// Waits until the nodes hold no more than the chunks of the videos.
+pub fn await_collected(cluster: &Cluster, tools: &Tools) {
+    let bytes = |video: &Value| video["physical_bytes"].as_f64().expect("the size is a number");
+    let expected = || tools.ls(&["--limit", "1000"]).iter().map(bytes).sum::<f64>();
+    let held = || sum_metric(cluster, &cluster.all(), "vsd_chunk_bytes");
+    poll_slowly("garbage collection", || (held() <= expected()).then_some(()));
 }
 
 /// The chunks that a node holds, with their places on disk.

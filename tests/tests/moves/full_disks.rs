@@ -18,8 +18,8 @@ use vs_tests::{
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered, repeated_numbered},
     storage::{
-        Video, await_chunk_count, await_rebalanced, await_repair_idle, layout, rebalance_status,
-        sum_metric,
+        Video, await_chunk_count, await_collected, await_rebalanced, await_repair_idle, layout,
+        rebalance_status,
     },
     wait::{poll_slowly, wait_for},
 };
@@ -150,16 +150,8 @@ impl<'a> Library<'a> {
         while self.disks.fill(cluster.size()) > to_percent {
             let video = self.videos.pop().expect("there are more videos");
             let _ = self.tools.vsctl(&["video", "purge", &video.id, "--yes"]).ok();
-            self.await_collected(cluster);
+            await_collected(cluster, &self.tools);
         }
-    }
-
-    /// Waits until only the chunks of the videos are stored.
-    fn await_collected(&self, cluster: &Cluster) {
-        let bytes = |video: &Value| video["physical_bytes"].as_f64().expect("the size is a number");
-        let expected = || self.tools.ls(&["--limit", "1000"]).iter().map(bytes).sum::<f64>();
-        let held = || sum_metric(cluster, &cluster.all(), "vsd_chunk_bytes");
-        poll_slowly("garbage collection", || (held() <= expected()).then_some(()));
     }
 
     fn assert_all_read(&self) {
@@ -182,7 +174,7 @@ fn state(cluster: &Cluster, at: usize) -> String {
 fn drain(cluster: &Cluster, library: &Library<'_>, at: usize) -> bool {
     wait_for("a drain during which layout and disks stay the same", || {
         await_repair_idle(&library.tools);
-        library.await_collected(cluster);
+        await_collected(cluster, &library.tools);
         library.disks.await_reported(cluster);
         drain_while_nothing_changes(cluster, &library.tools, at)
     })
@@ -287,7 +279,7 @@ fn a_nearly_full_cluster_rebalances_and_drains_a_node_only_if_the_others_have_sp
     }
     await_rebalanced(&tools, before + 1);
     await_repair_idle(&tools);
-    library.await_collected(&cluster);
+    await_collected(&cluster, &tools);
     let is_balanced = |at: usize| (0.65..1.35).contains(&(disks.fill_of(at) / disks.fill(7)));
     poll_slowly("the disks to be equally full", || (0..7).all(is_balanced).then_some(()));
     assert!(disks.fill(7) < full * 0.8, "five disks became seven: {full} {}", disks.fill(7));
@@ -319,7 +311,7 @@ fn assert_drains_once_there_is_space(
 
     await_chunk_count(&cluster, &[drained], 0);
     await_repair_idle(&tools);
-    library.await_collected(&cluster);
+    await_collected(&cluster, &tools);
     cluster.kill(drained);
     library.tools = cluster.tools(cluster.await_leader_among(&cluster.others(drained))).clone();
     library.assert_all_read();
@@ -403,7 +395,7 @@ fn a_small_disk_gets_less_weight_by_itself() {
     assert!((1..=4).contains(&epochs), "{epochs} epochs: {weights:?}");
 
     await_repair_idle(&tools);
-    library.await_collected(&cluster);
+    await_collected(&cluster, &tools);
     assert!(disks.fill_of(small) < FULL_PERCENT, "{} %", disks.fill_of(small));
     library.assert_all_read();
     cluster.assert_raft_safety();
@@ -457,7 +449,7 @@ fn a_full_cluster_refuses_uploads_until_videos_are_purged() {
     }
     poll_slowly("space for another video", || try_store(number).then_some(()));
     library.videos.push(Video::store(&tools, &path(number), &[]));
-    library.await_collected(&cluster);
+    await_collected(&cluster, &tools);
     library.assert_all_read();
     cluster.assert_raft_safety();
     drop(cluster);

@@ -10,8 +10,8 @@ use vs_tests::{
     Cluster, Tools,
     load::{StopOnDrop, await_progress, repeat},
     storage::{
-        Video, await_healthy, await_rebalanced, chunk_count, generate, layout, moved_bytes,
-        plan_layout,
+        Video, await_collected, await_healthy, await_rebalanced, chunk_count, generate, layout,
+        moved_bytes, plan_layout,
     },
     wait::poll_slowly,
 };
@@ -27,6 +27,9 @@ fn store(cluster: &Cluster, number: u64, scheme: &str) -> Video {
 /// Changes the layout, which must move the planned bytes.
 fn change(cluster: &mut Cluster, plan: &[&str], act: impl FnOnce(&mut Cluster, &Tools)) {
     let tools = cluster.any_node();
+    // A chunk that returns to a node which still has it would count as planned, but not as moved.
+    await_collected(cluster, &tools);
+
     let planned = plan_layout(&tools, plan)["bytes"].as_u64().expect("bytes are a number");
     let before = layout(&tools).epoch.0;
     let moved_before = moved_bytes(cluster);
