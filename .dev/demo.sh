@@ -108,5 +108,6 @@ else
   run vsplay @last --headless --no-clock --report -
 fi
 
-say "Done. The programs are in $programs, and \`make install\` installs them."
+say "Done. \`make install\` installs the programs. Until then, this makes your shell find them:"
+printf '  export PATH=%q:"$PATH"\n' "$programs"
 say "Next: vsd dev, vsctl --help, vsplay --help"

@@ -100,6 +100,7 @@ flock --nonblock 9 || { say "waiting for another build of it"; flock 9; }
 find_in_cache && exit 0
 
 if $wants_static; then
+  say "these programs get their own copy of it, so that they need no library when they run"
   compile
 elif ! find_installed && ! fetch_from_conda; then
   compile
