@@ -4,10 +4,11 @@
 set -euo pipefail
 
 is_at_least() {
-  printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet
+  local found=$1 needed=$2
+  printf '%s\n' "$needed" "$found" | sort --version-sort --check=quiet
 }
 
-# First, since cargo would say so only after packages are installed and RocksDB is compiled.
+# Rust is checked first, since cargo would refuse an old version only after RocksDB is compiled.
 rust_needed=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' "$(dirname "$0")/../Cargo.toml")
 rust_found=$(cargo --version 2>/dev/null | cut -d ' ' -f 2 || true)
 if ! is_at_least "${rust_found:-0}" "$rust_needed"; then

@@ -39,7 +39,7 @@ test('other engines', FULL_ONLY, async (t) => {
   t.after(killNodes);
   write('film.en.srt', subtitles('Hello'));
   // At the default frame rate the first frame is so late that hls.js seeks to it, and WebKitGTK may hang in that seek.
-  const video = await clock('film.mp4', 600, '-r 24');
+  const file = await clock('film.mp4', 600, '-r 24');
 
   for (const [engine, command, ...args] of [
     ['Firefox', 'firefox-esr', '--headless', '--no-remote', '--profile', mkdtempSync(join(folder, 'firefox-'))],
@@ -48,7 +48,7 @@ test('other engines', FULL_ONLY, async (t) => {
     await t.test(`${engine} plays, seeks and shows subtitles`, async (t) => {
       // Each engine has its own node, so that it does not resume where the other has stopped, with its subtitles.
       const node = await Node.create();
-      const id = await node.upload(video);
+      const id = await node.upload(file);
 
       const reports = [];
       const proxy = await startProxy(t, node.url, ({ url }) => {
