@@ -3,12 +3,17 @@
 //! The router, the gate's table of permissions and the OpenAPI file are all made from lists of
 //! [`Route`].
 
+use std::sync::Arc;
+
 use axum::{
     Router,
+    extract::Request,
     handler::Handler,
     http::{Method, StatusCode},
+    response::Response,
     routing::{MethodFilter, MethodRouter, on},
 };
+use futures::future::BoxFuture;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use vsd_core::access::routes::Need;
 
@@ -22,6 +27,13 @@ pub(crate) struct Route<S> {
     pub(crate) spec: RouteSpec,
     handler: MethodRouter<S>,
 }
+
+/// A handler with its type erased, which shortens the build.
+///
+/// axum wraps a handler in several generic services. For each type of handler, the compiler would
+/// generate all of them, and prove for each one that the handler's future is `Send`.
+#[derive(Clone)]
+struct BoxedHandler<S>(Arc<dyn Fn(Request, S) -> BoxFuture<'static, Response> + Send + Sync>);
 
 /// All of a route but its handler.
 #[derive(Clone, Debug)]
@@ -62,6 +74,20 @@ pub(super) struct Answer {
     pub(super) contents: Vec<Content>,
 }
 
+impl<S> BoxedHandler<S> {
+    fn new<T>(handler: impl Handler<T, S>) -> Self {
+        Self(Arc::new(move |request, state| Box::pin(handler.clone().call(request, state))))
+    }
+}
+
+impl<S: Clone + 'static> Handler<(), S> for BoxedHandler<S> {
+    type Future = BoxFuture<'static, Response>;
+
+    fn call(self, request: Request, state: S) -> Self::Future {
+        self.0(request, state)
+    }
+}
+
 impl Header {
     pub(crate) const fn optional(name: &'static str, about: &'static str) -> Self {
         Self { name, about, is_required: false, is_number: false }
@@ -87,11 +113,11 @@ impl RouteSpec {
 
 impl<S: Clone + Send + Sync + 'static> Route<S> {
     /// `route` is method and path, such as `GET /videos/{id}`. `GET` also answers `HEAD`.
-    pub(crate) fn new<T: 'static>(
-        route: &'static str,
-        need: Need,
-        handler: impl Handler<T, S>,
-    ) -> Self {
+    pub(crate) fn new<T>(route: &'static str, need: Need, handler: impl Handler<T, S>) -> Self {
+        Self::with_boxed_handler(route, need, BoxedHandler::new(handler))
+    }
+
+    fn with_boxed_handler(route: &'static str, need: Need, handler: BoxedHandler<S>) -> Self {
         let (method, path) = route.split_once(' ').expect("a route is a method and a path");
         let method: Method = method.parse().expect("a route begins with a method");
         let filter = MethodFilter::try_from(method.clone()).expect("axum knows the method");
