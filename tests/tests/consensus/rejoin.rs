@@ -45,9 +45,12 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
     cluster.await_voters();
     assert_eq!(cluster.id(at, other).as_deref(), Some("n4"));
     assert_eq!(cluster.state(&old, other).as_deref(), Some("out"));
-    // A follower may still list the old id as a member. Verify must not ask it.
+    // The status of a follower may still list the old id, and not yet the new one.
     for asked in cluster.all() {
-        let _ = cluster.tools(asked).vsctl(&["cluster", "verify"]).ok();
+        let verified = cluster.tools(asked).vsctl(&["cluster", "verify", "-o", "name"]).ok();
+        let compared = verified.out();
+        assert_eq!(compared.lines().count(), 3, "{verified}");
+        assert!(compared.lines().any(|node| node == "n4"), "{verified}");
     }
 
     await_healthy(cluster.tools(at), &[&video]);

@@ -310,35 +310,34 @@ impl Services {
         let state = self.meta.read().await?;
         let nodes = self.meta.node_infos(&state.view())?;
 
-        // The status of a follower is as old as its last heartbeat, and may list a removed node.
-        let cluster = self.meta.cluster_state();
+        // A removed node stays a member of Raft until the leader has taken it out.
         let mut members = Vec::new();
-        for member in &cluster.members {
-            if !state.view().is_node_removed(NodeId(member.id))? {
+        for member in self.meta.raft_members() {
+            if !state.view().is_node_removed(member)? {
                 members.push(member);
             }
         }
 
-        let ask = async |member: &v1::Member| {
+        let ask = async |member: NodeId| {
             if nodes
                 .iter()
-                .any(|node| node.id == member.id && node.command_version != COMMAND_VERSION)
+                .any(|node| node.id == member.0 && node.command_version != COMMAND_VERSION)
             {
                 let why = Failure::new(
                     ErrorCode::NotSupported,
                     "it runs another vsd, whose digests differ",
                 );
-                return (member.id, Err(PeerError::Refused(why)));
+                return (member.0, Err(PeerError::Refused(why)));
             }
-            (member.id, self.meta.digest_of(NodeId(member.id), index).await)
+            (member.0, self.meta.digest_of(member, index).await)
         };
         let digests = join_all(members.into_iter().map(ask)).await;
 
         // The reference is the leader's digest, or else that of the first member that has answered.
-        let leader = cluster.leader.unwrap_or_default();
+        let leader = nodes.iter().find(|node| node.leader).map(|node| node.id);
         let reference = digests
             .iter()
-            .find(|(node, digest)| *node == leader && digest.is_ok())
+            .find(|(node, digest)| Some(*node) == leader && digest.is_ok())
             .or(digests.iter().find(|(_, digest)| digest.is_ok()));
         let reference = reference.and_then(|(_, digest)| digest.as_ref().ok().cloned());
 

@@ -297,6 +297,13 @@ impl Meta {
         self.inner.leadership.leader_term()
     }
 
+    /// The voters and learners in this node's log. On a follower they are more recent than the
+    /// members in [`Self::cluster_state`], which come with the leader's heartbeats.
+    pub(crate) fn raft_members(&self) -> Vec<NodeId> {
+        let metrics = self.inner.leadership.metrics();
+        metrics.membership_config.nodes().map(|(id, _)| NodeId(*id)).collect()
+    }
+
     /// How the cluster is, as far as this node knows.
     pub(crate) fn cluster_state(&self) -> v1::ClusterState {
         self.inner.monitor.current()
