@@ -131,6 +131,11 @@ fn files_that_are_no_videos_are_rejected() {
         );
     }
 
+    let no_video = tools.vsctl(&["upload", text(&folder.join("text.mp4"))]);
+    for words in ["it is not a video, or it is damaged", "hint: if it plays elsewhere"] {
+        assert!(no_video.err.contains(words), "{no_video}");
+    }
+
     assert!(
         tools.ls(&[]).is_empty() && tools.sessions(&[]).is_empty(),
         "they leave nothing behind"

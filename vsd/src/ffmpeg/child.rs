@@ -336,11 +336,22 @@ const ANSWER_BYTES_MAX: usize = 4 << 20;
 /// Probes the file at this URL and plans its tracks.
 pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan, ProcessError> {
     let args = [&common_args(input)[..], &PROBE_ARGS, &[input]].concat();
-    let mut plan = plan_media(&output_of(media, &media.ffprobe, &args, input).await?)
-        .map_err(|why| ProcessError::Failed(why.to_string()))?;
+    let report = output_of(media, &media.ffprobe, &args, input).await.map_err(in_plain_words)?;
+    let mut plan = plan_media(&report).map_err(|why| ProcessError::Failed(why.to_string()))?;
 
     plan.source.recorded_ms = recorded::from_tags(&plan.date_tags);
     Ok(plan)
+}
+
+/// Rewords what ffprobe says of any file that it cannot read.
+fn in_plain_words(error: ProcessError) -> ProcessError {
+    match error {
+        ProcessError::Failed(why) => ProcessError::Failed(why.replace(
+            "the file: Invalid data found when processing input",
+            "it is not a video, or it is damaged",
+        )),
+        other => other,
+    }
 }
 
 /// Asks the configured ffmpeg for its version.

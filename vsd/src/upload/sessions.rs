@@ -412,7 +412,12 @@ fn fill_outcome(
             ErrorCode::NoSpace => "no room for the upload",
             _ => "the file cannot be used",
         };
-        vs_wire::failure_to_wire(&Failure::new(code, what).because(reason))
+
+        let mut failure = Failure::new(code, what).because(reason);
+        if state == SessionState::Rejected && code == ErrorCode::MediaRejected {
+            failure = failure.hint("if it plays elsewhere, convert it: ffmpeg -i FILE new.mp4");
+        }
+        vs_wire::failure_to_wire(&failure)
     });
 
     session.deduplicated = matches!(end, UploadEnd::Duplicate { .. });

@@ -10,7 +10,6 @@ const PLAINER = [
     /most browsers play .* has made a rendition/,
     'some browsers play it only after it is converted',
   ],
-  [/the file: Invalid data found[^;]*/, 'it is not a video, or it is damaged'],
   [/^no room for the upload.*/, '$&. Empty the trash or free some space, and choose it again'],
 ];
 
