@@ -76,13 +76,14 @@ impl Terminal {
 
     pub(crate) fn wait_for(&self, is_wanted: impl Fn(&str) -> bool) -> BenchResult<()> {
         let until = Instant::now() + Duration::from_secs(10);
-        loop {
-            let left = until.checked_duration_since(Instant::now()).ok_or("no answer")?;
-            let update = self.updates.recv_timeout(left);
-            if is_wanted(&update.map_err(|_| "the player has ended, or does not answer")?) {
+        while let Some(left) = until.checked_duration_since(Instant::now())
+            && let Ok(update) = self.updates.recv_timeout(left)
+        {
+            if is_wanted(&update) {
                 return Ok(());
             }
         }
+        Err("the player has ended, or does not answer".into())
     }
 }
 

@@ -47,12 +47,12 @@ fn missing_provider(config: &Config, services: &Services) -> Option<Check> {
             return Some(check.fail_if(true, "stop this node and run `vsd fsck`"));
         }
     };
-    let locked_out = accounts.iter().filter(needs_provider).count();
-    if locked_out == 0 {
+    let locked_out_count = accounts.iter().filter(needs_provider).count();
+    if locked_out_count == 0 {
         return None;
     }
 
-    let locked_out = counted(locked_out, "account");
+    let locked_out = counted(locked_out_count, "account");
     let detail = format!("this gateway has no oidc.issuer, so {locked_out} cannot log in here");
     Some(Check::new(NAME, detail).warn_if(
         true,

@@ -107,7 +107,7 @@ impl Client {
             let pings = pings.clone();
             let mut failed_count = failed_count.subscribe();
             async move {
-                // An endpoint starts early once all before it have failed.
+                // Each failure lets the next endpoint start without waiting for its turn.
                 let _ = timeout(STAGGER * at, failed_count.wait_for(|count| *count >= at)).await;
                 if let Some(pings) = pings {
                     let _ = pings.ping(&addr, CONNECT_TIMEOUT).await;
