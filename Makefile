@@ -63,10 +63,11 @@ build: need
 test-build: need
 	@$(CARGO) build --workspace --exclude vs-sim --profile test --bins --tests
 
-# A mistyped FILE is refused before the build, which takes minutes.
+# A mistyped FILE is refused before the build, which takes minutes. This is most people's first build, so it leaves out
+# what only helps to develop: the data for incremental builds, and the line numbers of backtraces.
 demo:
 	@[ -z "$(FILE)" ] || [ -f "$(FILE)" ] || { echo "there is no file $(FILE): correct FILE=, or leave it out for a generated clip" >&2; exit 2; }
-	@$(MAKE) --no-print-directory build
+	@CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false $(MAKE) --no-print-directory build
 	@.dev/demo.sh "$(FILE)"
 
 PREFIX ?= /usr/local

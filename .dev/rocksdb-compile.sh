@@ -51,8 +51,8 @@ sources=$1
 out=$2
 units="$out/units"
 
-# The defines are those of the crate's build script.
-flags=(-std=c++20 -O2 -w -fPIE -ffunction-sections -fdata-sections -include cstdint -DNDEBUG -DHAVE_ALIGNED_NEW
+# The defines are those of the crate's build script. man/guide/decisions.md gives the reason for -O1.
+flags=(-std=c++20 -O1 -w -fPIE -ffunction-sections -fdata-sections -include cstdint -DNDEBUG -DHAVE_ALIGNED_NEW
   -DHAVE_UINT128_EXTENSION -DOS_LINUX -DROCKSDB_PLATFORM_POSIX -DROCKSDB_LIB_IO_POSIX -DROCKSDB_SCHED_GETCPU_PRESENT
   -DROCKSDB_AUXV_GETAUXVAL_PRESENT -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT
   "-I$sources/rocksdb/include" "-I$sources/rocksdb" "-I$sources")
@@ -86,7 +86,7 @@ fi
 
 jobs=$(nproc)
 say "compiling it once, on $jobs cores; $(finished_units) of $UNITS units are compiled"
-say "on two cores that takes 6 to 15 minutes. If you interrupt it, the same command goes on with the units that are missing"
+say "on two cores that takes 5 to 12 minutes. If you interrupt it, the same command goes on with the units that are missing"
 pending=()
 for list in "$units"/unit??; do
   [ -f "$list.done" ] || pending+=("$list")
