@@ -45,7 +45,8 @@ fn a_node_without_its_metadata_rejoins_under_a_new_id_with_its_chunks() {
     cluster.await_voters();
     assert_eq!(cluster.id(at, other).as_deref(), Some("n4"));
     assert_eq!(cluster.state(&old, other).as_deref(), Some("out"));
-    // The status of a follower may still list the old id, and not yet the new one.
+    // The status of a follower may still list the old id, and not yet the new one. Verify must
+    // compare the current members anyway.
     for asked in cluster.all() {
         let verified = cluster.tools(asked).vsctl(&["cluster", "verify", "-o", "name"]).ok();
         let compared = verified.out();

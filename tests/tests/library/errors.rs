@@ -131,9 +131,9 @@ fn files_that_are_no_videos_are_rejected() {
         );
     }
 
-    let no_video = tools.vsctl(&["upload", text(&folder.join("text.mp4"))]);
-    for words in ["it is not a video, or it is damaged", "hint: if it plays elsewhere"] {
-        assert!(no_video.err.contains(words), "{no_video}");
+    let text_upload = tools.vsctl(&["upload", text(&folder.join("text.mp4"))]);
+    for words in ["it is not a video, or it is damaged", "hint: if it is a video"] {
+        assert!(text_upload.err.contains(words), "{text_upload}");
     }
 
     assert!(

@@ -343,7 +343,7 @@ pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan,
     Ok(plan)
 }
 
-/// Rewords what ffprobe says of any file that it cannot read.
+/// Rewords the message with which ffprobe gives up on a file that it does not understand.
 fn in_plain_words(error: ProcessError) -> ProcessError {
     match error {
         ProcessError::Failed(why) => ProcessError::Failed(why.replace(

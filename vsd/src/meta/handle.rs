@@ -297,8 +297,8 @@ impl Meta {
         self.inner.leadership.leader_term()
     }
 
-    /// The voters and learners in this node's log. On a follower they are more recent than the
-    /// members in [`Self::cluster_state`], which come with the leader's heartbeats.
+    /// The voters and learners in this node's log. On a follower they may be more recent than
+    /// the members in [`Self::cluster_state`], which come with the leader's heartbeats.
     pub(crate) fn raft_members(&self) -> Vec<NodeId> {
         let metrics = self.inner.leadership.metrics();
         metrics.membership_config.nodes().map(|(id, _)| NodeId(*id)).collect()

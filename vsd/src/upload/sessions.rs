@@ -415,7 +415,7 @@ fn fill_outcome(
 
         let mut failure = Failure::new(code, what).because(reason);
         if state == SessionState::Rejected && code == ErrorCode::MediaRejected {
-            failure = failure.hint("if it plays elsewhere, convert it: ffmpeg -i FILE new.mp4");
+            failure = failure.hint("if it is a video that plays elsewhere, export it again as MP4");
         }
         vs_wire::failure_to_wire(&failure)
     });
