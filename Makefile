@@ -63,12 +63,16 @@ build: need
 test-build: need
 	@$(CARGO) build --workspace --exclude vs-sim --profile test --bins --tests
 
+# The name of a file may contain quotes and dollar signs, so neither make nor the shell may expand it.
+override FILE := $(value FILE)
+export FILE
+
 # A mistyped FILE is refused before the build, which takes minutes. This is most people's first build, so it leaves out
 # what only helps to develop: the data for incremental builds, and the line numbers of backtraces.
 demo:
-	@[ -z "$(FILE)" ] || [ -f "$(FILE)" ] || { echo "there is no file $(FILE): correct FILE=, or leave it out for a generated clip" >&2; exit 2; }
+	@[ -z "$$FILE" ] || [ -f "$$FILE" ] || { echo "$$FILE is not a file: correct FILE=, or leave it out for a generated clip" >&2; exit 2; }
 	@CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false $(MAKE) --no-print-directory build
-	@.dev/demo.sh "$(FILE)"
+	@.dev/demo.sh "$$FILE"
 
 PREFIX ?= /usr/local
 SUDO = $(shell mkdir -p "$(PREFIX)/bin" 2>/dev/null; [ -w "$(PREFIX)/bin" ] || echo sudo)

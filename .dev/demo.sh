@@ -27,6 +27,7 @@ clean_up() {
   fi
   cd /
   rm -rf -- "$scratch"
+  [ "$status" != 130 ] || echo "The demo was interrupted. Its library is removed, so there is nothing to resume." >&2
   exit "$status"
 }
 trap clean_up EXIT

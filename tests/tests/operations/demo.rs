@@ -11,12 +11,14 @@ use vs_tests::{
 
 fn demo(file: &str) -> Output {
     let folder = tempfile::tempdir().expect("a temporary folder is created");
-    let mut command = bare(repo::root().join(".dev/demo.sh"));
+    let mut command = bare("make");
+    // The programs are built already, so `true` takes the place of the make that would build them.
+    command.current_dir(repo::root()).args(["demo", "MAKE=true", &format!("FILE={file}")]);
     let target = build_dir().parent().expect("the build folder has a parent").to_owned();
     command.env("CARGO_TARGET_DIR", target).env("TMPDIR", folder.path()).env("HOME", folder.path());
     // The demo would fail if it used this setting of the user, since there is no such context.
     command.env("VSCTL_CONTEXT", "own-library");
-    let output = run(command.arg(file)).ok();
+    let output = run(&mut command).ok();
 
     let remaining: Vec<_> = fs::read_dir(folder.path())
         .expect("the folder is readable")
@@ -41,6 +43,11 @@ fn the_demo_shows_each_command_and_its_result() {
     for result in ["ready", "\"chunks_verified\"", "✓"] {
         assert!(output.out().contains(result), "{result}: {output}");
     }
-    let with_file = demo(Clip::Bilingual.path().to_str().expect("the path is UTF-8"));
-    assert!(with_file.out().contains("bilingual"), "{with_file}");
+
+    let folder = tempfile::tempdir().expect("a temporary folder is created");
+    let name = "12\" of `pwd` for $5 $(error it's expanded).mkv";
+    let file = folder.path().join(name);
+    fs::copy(Clip::Bilingual.path(), &file).expect("the clip is copied");
+    let with_file = demo(file.to_str().expect("the path is UTF-8"));
+    assert!(with_file.out().contains(&format!("file        {name}")), "{with_file}");
 }
