@@ -67,8 +67,8 @@ test-build: need
 override FILE := $(value FILE)
 export FILE
 
-# A mistyped FILE is refused before the build, which takes minutes. This is most people's first build, so it leaves out
-# what only helps to develop: the data for incremental builds, and the line numbers of backtraces.
+# A mistyped FILE is refused before the build, which takes minutes.
+# The demo is most people's first build, so it does without incremental data and the line numbers of backtraces.
 demo:
 	@[ -z "$$FILE" ] || [ -f "$$FILE" ] || { echo "$$FILE is not a file: correct FILE=, or leave it out for a generated clip" >&2; exit 2; }
 	@CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false $(MAKE) --no-print-directory build
