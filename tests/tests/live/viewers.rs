@@ -2,9 +2,10 @@
 
 use std::{io::Write, net::TcpStream};
 
+use nix::sys::signal::Signal;
 use vs_tests::{
     Node, http,
-    line::must,
+    line::{must, vsctl},
     media::{Clip, ffmpeg::streams},
     program,
     screen::Screen,
@@ -82,4 +83,19 @@ fn vsplay_lists_a_stream_and_follows_it_through_a_pause_with_its_chat() {
     screen.shows(&["0:16"]);
     stream.end();
     screen.shows(&["exit 0"]);
+
+    // A message is sent even if the viewer quits right after it.
+    let screen = Screen::open(tools, 120, 30, "vsplay Wedding --audio off --no-resume --speed 0.5");
+    screen.shows(&["t write"]);
+    screen.press(&["t", "farewell", "Enter", "q"]);
+    screen.shows(&["exit 0"]);
+    vsctl(tools, "chat ls Wedding").ok().says(&["farewell"]);
+
+    // If it cannot be sent, the viewer is told so.
+    let screen = Screen::open(tools, 120, 30, "vsplay Wedding --audio off --no-resume --speed 0.5");
+    screen.shows(&["t write"]);
+    node.signal(Signal::SIGSTOP);
+    screen.press(&["t", "unheard", "Enter", "q"]);
+    screen.shows(&["note: ", "your message", "exit 0"]);
+    node.signal(Signal::SIGCONT);
 }

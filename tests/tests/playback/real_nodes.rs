@@ -1,15 +1,18 @@
-//! `vsplay` on real nodes: while they fail (AVL-2), and with lists.
+//! `vsplay` on real nodes: while they fail (AVL-2), with lists, and the counting of its views.
 
 use std::fs;
 
+use nix::sys::signal::Signal;
 use serde_json::Value;
+use vs_client::connect::Client;
 use vs_tests::{
     Cluster, Node, Timing,
     media::{Clip, numbered, repeated_numbered},
     program,
     storage::{Video, await_healthy},
-    wait::wait_for,
+    wait::{TIMEOUT, wait_for},
 };
+use vs_wire::v1;
 
 /// Plays for 72 s, so that much is left to fetch when a buffer of 30 s is full.
 const VIDEO_BYTES: u64 = 18 << 20;
@@ -35,6 +38,38 @@ fn a_folder_plays_in_the_order_of_its_episodes_and_a_list_skips_what_is_missing(
         );
         assert_eq!(output.code, code, "{output}");
     }
+}
+
+#[test]
+fn every_short_playback_is_counted_although_the_node_stops_right_after_it() {
+    const PLAYBACKS: u64 = 20;
+    let mut node = Node::start(&[]);
+    let tools = node.tools().clone();
+    let video = Video::store(&tools, &numbered(Clip::Short, 1, &node.work_dir()), &[]);
+
+    for _ in 0..PLAYBACKS {
+        let _ = tools.vsplay(&[&video.id, "--headless", "--no-clock"]).ok();
+    }
+    assert_eq!(node.stop(Signal::SIGTERM), 143);
+
+    node.restart();
+    tools.await_available();
+    assert_eq!(tools.show(&video.id)["views"], PLAYBACKS);
+}
+
+#[test]
+fn a_view_with_no_wait_is_taken_even_without_a_quorum() {
+    let mut cluster = Cluster::start(3, &[]);
+    let last_node = cluster.await_leader();
+    cluster.kill_all(&cluster.others(last_node));
+
+    let runtime = tokio::runtime::Runtime::new().expect("a runtime starts");
+    runtime.block_on(async {
+        let client = Client::connect(&cluster.endpoints(), TIMEOUT).await.expect("a node answers");
+        let video = "00000000-0000-4000-8000-000000000001".to_owned();
+        let request = v1::CountViewRequest { video, no_wait: true };
+        client.meta().count_view(request).await.expect("the node takes the view");
+    });
 }
 
 #[test]

@@ -156,10 +156,11 @@ fn a_video_changes_its_scheme_while_it_is_downloaded() {
     cluster.assert_raft_safety();
 }
 
-/// Counts a view, as players do. It may fail during an election.
+/// Counts a view and waits for its commit. It may fail during an election.
 async fn count_view(cluster: &Cluster, video: &Video) {
     let client = Client::connect(&cluster.endpoints(), TIMEOUT).await.expect("a node answers");
-    let _ = client.meta().count_view(v1::CountViewRequest { video: video.id.clone() }).await;
+    let request = v1::CountViewRequest { video: video.id.clone(), no_wait: false };
+    let _ = client.meta().count_view(request).await;
 }
 
 /// By policy a video becomes cold with age, hot with views, and cold again only with far fewer

@@ -392,10 +392,7 @@ impl RunningNode {
     /// Stops the roles, then the ports, the disks and the metadata.
     async fn stop(self, meta: &Meta, server: JoinHandle<Vec<()>>, closing: &watch::Sender<bool>) {
         drop(self.background);
-        tokio::join!(
-            self.services.live.stop(),
-            self.services.library.positions.commit_before_stop()
-        );
+        tokio::join!(self.services.live.stop(), self.services.library.commit_before_stop());
         self.gc.stop();
         self.repairer_stop.cancel();
         if let Err(error) = self.repairer_task.await {

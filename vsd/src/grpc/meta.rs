@@ -116,11 +116,16 @@ impl Meta for Services {
         request: Request<v1::CountViewRequest>,
     ) -> Reply<v1::CountViewResponse> {
         answer(async {
-            let id = request.into_inner().video;
+            let v1::CountViewRequest { video: id, no_wait } = request.into_inner();
             let video = id.parse().map_err(|_| {
                 Failure::new(ErrorCode::Invalid, format!("`{id}` is not a video's id"))
             })?;
-            self.library.count_view(video).await?;
+
+            if no_wait {
+                self.library.count_view_later(video)?;
+            } else {
+                self.library.count_view(video).await?;
+            }
             Ok(v1::CountViewResponse {})
         })
         .await

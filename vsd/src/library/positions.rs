@@ -33,7 +33,8 @@ use crate::{meta::handle::Meta, metrics::Metrics};
 
 /// The least time between two commits.
 const GATHER: Duration = Duration::from_secs(1);
-const LAST_COMMIT_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a node that is stopping waits for a commit.
+pub(super) const LAST_COMMIT_TIMEOUT: Duration = Duration::from_secs(3);
 /// Positions that may wait for a commit; further ones are refused as busy.
 const WAITING_MAX: usize = 100_000;
 

@@ -36,4 +36,14 @@ impl Library {
     pub(crate) async fn count_view(&self, video: VideoId) -> Result<(), Failure> {
         self.views.count(video).await
     }
+
+    /// Counts a view without waiting for the commit, which can take a second.
+    pub(crate) fn count_view_later(&self, video: VideoId) -> Result<(), Failure> {
+        self.views.count_later(video)
+    }
+
+    /// Commits the positions and views that are only in memory.
+    pub(crate) async fn commit_before_stop(&self) {
+        tokio::join!(self.positions.commit_before_stop(), self.views.commit_before_stop());
+    }
 }

@@ -47,6 +47,7 @@ use vsplay_core::{
 
 use super::{
     live::Conversation,
+    outbox::Outbox,
     outputs::Outputs,
     presenter::Presenter,
     transfer::{self, ChunkFetch, EngineEvent, EventSender, WriteError},
@@ -73,6 +74,7 @@ pub(crate) struct Engine {
     pub(crate) manifest: Arc<VideoManifest>,
     pub(crate) tracks: Arc<[Track]>,
     pub(crate) cluster: FailoverClient,
+    outbox: Outbox,
     outputs: Outputs,
     pub(crate) presenter: Option<Presenter>,
     /// A headless playback of a finished video has none.
@@ -105,6 +107,7 @@ impl Engine {
     /// `connect` is how long connecting took, `began` the start of the process.
     pub(crate) async fn new(
         cluster: FailoverClient,
+        outbox: Outbox,
         reader: VideoReader,
         Tracks { selected, alternatives }: Tracks,
         options: &Options,
@@ -144,8 +147,9 @@ impl Engine {
         if manifest.video.stream().is_open() {
             player.expect_growth();
         }
-        let conversation = (player.is_live() || !options.headless)
-            .then(|| Conversation::follow(cluster.clone(), manifest.clone(), events.clone()));
+        let conversation = (player.is_live() || !options.headless).then(|| {
+            Conversation::follow(cluster.clone(), outbox.clone(), manifest.clone(), events.clone())
+        });
 
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -161,6 +165,7 @@ impl Engine {
             reader,
             tracks: tracks.into(),
             cluster,
+            outbox,
             outputs,
             log: VecDeque::new(),
             chunks: ChunkClient::new(),
@@ -404,6 +409,7 @@ impl Engine {
                 transfer::reload_placement(self.reader.clone(), self.events.clone())
             }
             Effect::CountView => transfer::count_view(
+                &self.outbox,
                 self.cluster.clone(),
                 self.manifest.id.to_string(),
                 self.timeout,

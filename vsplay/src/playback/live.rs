@@ -13,7 +13,10 @@ use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 use vsplay_core::event::{Event, GrownTrack};
 
-use super::transfer::{EngineEvent, EventSender};
+use super::{
+    outbox::Outbox,
+    transfer::{EngineEvent, EventSender},
+};
 
 const LIVE_POLL: Duration = Duration::from_millis(300);
 const COMMENTS_POLL: Duration = Duration::from_secs(3);
@@ -25,6 +28,7 @@ pub(crate) struct Conversation {
     pub(crate) chat: watch::Receiver<v1::Chat>,
     video: String,
     cluster: FailoverClient,
+    outbox: Outbox,
     events: EventSender,
     _following: AbortOnDropHandle<()>,
 }
@@ -32,6 +36,7 @@ pub(crate) struct Conversation {
 impl Conversation {
     pub(super) fn follow(
         cluster: FailoverClient,
+        outbox: Outbox,
         manifest: Arc<VideoManifest>,
         events: EventSender,
     ) -> Self {
@@ -51,6 +56,7 @@ impl Conversation {
             chat,
             video,
             cluster,
+            outbox,
             events,
             _following: AbortOnDropHandle::new(tokio::spawn(follower.run())),
         }
@@ -68,13 +74,16 @@ impl Conversation {
         };
         let session = ClientSession::new(self.cluster.clone());
         let events = self.events.clone();
+        let outbox = self.outbox.clone();
 
-        tokio::spawn(async move {
+        self.outbox.send(async move {
             if let Err(failure) =
                 session.mutate(CALL_TIMEOUT, request, rpc!(live.post_message)).await
             {
-                let _ =
-                    events.send(EngineEvent::Notice(format!("not sent: {}", failure.what))).await;
+                let notice = EngineEvent::Notice(format!("not sent: {}", failure.what));
+                if events.send(notice).await.is_err() {
+                    outbox.report_at_exit(&format!("your message was not sent: {}", failure.what));
+                }
             }
             session.close().await;
         });

@@ -7,6 +7,7 @@ mod live;
 pub(crate) mod monitor;
 mod netem;
 pub(crate) mod open;
+pub(crate) mod outbox;
 pub(crate) mod outputs;
 pub(crate) mod positions;
 pub(crate) mod presenter;

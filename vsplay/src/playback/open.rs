@@ -19,7 +19,7 @@ use vs_core::{
 use vs_wire::v1::{self, VideoStatus};
 use vsplay_core::live::LIVE_DELAY;
 
-use super::{engine::Engine, netem, positions};
+use super::{engine::Engine, netem, outbox::Outbox, positions};
 use crate::{options::Options, tracks};
 
 /// How long somebody at the keyboard waits for a list or a change.
@@ -30,6 +30,7 @@ const FIRST_SLICE_POLL: Duration = Duration::from_millis(300);
 #[derive(Clone, Debug)]
 pub(crate) struct Library {
     pub(crate) cluster: FailoverClient,
+    pub(crate) outbox: Outbox,
     pub(crate) options: Arc<Options>,
     pub(crate) stale: bool,
     /// How long connecting took.
@@ -110,7 +111,7 @@ impl Library {
     /// Loads the manifest of a video and prepares its playback. The times of the report count from
     /// `began`.
     pub(crate) async fn open(&self, video: &str, began: Instant) -> Result<Engine, Failure> {
-        let Self { cluster, options, stale, connect, chosen, moment } = self.clone();
+        let Self { cluster, outbox, options, stale, connect, chosen, moment } = self.clone();
         let mut options = Options::clone(&options);
         let timeout = options.settings.progress_timeout;
 
@@ -165,6 +166,7 @@ impl Library {
         }
         let mut engine = Engine::new(
             cluster,
+            outbox,
             VideoReader::new(manifest, stale),
             tracks,
             &options,

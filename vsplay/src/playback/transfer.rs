@@ -30,6 +30,8 @@ use vsplay_core::{
     settings::{PING_TIMEOUT, STALL_TIMEOUT_LAST_NODE},
 };
 
+use super::outbox::Outbox;
+
 /// What tasks report to the engine.
 #[derive(Debug)]
 pub(crate) enum EngineEvent {
@@ -197,8 +199,13 @@ pub(crate) fn ping(chunks: ChunkClient, node: NodeId, addr: String, events: Even
 }
 
 /// Counts a view. There is no retry, because it could count twice.
-pub(crate) fn count_view(cluster: FailoverClient, video: String, timeout: Duration) {
-    tokio::spawn(async move {
+pub(crate) fn count_view(
+    outbox: &Outbox,
+    cluster: FailoverClient,
+    video: String,
+    timeout: Duration,
+) {
+    outbox.send(async move {
         let client = match cluster.client(timeout).await {
             Ok(client) => client,
             Err(failure) => {
@@ -206,7 +213,10 @@ pub(crate) fn count_view(cluster: FailoverClient, video: String, timeout: Durati
                 return;
             }
         };
-        let counted = call(timeout, client.meta().count_view(v1::CountViewRequest { video })).await;
+
+        // Waiting for the commit would delay the exit after a short playback by a second.
+        let request = v1::CountViewRequest { video, no_wait: true };
+        let counted = call(timeout, client.meta().count_view(request)).await;
         tracing::debug!(?counted, "view");
     });
 }

@@ -36,6 +36,7 @@ use crate::{
         engine::Engine,
         monitor::Monitor,
         open::Library,
+        outbox::Outbox,
         positions,
         report::{StatusFile, summary, write_report},
     },
@@ -72,8 +73,9 @@ pub(crate) async fn run(
     let has_child = options.player.program().is_some();
     let mut signal = stop_signal(has_child).boxed();
     let options = Arc::new(options);
+    let outbox = Outbox::default();
     let (list, browser) = tokio::select! {
-        prepared = Box::pin(prepare(&options, connection)) => prepared?,
+        prepared = Box::pin(prepare(&options, connection, &outbox)) => prepared?,
         exit = &mut signal => return Ok(exit),
     };
 
@@ -96,19 +98,28 @@ pub(crate) async fn run(
         None => Box::pin(session.play_all(connection, began)).await,
     };
     OptionFuture::from(session.web.take().map(WebServer::close)).await;
-    result
+
+    // A frozen node makes the flush take seconds, so the terminal is restored first, and Ctrl-C
+    // ends the wait.
+    session.dashboard = None;
+    tokio::select! {
+        () = outbox.flush() => result,
+        exit = cli::shutdown_signal() => result.map(|_| exit),
+    }
 }
 
 /// Connects, and then either fills the list or opens the library.
 async fn prepare(
     options: &Arc<Options>,
     connection: &ClientConfig,
+    outbox: &Outbox,
 ) -> Result<(PlayList, Option<Browser>), Failure> {
     let cluster = connection.failover_client();
     let connecting = Instant::now();
     cluster.client(connection.timeout.value).await?;
     let library = Library {
         cluster,
+        outbox: outbox.clone(),
         options: options.clone(),
         stale: connection.stale.value,
         connect: connecting.elapsed(),

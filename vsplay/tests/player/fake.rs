@@ -110,6 +110,8 @@ pub(crate) struct FakeCluster {
     pub(crate) metadata_up: Arc<AtomicBool>,
     /// Number of counted views.
     pub(crate) views: Arc<AtomicU64>,
+    /// How long a view takes to arrive. It is lost if the player leaves before that.
+    pub(crate) view_delay_ms: Arc<AtomicU64>,
     sources: Vec<TrackData>,
     runtime: tokio::runtime::Runtime,
     /// Where the player runs.
@@ -149,6 +151,7 @@ impl FakeCluster {
         let layout = layout(nodes);
         let metadata_up = Arc::new(AtomicBool::new(true));
         let views = Arc::new(AtomicU64::new(0));
+        let view_delay_ms = Arc::new(AtomicU64::new(0));
 
         let (meta_addr, nodes) = runtime.block_on(async {
             let mut started = Vec::new();
@@ -174,6 +177,7 @@ impl FakeCluster {
                 parts: Arc::new(parts),
                 up: metadata_up.clone(),
                 views: views.clone(),
+                view_delay_ms: view_delay_ms.clone(),
             };
 
             let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
@@ -186,7 +190,7 @@ impl FakeCluster {
             (addr, started)
         });
 
-        Self { meta_addr, nodes, metadata_up, views, sources, runtime, machine }
+        Self { meta_addr, nodes, metadata_up, views, view_delay_ms, sources, runtime, machine }
     }
 
     pub(crate) fn set_fault(&self, node: usize, fault: Fault) {
@@ -449,6 +453,7 @@ struct Metadata {
     parts: Arc<HashMap<String, Vec<Part>>>,
     up: Arc<AtomicBool>,
     views: Arc<AtomicU64>,
+    view_delay_ms: Arc<AtomicU64>,
 }
 
 impl Metadata {
@@ -573,6 +578,11 @@ impl Meta for Metadata {
         request: Request<v1::CountViewRequest>,
     ) -> RpcResult<v1::CountViewResponse> {
         self.check()?;
+        if !request.get_ref().no_wait {
+            return Err(Status::invalid_argument("a player must not wait for the commit"));
+        }
+        tokio::time::sleep(Duration::from_millis(self.view_delay_ms.load(Ordering::Relaxed))).await;
+
         self.views.fetch_add(
             u64::from([VIDEO_ID, OTHER_ID].contains(&request.get_ref().video.as_str())),
             Ordering::Relaxed,

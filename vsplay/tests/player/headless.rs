@@ -10,7 +10,7 @@ use vs_core::{hash::Hash, manifest::TrackKind};
 
 use crate::{
     fake::{FakeCluster, Fault, TrackData, VIDEO_ID},
-    machine::wait_until,
+    machine::{PATIENCE, wait_until},
 };
 
 fn video() -> Vec<TrackData> {
@@ -45,6 +45,20 @@ fn play_with_report(fake: &FakeCluster, args: &[&str]) -> (Output, serde_json::V
         [&["--headless", "--no-clock", "--report", path.to_str().expect("text")], args].concat();
     let output = fake.play(&all);
     (output, report(&path))
+}
+
+#[test]
+fn the_player_waits_for_its_view_to_arrive_but_not_for_ever() {
+    let fake = FakeCluster::start(small_video(), 1);
+
+    for (delay_ms, views) in [(3_600_000, 0), (300, 1)] {
+        fake.view_delay_ms.store(delay_ms, Ordering::Relaxed);
+        let output = fake.play(&["--headless", "--no-clock", "--timeout", "1h", VIDEO_ID]);
+
+        assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+        assert_eq!(fake.views.load(Ordering::Relaxed), views, "with a delay of {delay_ms} ms");
+        assert_eq!(stderr(&output).contains("may be lost"), views == 0, "{}", stderr(&output));
+    }
 }
 
 #[test]
@@ -174,7 +188,8 @@ fn start_without_data_times_out() {
     let began = Instant::now();
     let output = fake.play(&["--headless", "--timeout", "2s", VIDEO_ID]);
     assert_eq!(output.status.code(), Some(10), "{}", stderr(&output));
-    assert!((2..5).contains(&began.elapsed().as_secs()));
+    assert!(stderr(&output).contains("received within 2"), "{}", stderr(&output));
+    assert!((Duration::from_secs(2)..PATIENCE).contains(&began.elapsed()));
 }
 
 #[test]
@@ -217,13 +232,20 @@ fn real_time_playback_survives_a_metadata_outage() {
     let _alone = fake.machine.alone();
     let began = Instant::now();
     let child = fake
-        .command(&["--headless", "--status-json", "status", VIDEO_ID])
+        .command(&["--headless", "--status-json", "status", "--report", "report", VIDEO_ID])
         .spawn()
         .expect("vsplay runs");
     await_played(&fake, "status");
     fake.metadata_up.store(false, Ordering::Relaxed);
     assert!(child.wait_with_output().expect("ends").status.success());
-    assert!((10..12).contains(&began.elapsed().as_secs()), "{:?}", began.elapsed());
+
+    let report = report(&fake.machine.path("report"));
+    assert_eq!((&report["played_ms"], &report["rebuffer_count"]), (&10_000.into(), &0.into()));
+    assert!(
+        (Duration::from_secs(10)..PATIENCE).contains(&began.elapsed()),
+        "{:?}",
+        began.elapsed()
+    );
 }
 
 #[test]

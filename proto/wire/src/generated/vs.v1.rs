@@ -2589,6 +2589,10 @@ pub struct CountViewRequest {
     /// The full id.
     #[prost(string, tag = "1")]
     pub video: ::prost::alloc::string::String,
+    /// Return as soon as the node has the view. The view is then lost if the node ends before the commit, or if there is no
+    /// quorum.
+    #[prost(bool, tag = "2")]
+    pub no_wait: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CountViewResponse {}
@@ -3756,8 +3760,8 @@ pub mod meta_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Meta", "CloseClient"));
             self.inner.unary(req, path, codec).await
         }
-        /// Counts a playback start. Views are committed in batches about once a second; the call returns after the commit.
-        /// Counting is at least once: a retry after a lost response may count twice.
+        /// Counts a playback start. Views are committed in batches about once a second; the call returns after the commit,
+        /// unless it sets `no_wait`. Counting is at least once: a retry after a lost response may count twice.
         pub async fn count_view(
             &mut self,
             request: impl tonic::IntoRequest<super::CountViewRequest>,
@@ -3923,8 +3927,8 @@ pub mod meta_server {
             tonic::Response<super::CloseClientResponse>,
             tonic::Status,
         >;
-        /// Counts a playback start. Views are committed in batches about once a second; the call returns after the commit.
-        /// Counting is at least once: a retry after a lost response may count twice.
+        /// Counts a playback start. Views are committed in batches about once a second; the call returns after the commit,
+        /// unless it sets `no_wait`. Counting is at least once: a retry after a lost response may count twice.
         async fn count_view(
             &self,
             request: tonic::Request<super::CountViewRequest>,

@@ -1,0 +1,47 @@
+//! Calls that playback does not wait for, but that must be sent before the process exits.
+
+use std::{
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+
+use tokio_util::task::TaskTracker;
+use vs_core::{sync::lock, text::sanitize};
+
+/// How long the exit waits for a node that does not answer.
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The calls of one run that are under way. Clones share them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Outbox {
+    calls: TaskTracker,
+    /// Failures that came when their playback had ended, so that no dashboard has shown them.
+    unseen_failures: Arc<Mutex<Vec<String>>>,
+}
+
+impl Outbox {
+    /// Starts a call, and returns at once.
+    pub(super) fn send(&self, call: impl Future<Output = ()> + Send + 'static) {
+        self.calls.spawn(call);
+    }
+
+    /// Keeps a failure for [`Self::flush`] to print.
+    pub(super) fn report_at_exit(&self, failure: &str) {
+        lock(&self.unseen_failures).push(sanitize(failure));
+    }
+
+    /// Waits until all calls have ended, but at most for [`FLUSH_TIMEOUT`], and prints the failures
+    /// that the user has not seen.
+    pub(crate) async fn flush(&self) {
+        self.calls.close();
+        let has_timed_out = tokio::time::timeout(FLUSH_TIMEOUT, self.calls.wait()).await.is_err();
+
+        let failures = lock(&self.unseen_failures);
+        for failure in failures.iter() {
+            eprintln!("note: {failure}");
+        }
+        if has_timed_out && failures.is_empty() {
+            eprintln!("note: the node does not answer, so the view or your message may be lost");
+        }
+    }
+}
