@@ -165,7 +165,7 @@ async fn send_action(action: RebalanceAction, app: &App) -> anyhow::Result<Exit>
         RebalanceAction::Pause => "✓ the move is paused\n  resume it: vsctl rebalance resume",
         RebalanceAction::Resume => "✓ the move goes on\n  watch it: vsctl rebalance status",
         RebalanceAction::Stop => {
-            "✓ the move is stopped until the next layout\n  resume it: vsctl rebalance start"
+            "✓ the move is stopped until the next layout\n  start it again: vsctl rebalance start"
         }
         _ => "✓ moving misplaced data\n  watch it: vsctl rebalance status",
     });

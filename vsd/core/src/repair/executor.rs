@@ -70,7 +70,7 @@ const LOSSES_PER_PASS_MAX: usize = 1_000;
 pub struct Repairer<S> {
     pub(crate) host: S,
     status: Mutex<RepairStatus>,
-    /// Skips the pause before the next pass.
+    /// An operator has acted since the last pass began, so the next one follows at once.
     pub(crate) survey_requested: AtomicBool,
     pub(crate) throttle: WriteThrottle,
     pub(crate) tier_throttle: WriteThrottle,
@@ -407,6 +407,7 @@ impl<S: NodeHost> Repairer<S> {
             if !term.is_allowed(task.kind) || term.yields_to_repair(task, survey_time, now) {
                 break;
             }
+
             // A change in the cluster matters more than the rest of the list.
             if self.since(started_at) > RESURVEY_AFTER_MIN.max(survey_time)
                 && !context.is_up_to_date(&self.host.cluster_view())
@@ -489,9 +490,16 @@ impl<S: NodeHost> Repairer<S> {
     }
 
     fn publish_status(&self, term: &mut TermState, context: &PassContext, survey: &Survey) {
-        let status = term.status(context, survey, self.host.now());
+        let mut status = term.status(context, survey, self.host.now());
         self.host.report_full_nodes(status.full_nodes.clone());
-        *self.lock_status() = status;
+
+        // This pass may not know of a pause or a resume that came after it began.
+        let mut shown = self.lock_status();
+        if self.survey_requested.load(Relaxed) {
+            status.repair.keep_pause_of(&shown.repair);
+            status.moves.keep_pause_of(&shown.moves);
+        }
+        *shown = status;
     }
 }
 
@@ -539,3 +547,6 @@ impl<'a> RemainingTasks<'a> {
         if *left == 0 { self.placeable.get(&asset).copied() } else { None }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -90,6 +90,15 @@ pub struct JobProgress {
     pub wait_reasons: Vec<String>,
 }
 
+impl JobProgress {
+    /// Takes the state of `other` if the two disagree on whether the work is paused.
+    pub(super) fn keep_pause_of(&mut self, other: &Self) {
+        if (self.state == WorkState::Paused) != (other.state == WorkState::Paused) {
+            self.state = other.state;
+        }
+    }
+}
+
 /// The leader's view of repair, moves and the health of chunks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RepairStatus {

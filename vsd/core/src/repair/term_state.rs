@@ -171,13 +171,17 @@ impl TermState {
 
     /// Whether tasks of this kind may run now. A pause of moves also pauses drains.
     pub(crate) fn is_allowed(&self, work: TaskKind) -> bool {
-        let state_of = |work| {
-            self.jobs.iter().find(|job| TaskKind::of_job(job) == Some(work)).map(|job| job.state)
-        };
         let work = self.effective_kind(work);
-        let blocked = matches!(work, TaskKind::Drain(_))
-            && state_of(TaskKind::Move) == Some(JobState::Paused);
-        state_of(work) == Some(JobState::Running) && !blocked
+        let blocked = matches!(work, TaskKind::Drain(_)) && self.are_moves_paused();
+        self.state_of(work) == Some(JobState::Running) && !blocked
+    }
+
+    fn are_moves_paused(&self) -> bool {
+        self.state_of(TaskKind::Move) == Some(JobState::Paused)
+    }
+
+    fn state_of(&self, work: TaskKind) -> Option<JobState> {
+        self.jobs.iter().find(|job| TaskKind::of_job(job) == Some(work)).map(|job| job.state)
     }
 
     fn job(&mut self, work: TaskKind) -> Option<&mut JobRecord> {
@@ -329,7 +333,12 @@ impl TermState {
             .filter(|job| job.kind != JobKind::Repair)
             .min_by_key(|job| (job.state != JobState::Running, job.id));
         let has_moves = survey.tasks.iter().any(|task| task.kind != TaskKind::Repair);
-        let move_state = work_state(move_job, has_moves, survey);
+        // The job of a drain stays `running` while the pause of moves holds it up.
+        let move_state = if self.are_moves_paused() {
+            WorkState::Paused
+        } else {
+            work_state(move_job, has_moves, survey)
+        };
         let moves = job_progress(move_job, move_state, move_rate, &lines);
 
         let repair_job = self.jobs.iter().find(|job| job.kind == JobKind::Repair);
@@ -337,6 +346,10 @@ impl TermState {
             let has_repairs = survey.tasks.iter().any(|task| task.kind == TaskKind::Repair);
             let repair_state = work_state(repair_job, has_repairs, survey);
             job_progress(repair_job, repair_state, repair_rate, &lines)
+        } else if move_state == WorkState::Paused {
+            // Paused repair is an alarm, so it must not be shown when only the moves are paused.
+            let idle_or_waiting = work_state(None, false, survey);
+            job_progress(None, idle_or_waiting, None, &lines)
         } else {
             // Other writes are also a reason why not everything is healthy.
             moves.clone()
