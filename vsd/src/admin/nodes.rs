@@ -278,21 +278,18 @@ impl Services {
             call.audit("snapshot");
         }
 
-        let members = self.meta.cluster_state().members;
-        let wanted: Vec<_> = members
-            .iter()
-            .filter(|member| request.node.is_none_or(|node| node == member.id))
-            .collect();
+        let mut wanted = self.meta.raft_members();
+        wanted.retain(|member| request.node.is_none_or(|node| node == member.0));
         if wanted.is_empty() {
             return Err(unknown(request.node.unwrap_or_default()));
         }
 
-        let take = async |member: &v1::Member| {
-            let mut taken = v1::TakenSnapshot { node: member.id, ..Default::default() };
+        let take = async |member: NodeId| {
+            let mut taken = v1::TakenSnapshot { node: member.0, ..Default::default() };
             if request.dry_run {
                 return taken;
             }
-            match self.meta.snapshot_on(NodeId(member.id)).await {
+            match self.meta.snapshot_on(member).await {
                 Ok(snapshot) => {
                     taken.index = snapshot.index;
                     taken.bytes = snapshot.bytes;
