@@ -240,6 +240,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         (404, "GET", "/none"),
         (404, "GET", "/uploads/none"),
         (405, "PUT", "/videos"),
+        (405, "POST", "/readyz"),
         (400, "GET", "/videos?sort=none"),
         (400, "GET", "/videos?filter=none"),
         (400, "GET", "/videos?limit=1001"),
@@ -253,6 +254,9 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
         assert_eq!(answer.header("content-type"), Some("application/problem+json"), "{url}");
         assert_conforms(&api, &api["components"]["schemas"]["Problem"], &parsed(&answer), url);
     }
+
+    let problem = parsed(&expect(400, &node, "GET", "/videos?limit=many", &[], &[]));
+    assert!(string(&problem["detail"]).starts_with("limit: "), "{problem}");
 
     let problem = parsed(&expect(404, &node, "GET", "/videos/none", &[], &[]));
     node.tools().vsctl(&["show", "none"]).fails(5, &string(&problem["code"]));

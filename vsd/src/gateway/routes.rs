@@ -35,7 +35,7 @@ use super::{
 use crate::{
     http::{
         openapi,
-        problem::{Problem, invalid, not_found},
+        problem::{Problem, no_such_method, not_found},
         request::limit_idle_time,
         response::{HLS, JSON, typed},
         route::{Header, Route, RouteSpec, router_of},
@@ -289,14 +289,12 @@ pub(crate) fn all_specs() -> Vec<RouteSpec> {
 pub(crate) fn router(gateway: Arc<Gateway>) -> Router {
     let no_page =
         async || Problem::from(not_found("such page").hint("/openapi.json lists the routes"));
-    let no_method =
-        async || Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("the route has no such method"));
 
     let router = dav::PATHS
         .into_iter()
         .fold(router_of(routes()), |router, path| router.route(path, any(dav::answer)))
         .fallback(no_page)
-        .method_not_allowed_fallback(no_method)
+        .method_not_allowed_fallback(no_such_method)
         .layer(map_request(limit_idle_time));
     with_guard(router, gateway)
 }

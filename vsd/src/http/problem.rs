@@ -109,6 +109,11 @@ pub(crate) fn invalid(what: impl ToString) -> Failure {
     Failure::new(ErrorCode::Invalid, what.to_string())
 }
 
+/// Answers a request for a known path with a method that the route does not have.
+pub(crate) async fn no_such_method() -> Problem {
+    Problem(StatusCode::METHOD_NOT_ALLOWED, invalid("the route has no such method"))
+}
+
 /// Says "no `what`".
 pub(crate) fn not_found(what: &str) -> Failure {
     Failure::new(ErrorCode::NotFound, format!("no {what}"))

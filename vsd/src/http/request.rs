@@ -27,14 +27,15 @@ impl<S: Sync> FromRequestParts<S> for Call {
     }
 }
 
-/// The query string.
+/// The query string. An error names the parameter whose value is wrong.
 pub(crate) struct Params<T>(pub(crate) T);
 
 impl<S: Sync, T: DeserializeOwned> FromRequestParts<S> for Params<T> {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
-        let parsed = serde_urlencoded::from_str(parts.uri.query().unwrap_or(""));
+        let pairs = form_urlencoded::parse(parts.uri.query().unwrap_or("").as_bytes());
+        let parsed = serde_path_to_error::deserialize(serde_urlencoded::Deserializer::new(pairs));
         Ok(Self(parsed.map_err(|error| invalid("the query is not valid").because(error))?))
     }
 }

@@ -21,7 +21,7 @@ use vsd_core::{
 use crate::{
     call::Call,
     http::{
-        problem::Reply,
+        problem::{Reply, no_such_method},
         response::{json, typed},
         route::{Route, router_of},
     },
@@ -89,7 +89,7 @@ pub(crate) fn routes() -> Vec<Route<Probes>> {
 
 /// Serves [`routes`].
 pub(crate) fn router(probes: Probes) -> Router {
-    router_of(routes()).with_state(probes)
+    router_of(routes()).method_not_allowed_fallback(no_such_method).with_state(probes)
 }
 
 async fn ready(State(probes): State<Probes>, call: Call) -> Response {
