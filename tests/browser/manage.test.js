@@ -195,7 +195,7 @@ async function searchWhatIsSaid(page, node) {
   await node.vsctl('track', 'add', 'Coast S01E01', said);
   await until('the index', async () => (await node.vsctl('search', 'puffins')).includes('Coast'));
 
-  await page.getByRole('searchbox').pressSequentially('puff');
+  await page.getByRole('searchbox').fill('puff');
   await page.getByRole('navigation', { name: 'Suggestions' }).getByText('Puffins <img src=x>').waitFor();
   for (const key of ['ArrowDown', 'Enter']) await page.keyboard.press(key);
   await page.waitForURL(/\/watch\/.*\?t=1#/);

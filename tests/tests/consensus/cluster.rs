@@ -259,7 +259,9 @@ fn a_node_without_its_data_directory_returns_as_a_new_node() {
         let rows = cluster.list_nodes(leader).unwrap_or_default();
         rows.iter().filter(matches).map(|node| node["id"].clone()).collect::<Vec<_>>()
     };
-    let before = at_address(&cluster, Some("up"));
+    let before = wait_for("the old node to be up", || {
+        Some(at_address(&cluster, Some("up"))).filter(|ids| !ids.is_empty())
+    });
     assert_eq!(before.len(), 1, "{before:?}");
 
     cluster.replace(replaced);

@@ -64,7 +64,9 @@ fn a_new_node_replaces_one_that_stays_down() {
     await_healthy(&tools, &[&replicated, &striped]);
     assert!(!list_chunks(cluster.node(new)).is_empty(), "the new node has chunks");
     let _ = remove(&tools, &dead_id).ok();
-    assert_eq!(cluster.state(&dead_id, 0).as_deref(), Some("out"));
+    poll_slowly("the dead node to be out", || {
+        cluster.state(&dead_id, 0).filter(|state| state == "out")
+    });
     await_repair_idle(&tools);
     // while the new node replaces the dead one as a voter, a majority of both groups is needed
     poll_slowly("the new node to be a voter", || {

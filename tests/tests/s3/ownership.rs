@@ -4,7 +4,7 @@ use std::fs;
 
 use nix::sys::signal::Signal;
 use vs_tests::{
-    Node,
+    Node, Tools,
     line::{must, vsctl},
     program::vsd,
     s3::{Mode, S3, S3Proxy, move_to},
@@ -14,6 +14,13 @@ use vs_tests::{
 
 use super::support::{await_object_count, await_status, store};
 use crate::media::encoding::{HEVC, generate, get, urls};
+
+/// Removes the node that a loaded snapshot still lists, as soon as it counts as down.
+fn remove_old_node(tools: &Tools) {
+    poll_slowly("the old node to count as down", || {
+        (vsctl(tools, "node rm n1 --lost --accept-loss --yes").code == 0).then_some(())
+    });
+}
 
 #[test]
 fn adding_a_tier_says_what_is_wrong_and_takes_no_prefix_that_is_in_use() {
@@ -85,7 +92,7 @@ fn a_recovered_library_deletes_nothing_until_it_claims_the_tier_and_then_the_old
     await_object_count(&s3, 6);
 
     // The snapshot has this video on the old node. It is found in the tier, and comes back from there.
-    must(tools, "node rm n1 --lost --accept-loss --yes");
+    remove_old_node(tools);
     await_object_count(&s3, 3);
     moved_later.assert_reads(tools);
     must(tools, "tier check --deep");
@@ -134,9 +141,7 @@ fn a_draft_stays_on_the_nodes_and_its_loss_does_not_hide_its_video_in_the_tier()
     tools.await_available();
     must(tools, &format!("tier set cold {}", s3.flags()));
     must(tools, "tier claim cold --yes");
-    poll_slowly("the old node to count as down", || {
-        (vsctl(tools, "node rm n1 --lost --accept-loss --yes").code == 0).then_some(())
-    });
+    remove_old_node(tools);
 
     await_object_count(&s3, 0);
     video.assert_reads(tools);

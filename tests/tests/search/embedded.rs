@@ -66,7 +66,7 @@ fn a_missing_or_damaged_index_is_built_again() {
     node.restart();
     assert_eq!(found(node.tools(), "weding"), ["Wedding"]);
     await_titles(node.tools(), "cake", &["Wedding"]);
-    assert!(builds(&node) > builds_before);
+    wait_for("the new build to be logged", || (builds(&node) > builds_before).then_some(()));
 }
 
 #[test]

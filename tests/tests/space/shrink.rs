@@ -3,16 +3,31 @@
 use std::{fs, io::Write};
 
 use serde_json::Value;
+use vs_client::connect::Client;
 use vs_tests::{
     Cluster, Mount, Node, Tools,
     line::{must, text, vsctl},
     media::{Clip, repeated_numbered},
     storage::{Video, await_chunk_count, await_healthy, data_chunks, generate, is_derived, jobs},
-    wait::poll_slowly,
+    wait::{TIMEOUT, poll_slowly},
 };
+use vs_wire::v1;
 
 fn df(tools: &Tools) -> Value {
     vsctl(tools, "df -o json").ok().json()
+}
+
+/// Workers decide by the state that `Watch` sends, which can be older than that of `node ls`.
+fn used_bytes_known_to_workers(node: &Node) -> u64 {
+    let runtime = tokio::runtime::Runtime::new().expect("a runtime starts");
+    runtime.block_on(async {
+        let endpoints = [node.tools().endpoint().to_owned()];
+        let client = Client::connect(&endpoints, TIMEOUT).await.expect("the node answers");
+        let watch = client.cluster().watch(v1::ClusterWatchRequest {}).await;
+        let first = watch.expect("the watch begins").into_inner().message().await;
+        let state = first.expect("the stream works").expect("a state is sent");
+        state.nodes[0].disk_used_bytes
+    })
 }
 
 fn number(value: &Value) -> u64 {
@@ -93,9 +108,8 @@ fn a_library_on_a_full_disk_shrinks() {
     let filler = vec![1; usize::try_from(DISK_BYTES - FREE_BYTES - used).expect("it is small")];
     let mut other_file = fs::File::create(disk.path().join("other")).expect("the file is created");
     other_file.write_all(&filler).expect("the file is written");
-    poll_slowly("the node to report that it is full", || {
-        let listed = &tools.items(&["node", "ls"])[0];
-        (number(&listed["disk_used_bytes"]) >= DISK_BYTES - FREE_BYTES).then_some(())
+    poll_slowly("the workers to know that the node is full", || {
+        (used_bytes_known_to_workers(&node) >= DISK_BYTES - FREE_BYTES).then_some(())
     });
 
     // Other jobs wait on such a disk, and say so.

@@ -45,6 +45,7 @@ fn next_video_is_prefetched_and_counted_only_when_played() {
     let prefetched_ms =
         number(&player.wait_for(|status| status["video"] == VIDEO_ID), "position_ms");
     player.wait_for(|status| number(status, "position_ms") > prefetched_ms + 500);
+    player.wait_for(|_| views() > 0);
     assert_eq!(views(), 1);
     // From now on no chunk arrives.
     fake.set_fault(0, Fault::Silent);

@@ -150,7 +150,7 @@ fn decoding_error_is_shown_and_playback_continues() {
         FakeCluster::start(vec![TrackData::noise("v0", TrackKind::Video, 8, 2_000, 60_000)], 1);
     let mut terminal = Terminal::open(&fake, &[VIDEO_ID]);
     terminal.wait_for("ffmpeg cannot decode");
-    terminal.wait_for("00:00:03");
+    terminal.wait_for_second(3);
     terminal.press("q");
     assert_eq!(terminal.end().0, Some(0));
 }
@@ -160,7 +160,7 @@ fn terminal_that_never_answers_is_drawn_on() {
     let fake = FakeCluster::start(video(), 1);
     let mut terminal =
         Terminal::run(&fake.command(&[VIDEO_ID]), Line { is_mute: true, ..Line::default() });
-    terminal.wait_for("00:00:01");
+    terminal.wait_for_second(1);
     terminal.press(" ");
     terminal.wait_for("PAUSED");
     assert_restored(&terminal.quit());

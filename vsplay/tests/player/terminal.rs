@@ -170,6 +170,20 @@ impl Terminal {
         });
     }
 
+    /// Waits until the position on the screen has reached this second of the first minute.
+    #[track_caller]
+    pub(crate) fn wait_for_second(&self, second: u32) {
+        wait_until(|| {
+            let shown = self.screen().text();
+            let is_reached = (second..60).any(|at| shown.contains(&format!("00:00:{at:02} / ")));
+            if is_reached {
+                Ok(())
+            } else {
+                Err(format!("second {second} is not reached in\n{shown}"))
+            }
+        });
+    }
+
     pub(crate) fn press(&mut self, keys: &str) {
         self.master.as_deref().expect("open").write_all(keys.as_bytes()).expect("writable");
     }
