@@ -1,7 +1,7 @@
 //! Tests what the status shows after an operator's action.
 
 use futures::executor::block_on;
-use vs_core::id::NodeId;
+use vs_core::{id::NodeId, layout::DesiredState};
 
 use super::*;
 use crate::testing::stage::TestCluster;
@@ -28,9 +28,8 @@ fn pausing_moves_does_not_show_repair_as_paused() {
 #[test]
 fn a_drain_shows_as_paused_while_moves_are_paused() {
     let cluster = TestCluster::of(4);
-    let drain = JobRecord { node: Some(NodeId(4)), ..new_job(JobKind::Drain) };
-    let term = cluster.leader_term().expect("the cluster has a leader");
-    cluster.run(Command::JobPut { job: drain, term });
+    let desired_state = DesiredState::Draining;
+    cluster.run(Command::NodeSetDesiredState { node: NodeId(4), desired_state });
 
     assert_eq!(status_after(PAUSE_MOVES, cluster).moves.state, WorkState::Paused);
 }
