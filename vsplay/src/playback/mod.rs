@@ -1,5 +1,6 @@
 //! The playback of one video: `open` finds it, `engine` runs it, `transfer` does the network I/O,
-//! `presenter` shows it, `outputs` and `report` write the results.
+//! `presenter` shows it, `outputs` and `report` write the results, and `outbox` has the calls that
+//! may outlast it.
 
 pub(crate) mod control;
 pub(crate) mod engine;

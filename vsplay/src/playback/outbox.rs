@@ -1,6 +1,7 @@
 //! Calls that playback does not wait for, but that must be sent before the process exits.
 
 use std::{
+    io::{self, Write},
     sync::{Arc, Mutex},
     time::Duration,
 };
@@ -36,12 +37,14 @@ impl Outbox {
         self.calls.close();
         let has_timed_out = tokio::time::timeout(FLUSH_TIMEOUT, self.calls.wait()).await.is_err();
 
-        let failures = lock(&self.unseen_failures);
-        for failure in failures.iter() {
-            eprintln!("note: {failure}");
+        let mut notes = std::mem::take(&mut *lock(&self.unseen_failures));
+        if has_timed_out && notes.is_empty() {
+            notes.push("the node does not answer, so the view or your message may be lost".into());
         }
-        if has_timed_out && failures.is_empty() {
-            eprintln!("note: the node does not answer, so the view or your message may be lost");
+
+        for note in notes {
+            // The player may be exiting because its terminal is gone.
+            let _ = writeln!(io::stderr(), "note: {note}");
         }
     }
 }

@@ -42,7 +42,7 @@ const FIRST_ANSWER_TIMEOUT: Duration = Duration::from_millis(150);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// With a shorter round trip, each write simply waits for its answer.
 const ROUND_TRIP_MIN: Duration = Duration::from_millis(5);
-/// It passes only if the terminal accepts no output.
+/// How long the exit waits for a terminal that accepts no output.
 const RESTORE_TIMEOUT: Duration = Duration::from_secs(2);
 /// An escape that nothing follows for this long is the key.
 const ESCAPE_TIMEOUT_MS: u8 = 50;
