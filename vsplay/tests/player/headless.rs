@@ -10,7 +10,7 @@ use vs_core::{hash::Hash, manifest::TrackKind};
 
 use crate::{
     fake::{FakeCluster, Fault, TrackData, VIDEO_ID},
-    machine::{PATIENCE, wait_until},
+    machine::wait_until,
 };
 
 fn video() -> Vec<TrackData> {
@@ -188,8 +188,8 @@ fn start_without_data_times_out() {
     let began = Instant::now();
     let output = fake.play(&["--headless", "--timeout", "2s", VIDEO_ID]);
     assert_eq!(output.status.code(), Some(10), "{}", stderr(&output));
+    assert!((2..5).contains(&began.elapsed().as_secs()));
     assert!(stderr(&output).contains("received within 2"), "{}", stderr(&output));
-    assert!((Duration::from_secs(2)..PATIENCE).contains(&began.elapsed()));
 }
 
 #[test]
@@ -238,14 +238,10 @@ fn real_time_playback_survives_a_metadata_outage() {
     await_played(&fake, "status");
     fake.metadata_up.store(false, Ordering::Relaxed);
     assert!(child.wait_with_output().expect("ends").status.success());
+    assert!((10..12).contains(&began.elapsed().as_secs()), "{:?}", began.elapsed());
 
     let report = report(&fake.machine.path("report"));
     assert_eq!((&report["played_ms"], &report["rebuffer_count"]), (&10_000.into(), &0.into()));
-    assert!(
-        (Duration::from_secs(10)..PATIENCE).contains(&began.elapsed()),
-        "{:?}",
-        began.elapsed()
-    );
 }
 
 #[test]
