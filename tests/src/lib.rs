@@ -43,7 +43,7 @@ pub mod wait;
 
 pub use crate::{
     hash::{sha256, sha256_of},
-    nodes::{Cluster, Dev, FirstStart, Mount, Node, Timing},
+    nodes::{Cluster, Dev, FirstStart, Mount, Node, Timing, ask},
     program::Output,
     proxy::{Cut, Link, Proxy},
     tools::{Tools, Upload},

@@ -12,5 +12,6 @@ pub use self::{
     dev::Dev,
     mount::Mount,
     node::{FirstStart, Node},
+    observe::ask,
     timing::Timing,
 };

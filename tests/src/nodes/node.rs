@@ -26,7 +26,7 @@ use crate::{
     proxy::Proxy,
     raft_trace::{NEW_NODE, STARTED, TARGET},
     tools::Tools,
-    wait::{POLL, TIMEOUT, wait_for, wait_for_none},
+    wait::{POLL, TIMEOUT, poll_slowly, wait_for, wait_for_none},
 };
 
 /// Attempts to start a node, in case another process takes its port first.
@@ -184,6 +184,14 @@ impl Node {
             (name.to_owned(), value.parse().expect("the value is a number"))
         };
         text.lines().filter(|line| !line.starts_with('#')).map(metric).collect()
+    }
+
+    /// Waits until it has this metric, with a value that is right.
+    #[track_caller]
+    pub fn await_metric(&self, name: &str, is_right: impl Fn(f64) -> bool) {
+        poll_slowly(name, || {
+            self.metrics().get(name).is_some_and(|value| is_right(*value)).then_some(())
+        });
     }
 
     /// Runs `vsd` by this command from the next start on.

@@ -40,7 +40,8 @@ pub(super) fn nodes(tools: &Tools) -> Option<Vec<Value>> {
     Some(shown.map(|node| json!(NodeRow::new(node, None))).collect())
 }
 
-fn ask<T>(
+/// Makes one call to the node of `tools`; `None` if it fails, or takes longer than `limit`.
+pub fn ask<T>(
     tools: &Tools,
     limit: Duration,
     call: impl AsyncFnOnce(Client) -> Result<tonic::Response<T>, tonic::Status>,

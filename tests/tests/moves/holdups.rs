@@ -59,9 +59,7 @@ fn a_removal_waits_for_no_abandoned_upload_and_names_the_one_that_it_waits_for()
     wait_for("the upload to be named", || {
         fs::read_to_string(tools.home().join("rm.log")).ok().filter(has_named)
     });
-    wait_for("the node to count as draining", || {
-        (node.metrics()[r#"vsd_cluster_nodes{state="draining"}"#] == 1.0).then_some(())
-    });
+    node.await_metric(r#"vsd_cluster_nodes{state="draining"}"#, |nodes| nodes == 1.0);
 
     let jobs = tools.items(&["job", "ls"]);
     let job = jobs.iter().find(|job| job["kind"] == "remove").expect("the removal is a job");

@@ -137,13 +137,6 @@ fn await_problems(node: &Node, names: &[&str]) {
     poll_slowly(&format!("the problems {names:?}"), || (problems(node) == names).then_some(()));
 }
 
-#[track_caller]
-fn await_metric(node: &Node, name: &str, is_right: impl Fn(f64) -> bool) {
-    poll_slowly(name, || {
-        node.metrics().get(name).is_some_and(|value| is_right(*value)).then_some(())
-    });
-}
-
 #[test]
 fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
     let folder = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
@@ -190,7 +183,7 @@ fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
     fs::remove_file(&ffmpeg).expect("the link is removed");
     fs::set_permissions(&key, Permissions::from_mode(0o644)).expect("the mode is set");
     ["repair pause", "rebalance pause", "scrub pause"].iter().for_each(|line| must(&tools, line));
-    await_metric(&node, "vsd_cluster_paused{work=\"rebalance\"}", |paused| paused == 1.0);
+    node.await_metric("vsd_cluster_paused{work=\"rebalance\"}", |paused| paused == 1.0);
     vsctl(&tools, "status").ok().says(&["repair is paused", "rebalance is paused"]);
     vsctl(&tools, "doctor").says(&["repair is paused", "→ vsctl repair resume", "→ chmod o= "]);
     for flags in [&["--fix", "--dry-run"][..], &[]] {
@@ -220,29 +213,27 @@ fn health_and_metrics_tell_of_paused_repair_dead_nodes_and_a_lost_quorum() {
     let dead = (leader + 2) % 3;
     let tools = cluster.tools(asked).clone();
     await_problems(cluster.node(asked), &[]);
-    await_metric(cluster.node(asked), "vsd_cluster_nodes{state=\"up\"}", |nodes| nodes == 3.0);
-    await_metric(cluster.node(asked), "vsd_cluster_disk_left_seconds", |left| {
-        left.is_finite() && left > 0.0
-    });
+    cluster.node(asked).await_metric("vsd_cluster_nodes{state=\"up\"}", |nodes| nodes == 3.0);
+    cluster
+        .node(asked)
+        .await_metric("vsd_cluster_disk_left_seconds", |left| left.is_finite() && left > 0.0);
 
     cluster.kill(dead);
     await_problems(cluster.node(asked), &["nodes", "redundancy"]);
-    await_metric(cluster.node(asked), "vsd_cluster_nodes{state=\"down\"}", |nodes| nodes == 1.0);
-    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"degraded\"}", |chunks| {
-        chunks > 0.0
-    });
-    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"missing\"}", |chunks| {
-        chunks == 0.0
-    });
+    cluster.node(asked).await_metric("vsd_cluster_nodes{state=\"down\"}", |nodes| nodes == 1.0);
+    cluster
+        .node(asked)
+        .await_metric("vsd_cluster_chunks{state=\"degraded\"}", |chunks| chunks > 0.0);
+    cluster
+        .node(asked)
+        .await_metric("vsd_cluster_chunks{state=\"missing\"}", |chunks| chunks == 0.0);
     assert_checks(&doctor(&tools, &[]), "failed", &["nodes", "redundancy", "reachable"]);
     let logs = vsctl(&tools, "logs");
     assert!(logs.code == 9 && logs.err.contains(&format!("! n{}", dead + 1)), "{logs}");
 
     must(&tools, "repair pause");
     await_problems(cluster.node(asked), &["nodes", "redundancy", "repair"]);
-    await_metric(cluster.node(asked), "vsd_cluster_paused{work=\"repair\"}", |paused| {
-        paused == 1.0
-    });
+    cluster.node(asked).await_metric("vsd_cluster_paused{work=\"repair\"}", |paused| paused == 1.0);
     poll_slowly("status to tell", || {
         vsctl(&tools, "status").out().find("repair is paused: `vsctl repair resume`")
     });
@@ -252,15 +243,15 @@ fn health_and_metrics_tell_of_paused_repair_dead_nodes_and_a_lost_quorum() {
     poll_slowly("the quorum to be missed", || {
         problems(cluster.node(asked)).iter().position(|name| name == "quorum")
     });
-    await_metric(cluster.node(asked), "vsd_raft_has_leader", |has| has == 0.0);
+    cluster.node(asked).await_metric("vsd_raft_has_leader", |has| has == 0.0);
     assert_checks(&doctor(&tools, &[]), "failed", &["quorum"]);
     vsctl(&tools, "top --once").ok().says(&["Evening"]);
 
     cluster.restart_all(&[dead, leader]);
     await_problems(cluster.node(asked), &[]);
-    await_metric(cluster.node(asked), "vsd_cluster_chunks{state=\"degraded\"}", |chunks| {
-        chunks == 0.0
-    });
+    cluster
+        .node(asked)
+        .await_metric("vsd_cluster_chunks{state=\"degraded\"}", |chunks| chunks == 0.0);
 }
 
 #[test]

@@ -4,9 +4,8 @@ use std::fs;
 
 use nix::sys::signal::Signal;
 use serde_json::Value;
-use vs_client::connect::Client;
 use vs_tests::{
-    Cluster, Node, Timing,
+    Cluster, Node, Timing, ask,
     media::{Clip, numbered, repeated_numbered},
     program,
     storage::{Video, await_healthy},
@@ -63,13 +62,12 @@ fn a_view_with_no_wait_is_taken_even_without_a_quorum() {
     let last_node = cluster.await_leader();
     cluster.kill_all(&cluster.others(last_node));
 
-    let runtime = tokio::runtime::Runtime::new().expect("a runtime starts");
-    runtime.block_on(async {
-        let client = Client::connect(&cluster.endpoints(), TIMEOUT).await.expect("a node answers");
-        let video = "00000000-0000-4000-8000-000000000001".to_owned();
-        let request = v1::CountViewRequest { video, no_wait: true };
-        client.meta().count_view(request).await.expect("the node takes the view");
+    let video = "00000000-0000-4000-8000-000000000001".to_owned();
+    let request = v1::CountViewRequest { video, no_wait: true };
+    let answer = ask(cluster.node(last_node).tools(), TIMEOUT, async |client| {
+        client.meta().count_view(request).await
     });
+    assert!(answer.is_some(), "the node takes the view");
 }
 
 #[test]

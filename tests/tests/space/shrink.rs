@@ -3,9 +3,8 @@
 use std::{fs, io::Write};
 
 use serde_json::Value;
-use vs_client::connect::Client;
 use vs_tests::{
-    Cluster, Mount, Node, Tools,
+    Cluster, Mount, Node, Tools, ask,
     line::{must, text, vsctl},
     media::{Clip, repeated_numbered},
     storage::{Video, await_chunk_count, await_healthy, data_chunks, generate, is_derived, jobs},
@@ -19,15 +18,11 @@ fn df(tools: &Tools) -> Value {
 
 /// Workers decide by the state that `Watch` sends, which can be older than that of `node ls`.
 fn used_bytes_known_to_workers(node: &Node) -> u64 {
-    let runtime = tokio::runtime::Runtime::new().expect("a runtime starts");
-    runtime.block_on(async {
-        let endpoints = [node.tools().endpoint().to_owned()];
-        let client = Client::connect(&endpoints, TIMEOUT).await.expect("the node answers");
-        let watch = client.cluster().watch(v1::ClusterWatchRequest {}).await;
-        let first = watch.expect("the watch begins").into_inner().message().await;
-        let state = first.expect("the stream works").expect("a state is sent");
-        state.nodes[0].disk_used_bytes
-    })
+    let first_state = ask(node.tools(), TIMEOUT, async |client| {
+        let mut states = client.cluster().watch(v1::ClusterWatchRequest {}).await?.into_inner();
+        states.message().await.map(tonic::Response::new)
+    });
+    first_state.flatten().expect("the node sends its state").nodes[0].disk_used_bytes
 }
 
 fn number(value: &Value) -> u64 {
