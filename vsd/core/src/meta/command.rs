@@ -464,14 +464,17 @@ impl Command {
             Self::NodeRejoin { .. } => 4,
 
             Self::SettingSet { name, .. } | Self::SettingReset { name } => name.command_version(),
-            Self::Piece { .. } | Self::WorkerSet { .. } | Self::NodeJoinEphemeral { .. } => 14,
-            Self::Stream { .. } | Self::Chat { .. } => 13,
+            Self::Piece { command, .. } => command.version(),
+            Self::Stream { command, .. } => command.version(),
+            Self::Chat { command, .. } => command.version(),
             // Other commands can name a tier only after one of these has added it.
-            Self::Tier(_) => 12,
-            Self::Events(_) => 11,
+            Self::Tier(command) => command.version(),
+            Self::Events(command) => command.version(),
+            Self::Library(command) => command.version(),
+
+            Self::WorkerSet { .. } | Self::NodeJoinEphemeral { .. } => 14,
             _ if self.has_transcript() => 11,
 
-            Self::Library(_) => 10,
             Self::UploadBegin(begin) if !begin.facts.is_empty() => 10,
             Self::UploadBegin(begin) if begin.on_duplicate == OnDuplicate::Leave => 10,
 

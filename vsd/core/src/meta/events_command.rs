@@ -1,4 +1,4 @@
-//! The commands about sinks and alarms. All of them need command version 11.
+//! The commands about sinks and alarms.
 
 use serde::{Deserialize, Serialize};
 
@@ -46,4 +46,20 @@ pub enum EventsCommand {
     },
     /// Only adds the event at which search indexes are built again.
     SearchRebuild,
+}
+
+impl EventsCommand {
+    /// See [`Command::version`](super::command::Command::version).
+    pub(super) fn version(&self) -> u32 {
+        match self {
+            Self::SinkAdd { .. }
+            | Self::SinkSet { .. }
+            | Self::SinkPause { .. }
+            | Self::SinkReplay { .. }
+            | Self::SinkRemove { .. }
+            | Self::SinkProgressed { .. }
+            | Self::AlarmSet { .. }
+            | Self::SearchRebuild => 11,
+        }
+    }
 }

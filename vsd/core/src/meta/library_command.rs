@@ -1,4 +1,4 @@
-//! The commands about folders, series and watching. All of them need command version 10.
+//! The commands about folders, series and watching.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -59,4 +59,19 @@ pub enum LibraryCommand {
     BackupListed {
         listed_ms: u64,
     },
+}
+
+impl LibraryCommand {
+    /// See [`Command::version`](super::command::Command::version).
+    pub(super) fn version(&self) -> u32 {
+        match self {
+            Self::VideoEdit { .. }
+            | Self::VideosMove { .. }
+            | Self::FolderRename { .. }
+            | Self::FolderViewersSet { .. }
+            | Self::ProgressPut { .. }
+            | Self::LanguagesSet { .. }
+            | Self::BackupListed { .. } => 10,
+        }
+    }
 }

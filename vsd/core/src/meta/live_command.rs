@@ -1,4 +1,4 @@
-//! The commands about live streams and messages. All of them need command version 13.
+//! The commands about live streams and messages.
 
 use std::collections::BTreeMap;
 
@@ -47,6 +47,21 @@ pub enum StreamCommand {
     End,
     /// Ends the stream and forgets it. Its video stays, unless it is empty.
     Remove,
+}
+
+impl StreamCommand {
+    /// See [`Command::version`](super::command::Command::version).
+    pub(super) fn version(&self) -> u32 {
+        match self {
+            Self::Create(_)
+            | Self::SetKey { .. }
+            | Self::Publish { .. }
+            | Self::Append(_)
+            | Self::Disconnect { .. }
+            | Self::End
+            | Self::Remove => 13,
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,4 +114,17 @@ pub enum ChatCommand {
         after: u64,
         messages: Vec<MessageRecord>,
     },
+}
+
+impl ChatCommand {
+    /// See [`Command::version`](super::command::Command::version).
+    pub(super) fn version(&self) -> u32 {
+        match self {
+            Self::Post(_)
+            | Self::Delete { .. }
+            | Self::SetMode { .. }
+            | Self::Mute { .. }
+            | Self::Restore { .. } => 13,
+        }
+    }
 }

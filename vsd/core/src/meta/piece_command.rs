@@ -1,4 +1,4 @@
-//! The commands that make a rendition piece by piece. All of them need command version 14.
+//! The commands that make a rendition piece by piece.
 
 use std::ops::Range;
 
@@ -46,6 +46,23 @@ pub enum PieceCommand {
     Lost {
         generation: u32,
     },
+}
+
+impl PieceCommand {
+    /// See [`Command::version`](super::command::Command::version).
+    pub(super) fn version(&self) -> u32 {
+        match self {
+            Self::Want { .. }
+            | Self::Withdraw { .. }
+            | Self::Take(_)
+            | Self::Renew { .. }
+            | Self::Put(_)
+            | Self::Release { .. }
+            | Self::ChangeEncoder { .. }
+            | Self::Fail { .. }
+            | Self::Lost { .. } => 14,
+        }
+    }
 }
 
 /// A worker asks for a lease on consecutive pieces that nobody has.

@@ -1,4 +1,4 @@
-//! The commands about tiers and the nightly backup. All of them need command version 12.
+//! The commands about tiers and the nightly backup.
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
@@ -86,4 +86,26 @@ pub enum TierCommand {
         failure: Option<String>,
         term: LeaderTerm,
     },
+}
+
+impl TierCommand {
+    /// See [`Command::version`](super::command::Command::version).
+    pub(super) fn version(&self) -> u32 {
+        match self {
+            Self::Add { .. }
+            | Self::Set { .. }
+            | Self::Claim { .. }
+            | Self::Remove { .. }
+            | Self::Trouble { .. }
+            | Self::Assign { .. }
+            | Self::VersionBegin { .. }
+            | Self::ObjectsChecked { .. }
+            | Self::ScrubBegin { .. }
+            | Self::ScrubStop { .. }
+            | Self::ScrubPause { .. }
+            | Self::ScrubProgressed { .. }
+            | Self::BackupSchedule { .. }
+            | Self::BackupEnded { .. } => 12,
+        }
+    }
 }
