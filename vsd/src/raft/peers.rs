@@ -30,7 +30,7 @@ use tonic::{
 use vs_client::{
     cli::complete_hint,
     connect::{
-        connection::{self, open_stream},
+        connection::{self, NodeStream, open_stream},
         tls::{Credentials, distrust_in},
     },
     span::add_traceparent,
@@ -60,6 +60,8 @@ const ADDR: &str = "vs-addr";
 
 /// How long a node may take to accept a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+/// An attempt to connect that ends later than this was suspended in between.
+const ATTEMPT_AGE_MAX: Duration = CONNECT_TIMEOUT.saturating_add(Duration::from_millis(250));
 /// A connection without an answer for this long is closed.
 const KEEPALIVE: Duration = Duration::from_secs(1);
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -462,17 +464,32 @@ fn channel(
         let target = target.clone();
         let tls = tls.clone().or_else(Credentials::current);
         async move {
-            let preface = if tls.is_some() { TLS_PREFACE } else { PREFACE };
-            let connecting =
-                async { open_stream(connect(&target, from).await?, preface, tls.as_deref()).await };
-            let connected = tokio::time::timeout(CONNECT_TIMEOUT, connecting).await;
-            let connected = connected.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
-            connected.map(TokioIo::new).map_err(NoConnection)
+            // A channel suspends an attempt when its call times out, and resumes it for the next
+            // call. By then the peer may have closed the socket, so a late result is discarded.
+            loop {
+                let began = Instant::now();
+                let opened = open_connection(&target, from, tls.as_deref()).await;
+                if began.elapsed() <= ATTEMPT_AGE_MAX {
+                    return opened.map(TokioIo::new).map_err(NoConnection);
+                }
+            }
         }
     });
 
     let _on = threads.enter();
     Ok(endpoint.connect_with_connector_lazy(connector))
+}
+
+/// Connects to a node, sends the preface, and starts TLS if there are credentials.
+async fn open_connection(
+    target: &str,
+    from: Option<IpAddr>,
+    tls: Option<&Credentials>,
+) -> io::Result<NodeStream> {
+    let preface = if tls.is_some() { TLS_PREFACE } else { PREFACE };
+    let opening = async { open_stream(connect(target, from).await?, preface, tls).await };
+    let opened = tokio::time::timeout(CONNECT_TIMEOUT, opening).await;
+    opened.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
 }
 
 /// Head start of each address of a name over the next one.
@@ -555,4 +572,34 @@ fn check(metadata: &MetadataMap, me: PeerIdentity) -> Result<NodeId, Failure> {
     number(metadata, FROM)
         .map(NodeId)
         .ok_or_else(|| refused("the caller does not say who it is".to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::net::TcpListener;
+    use vs_core::hash::Hash;
+    use vs_wire::v1::PollRequest;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_call_does_not_inherit_the_attempt_of_one_that_gave_up() {
+        let peer = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let addr = peer.local_addr().expect("bound").to_string();
+        let tls = Arc::new(Credentials::of_node(Hash([1; 32]), None));
+        let channel = channel(&addr, None, Some(tls), &Handle::current()).expect("an address");
+
+        // The peer never answers the handshake, and each call gives up once it has connected.
+        let assert_connects = async || {
+            let mut client = client(channel.clone());
+            tokio::select! {
+                accepted = peer.accept() => drop(accepted.expect("a connection")),
+                answer = client.poll(PollRequest::default()) => panic!("no connection: {answer:?}"),
+            }
+        };
+
+        assert_connects().await;
+        tokio::time::sleep(CONNECT_TIMEOUT * 2).await;
+        assert_connects().await;
+    }
 }
