@@ -26,7 +26,10 @@ impl Meta {
         let key = own.all()?.first().copied().unwrap_or_else(rand::random);
         block_in_place(|| own.add(&[key]))?;
 
-        if !self.exchange_keys().await? {
+        let metrics = self.inner.leadership.metrics();
+        let voters: Vec<_> = metrics.membership_config.voter_ids().map(NodeId).collect();
+        let majority = voters.len() / 2 + 1;
+        if self.exchange_keys(voters).await? < majority {
             return Err(Failure::new(ErrorCode::NoQuorum, "cannot store the secret now")
                 .because("too few voters have taken the key that seals it")
                 .hint("vsctl status"));
@@ -34,33 +37,34 @@ impl Meta {
         Ok(seal(&key, secret))
     }
 
-    /// Opens a secret. If this node does not have its key, it asks the voters.
+    /// Opens a secret. If this node does not have its key, it asks the other members.
     pub(crate) async fn unseal(&self, sealed: &Sealed) -> Result<String, Failure> {
         let own = &self.inner.sealing_keys;
         if let Some(secret) = own.open(sealed)? {
             return Ok(secret);
         }
 
-        self.exchange_keys().await?;
+        // After a snapshot was loaded, only old nodes have the key, and they may not vote.
+        let metrics = self.inner.leadership.metrics();
+        let members = metrics.membership_config.nodes().map(|(id, _)| NodeId(*id));
+        self.exchange_keys(members.collect()).await?;
         own.open(sealed)?.ok_or_else(|| {
             Failure::new(ErrorCode::Config, "its secret has to be entered again")
                 .because(format!("no node that answers has the key in its {SEALING_FILE}"))
         })
     }
 
-    /// Returns whether a majority of the voters has this node's keys now.
-    async fn exchange_keys(&self) -> Result<bool, Failure> {
+    /// Returns how many of these nodes have this node's keys now.
+    async fn exchange_keys(&self, nodes: Vec<NodeId>) -> Result<usize, Failure> {
         let keys = self.inner.sealing_keys.all()?;
-        let metrics = self.inner.leadership.metrics();
-        let voters: Vec<_> = metrics.membership_config.voter_ids().map(NodeId).collect();
 
         let mut holders = 0;
-        let answers = join_all(voters.iter().map(|voter| self.exchange_with(*voter, &keys))).await;
+        let answers = join_all(nodes.iter().map(|node| self.exchange_with(*node, &keys))).await;
         for theirs in answers.into_iter().flatten() {
             block_in_place(|| self.inner.sealing_keys.add(&theirs))?;
             holders += 1;
         }
-        Ok(holders > voters.len() / 2)
+        Ok(holders)
     }
 
     /// The keys of a node that has stored these. `None` if it has not.
