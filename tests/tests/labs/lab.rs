@@ -7,7 +7,7 @@ use nix::{
     unistd::Pid,
 };
 use serde_json::Value;
-use vs_tests::{Dev, Node, Output, Timing, program, wait::wait_for};
+use vs_tests::{Dev, Node, Output, Timing, process, program, wait::wait_for};
 
 /// The longest pause that counts as none: tests share the machine.
 const PAUSE_MAX: &str = "60s";
@@ -116,6 +116,24 @@ fn promises_hold_for_minutes_with_faults_of_two_nodes_at_a_time() {
     let failovers =
         dev.tools().vsctl(&["lab", "failover", "--times", "20", "--pause-max", PAUSE_MAX]).ok();
     eprintln!("{failovers}");
+}
+
+#[test]
+#[ignore = "waits for calls that time out; run by `make long`"]
+fn a_fault_that_cannot_be_injected_breaks_no_promise() {
+    let dev = Dev::start(3);
+    let args = ["lab", "chaos", "--faults", "crash", "--seconds", "60", "-o", "json"];
+    let limits = ["--pause-max", PAUSE_MAX, "--mend-max", PAUSE_MAX];
+    let lab = program::start(dev.tools().command("vsctl").args(args).args(limits), None);
+    wait_for("its first video", || dev.tools().ls(&[]).pop());
+
+    // The process that crashes nodes for the lab no longer answers, and the nodes go on.
+    process::signal(dev.pid(), Signal::SIGSTOP);
+    let output = lab.wait();
+    process::signal(dev.pid(), Signal::SIGCONT);
+
+    assert_ne!(output.says(&["could not inject"]).code, 0);
+    assert!(promises(&output.json()).contains(&("DUR-1", &Value::Bool(true))), "{output}");
 }
 
 #[test]

@@ -185,11 +185,16 @@ pub(crate) async fn run(args: ChaosArgs, app: &App) -> anyhow::Result<Exit> {
     }
 
     let run = ChaosRun { args: &args, cluster: &cluster, load: &load, app };
-    let records = Box::pin(run.inject_under_load(schedule)).await;
+    let mut records = Vec::new();
+    let injected = Box::pin(run.inject_under_load(schedule, &mut records)).await;
     app.print_message("reading all videos back");
     let lost_videos = run.read_back_all().await;
-    let exited_nodes =
-        exited_nodes(&cluster).await.unwrap_or_else(|failure| vec![failure.to_string()]);
+
+    // A call of the lab itself that fails says nothing about the guarantees.
+    let (exited_nodes, lab_failure) = match exited_nodes(&cluster).await {
+        Ok(nodes) => (nodes, injected.err()),
+        Err(failure) => (Vec::new(), injected.err().or(Some(failure))),
+    };
 
     let faults: Vec<_> = records.iter().map(|record| record.outcome.clone()).collect();
     let verdicts = check_guarantees(&Evidence {
@@ -209,7 +214,13 @@ pub(crate) async fn run(args: ChaosArgs, app: &App) -> anyhow::Result<Exit> {
     }
     app.set_interrupt_message(None);
     output::item(&app.style, &CHAOS, &report, render_chaos)?;
-    exit_for_verdicts(&verdicts, &format!("repeat it: `{}`", args.repro_command(seed)))
+
+    let repeat = format!("repeat it: `{}`", args.repro_command(seed));
+    let exit = exit_for_verdicts(&verdicts, &repeat)?;
+    match lab_failure {
+        Some(failure) => Err(failure.hint(repeat).into()),
+        None => Ok(exit),
+    }
 }
 
 fn print_plan(schedule: Schedule, cluster: &Cluster, app: &App) -> anyhow::Result<Exit> {
@@ -252,23 +263,30 @@ struct ChaosRun<'a> {
 
 impl ChaosRun<'_> {
     /// Injects all faults while the clients run.
-    async fn inject_under_load(&self, schedule: Schedule) -> Vec<FaultRecord> {
+    async fn inject_under_load(
+        &self,
+        schedule: Schedule,
+        records: &mut Vec<FaultRecord>,
+    ) -> Result<(), Failure> {
         let inject = async {
-            let records = self.inject_faults(schedule).await;
+            let injected = self.inject_faults(schedule, records).await;
             self.load.stop();
-            records
+            injected
         };
         tokio::join!(inject, Box::pin(self.load.run())).0
     }
 
     /// Injects one fault after the other until time is up, or until the cluster does not recover
-    /// from one.
-    async fn inject_faults(&self, schedule: Schedule) -> Vec<FaultRecord> {
+    /// from one. Fails when a fault cannot be injected.
+    async fn inject_faults(
+        &self,
+        schedule: Schedule,
+        records: &mut Vec<FaultRecord>,
+    ) -> Result<(), Failure> {
         let until = self.load.now() + self.args.total_duration();
-        let mut records = Vec::new();
         if self.cluster.fault_targets().is_empty() {
             tokio::time::sleep(until.saturating_sub(self.load.now())).await;
-            return records;
+            return Ok(());
         }
 
         for fault in schedule {
@@ -281,14 +299,14 @@ impl ChaosRun<'_> {
             if targets.is_empty() {
                 continue;
             }
-            let record = self.run_fault(&fault, &targets, leader).await;
+            let record = self.run_fault(&fault, &targets, leader).await?;
             let has_recovered = record.outcome.recovered_after.is_some();
             records.push(record);
             if !has_recovered {
                 break;
             }
         }
-        records
+        Ok(())
     }
 
     /// The nodes to inject the fault into, and the current leader.
@@ -326,7 +344,7 @@ impl ChaosRun<'_> {
         fault: &PlannedFault,
         targets: &[usize],
         leader: Option<usize>,
-    ) -> FaultRecord {
+    ) -> Result<FaultRecord, Failure> {
         let name = |at: usize| self.cluster.members[at].id.to_string();
         let mut record = FaultRecord {
             nodes: targets.iter().map(|at| name(*at)).collect(),
@@ -353,13 +371,13 @@ impl ChaosRun<'_> {
         self.cluster.clear_faults(fault).await;
         record.outcome.cleared_at = self.load.now();
 
-        let has_recovered = match injected {
-            Ok(corrupted) => {
-                record.notes = corrupted.iter().map(chunk_note).collect();
-                self.has_recovered(targets, &corrupted, since_ms).await
-            }
-            Err(failure) => Err(failure),
-        };
+        let corrupted = injected.map_err(|failure| {
+            let what = format!("the lab could not inject the fault `{}`", fault.kind);
+            Failure::new(failure.code, what).because(failure)
+        })?;
+        record.notes = corrupted.iter().map(chunk_note).collect();
+
+        let has_recovered = self.has_recovered(targets, &corrupted, since_ms).await;
         // The lab ends after a failure, and reports what it has seen so far.
         let has_recovered = has_recovered.unwrap_or_else(|failure| {
             record.notes.push(format!("the lab ended here: {failure}"));
@@ -373,7 +391,7 @@ impl ChaosRun<'_> {
         } else {
             self.print_event("not recovered");
         }
-        record
+        Ok(record)
     }
 
     fn print_event(&self, text: &str) {

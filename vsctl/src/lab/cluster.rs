@@ -30,6 +30,8 @@ use crate::{
 };
 
 const CALL_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a node may take to occupy the memory of a fault. It writes every page before it answers.
+const MEMORY_FAULT_TIMEOUT: Duration = Duration::from_secs(60);
 /// How much longer than planned a fault lasts if the lab does not clear it.
 const FAULT_EXPIRY_MARGIN: Duration = Duration::from_secs(3);
 /// How long a node may take to check all its chunks.
@@ -220,8 +222,9 @@ impl Cluster {
         duration: Duration,
     ) -> Result<(), Failure> {
         let client = self.client(at).await?;
+        let limit = if faults.memory_bytes > 0 { MEMORY_FAULT_TIMEOUT } else { CALL_TIMEOUT };
         let request = v1::SetFaultsRequest { faults: Some(faults), for_ms: millis(duration) };
-        call(CALL_TIMEOUT, client.fault().set_faults(request)).await.map(drop)
+        call(limit, client.fault().set_faults(request)).await.map(drop)
     }
 
     /// A connection to one node.
