@@ -31,7 +31,7 @@ use vs_core::{
     sync::lock,
 };
 
-use super::tls::client_config;
+use super::tls::{client_config, hint_for};
 use crate::connect::connection::NodeStream;
 
 const USER_AGENT: &str = concat!("v-stack/", env!("CARGO_PKG_VERSION"));
@@ -122,7 +122,10 @@ impl HttpClient {
                 let name = ServerName::try_from(self.host.clone())
                     .map_err(|error| self.failure("no TLS with", error))?;
                 let secured = TlsConnector::from(config.clone()).connect(name, tcp).await;
-                Box::new(secured.map_err(|error| self.failure("no TLS with", error))?)
+                Box::new(secured.map_err(|error| Failure {
+                    hint: hint_for(&error).map(str::to_owned),
+                    ..self.failure("no TLS with", &error)
+                })?)
             }
         };
 
