@@ -159,6 +159,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l private -d 'Other
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s r -l recursive -d 'Upload the videos in folders'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l watch -d 'Keep uploading what is added to them'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l no-resume -d 'Start over instead of resuming an earlier upload'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l verify -d 'Read such bytes now, and replace them if that fails'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l continue-on-error -d 'Go on with other files when one fails'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l stale -d 'Allow stale reads from the answering node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
@@ -1883,45 +1884,46 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "replay" -d 'Deliver events again, or pass over one that the receiver refuses'
 complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Remove a sink; asks first if it is stopped while events wait'
 complete -c vsctl -n "__fish_vsctl_using_subcommand sink; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -f -a "add" -d 'Try a bucket, and make it a tier'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -f -a "ls" -d 'List the tiers, and what lies in them'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -f -a "check" -d 'Try the store, and look for missing objects'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -f -a "set" -d 'Change how a tier is reached, or enter its secrets again'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -f -a "claim" -d 'Let a recovered library write and delete there; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -f -a "give-up" -d 'Mark the videos of a store that is gone as damaged; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -f -a "rm" -d 'Remove a tier that has no videos'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set claim give-up rm help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "add" -d 'Try a bucket, and make it a tier'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "ls" -d 'List the tiers, and what lies in them'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "check" -d 'Try the store, and look for missing objects'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "set" -d 'Change how a tier is reached, or enter its secrets again'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "snapshot" -d 'Write the metadata to a tier, so that it survives a fire'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "claim" -d 'Let a recovered library write and delete there; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "give-up" -d 'Mark the videos of a store that is gone as damaged; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "rm" -d 'Remove a tier that has no videos'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
@@ -2063,6 +2065,38 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from set" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from set" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from set" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l key-file -d 'Encrypt with this key; a missing file gets a new one' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from snapshot" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from claim" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from claim" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from claim" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -2160,51 +2194,57 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the tiers, and what lies in them'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from help" -f -a "check" -d 'Try the store, and look for missing objects'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from help" -f -a "set" -d 'Change how a tier is reached, or enter its secrets again'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from help" -f -a "snapshot" -d 'Write the metadata to a tier, so that it survives a fire'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from help" -f -a "claim" -d 'Let a recovered library write and delete there; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from help" -f -a "give-up" -d 'Mark the videos of a store that is gone as damaged; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from help" -f -a "rm" -d 'Remove a tier that has no videos'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -s C -l context -d 'Use this context of the configuration file' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l timeout -d 'Give up after this long, as in 30s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
 always\t''
 never\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
 wide\t'For people, with every column'
 json\t'One document; the stable contract'
 jsonl\t'One JSON object a line'
 yaml\t''
 csv\t'With a header line, exact values'
 name\t'Ids only'"
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l columns -d 'Show these columns or keys only' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
 bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l stale -d 'Allow stale reads from the answering node'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l json -d 'Same as -o json'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l no-headers -d 'Leave out the header line'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l bytes -d 'Exact sizes in tables'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l utc -d 'Exact times in tables, in UTC'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -s y -l yes -d 'Skip confirmation prompts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -l dry-run -d 'Show what would be done, change nothing'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -s q -l quiet -d 'Print ids only, and no messages'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -f -a "schedule" -d 'Have the cluster back itself up to a bucket each night'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify restore schedule help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "ls" -d 'List the runs that a backup keeps, the newest first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "extract" -d 'Write the files of a backup into a folder, named by title'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "claim" -d 'Let a recovered library write to its backup; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "schedule" -d 'Have the cluster back itself up each night'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l key-file -d 'The key of an encrypted backup in a bucket' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-days -d 'Keep a run of so many days; it is remembered [default: 31]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-months -d 'The same for months [default: 12]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -2227,8 +2267,9 @@ json\t'An object a second'
 none\t''"
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l sse -d 'Ask the store to encrypt with its own keys (SSE-S3)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l as-files -d 'Name files by title, for use without V-Stack; it is remembered'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l verify -d 'Read the files that are there, and replace damaged ones'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l verify -d 'Read all files and not only a share, and replace damaged ones'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l prune -d 'Delete what has left the library; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l new -d 'Begin a backup although the one in this folder is gone'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l stale -d 'Allow stale reads from the answering node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l json -d 'Same as -o json'
@@ -2276,11 +2317,48 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l region -d 'The bucket\'s region [default: us-east-1]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l key-file -d 'The key of an encrypted backup in a bucket' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l key-file -d 'The key of an encrypted backup in a bucket' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l at -d 'As they were in the last run until this day or time' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l account -d 'Also this account, although it was removed; may be repeated' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
@@ -2314,6 +2392,82 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l region -d 'The bucket\'s region [default: us-east-1]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l key-file -d 'The key of an encrypted backup in a bucket' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l at -d 'As they were in the last run until this day or time' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l to -d 'The folder for the files' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l removed -d 'Also all videos that had left the library'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l region -d 'The bucket\'s region [default: us-east-1]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l key-file -d 'The key of an encrypted backup in a bucket' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s C -l context -d 'Use this context of the configuration file' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l token-file -d 'Read the token from this file, - for stdin' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l timeout -d 'Give up after this long, as in 30s' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l color -d 'When to use colours' -r -f -a "auto\t'On a terminal, unless NO_COLOR is set or TERM is dumb'
+always\t''
+never\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s o -l output -d 'How to write results' -r -f -a "table\t'For people'
+wide\t'For people, with every column'
+json\t'One document; the stable contract'
+jsonl\t'One JSON object a line'
+yaml\t''
+csv\t'With a header line, exact values'
+name\t'Ids only'"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l columns -d 'Show these columns or keys only' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l progress -d 'How to show progress' -r -f -a "auto\t'Bars on a terminal, plain lines elsewhere'
+bar\t''
+plain\t'A line every five seconds'
+json\t'An object a second'
+none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l stale -d 'Allow stale reads from the answering node'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l json -d 'Same as -o json'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l no-headers -d 'Leave out the header line'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l bytes -d 'Exact sizes in tables'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l utc -d 'Exact times in tables, in UTC'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s y -l yes -d 'Skip confirmation prompts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l no-input -d 'Never prompt; fail where a confirmation is needed'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l dry-run -d 'Show what would be done, change nothing'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s q -l quiet -d 'Print ids only, and no messages'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l node -d 'The node that has the folder [default: the only one]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l at -d 'The time of day, in UTC' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l region -d 'The bucket\'s region [default: us-east-1]' -r
@@ -2340,6 +2494,7 @@ bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l new -d 'Begin a backup although the one in the folder is gone'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l off -d 'Make no more backups; those that were made stay'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l encrypt -d 'Encrypt before sending [default: if nodes do at rest]'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l no-encrypt -d 'Do not encrypt, although the nodes do at rest'
@@ -2357,8 +2512,11 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the runs that a backup keeps, the newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "schedule" -d 'Have the cluster back itself up to a bucket each night'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "extract" -d 'Write the files of a backup into a folder, named by title'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "claim" -d 'Let a recovered library write to its backup; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "schedule" -d 'Have the cluster back itself up each night'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l user -d 'Log in with the password of this account' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l authority -d 'Trust this authority without asking' -r
@@ -7155,13 +7313,17 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "ls" -d 'List the tiers, and what lies in them'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "check" -d 'Try the store, and look for missing objects'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "set" -d 'Change how a tier is reached, or enter its secrets again'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "snapshot" -d 'Write the metadata to a tier, so that it survives a fire'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "claim" -d 'Let a recovered library write and delete there; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "give-up" -d 'Mark the videos of a store that is gone as damaged; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "rm" -d 'Remove a tier that has no videos'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "ls" -d 'List the runs that a backup keeps, the newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "schedule" -d 'Have the cluster back itself up to a bucket each night'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "extract" -d 'Write the files of a backup into a folder, named by title'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "claim" -d 'Let a recovered library write to its backup; asks first'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "schedule" -d 'Have the cluster back itself up each night'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "ls" -d 'List links'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "revoke" -d 'End a link at once'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "ls" -d 'List the accounts'

@@ -235,6 +235,18 @@ tests:
               runbook: "`vsctl status` says why."
   - interval: 1m
     input_series:
+      - {series: 'vsd_cluster_videos_at_risk{job="vsd", instance="a"}', values: '0x9 3x60'}
+    alert_rule_test:
+      - {alertname: VsdVideosAtRisk, eval_time: 39m}
+      - alertname: VsdVideosAtRisk
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: vsd, severity: page}
+            exp_annotations:
+              summary: "Videos survive fewer losses of nodes than their scheme promises."
+              runbook: "`vsctl status` names the command."
+  - interval: 1m
+    input_series:
       - {series: 'vsd_cluster_nightly_backup_late{job="vsd", instance="a"}', values: '0x9 1x60'}
     alert_rule_test:
       - {alertname: VsdNightlyBackupLate, eval_time: 9m}

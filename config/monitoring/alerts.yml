@@ -142,6 +142,13 @@ groups:
         annotations:
           summary: "Events were deleted before a sink had delivered them."
           runbook: "Have its consumer read the library again, and raise events.keep or events.max."
+      - alert: VsdVideosAtRisk
+        expr: max by (job) (vsd_cluster_videos_at_risk) > 0
+        for: 30m
+        labels: {severity: page}
+        annotations:
+          summary: "Videos survive fewer losses of nodes than their scheme promises."
+          runbook: "`vsctl status` names the command."
       - alert: VsdTierDown
         expr: max by (job, tier) (vsd_tier_up) == 0
         for: 10m

@@ -110,6 +110,9 @@ pub enum StoreError {
     Missing,
     #[error("the store does not return the bytes that were written")]
     Changed,
+    /// The store has the object, and has said that it does not return it, as from an archive.
+    #[error("{0}")]
+    Withheld(Failure),
     /// Another attempt may succeed.
     #[error("{0}")]
     Passing(Failure),
@@ -124,7 +127,9 @@ impl From<StoreError> for Failure {
             StoreError::Missing | StoreError::Changed => {
                 Self::new(ErrorCode::Integrity, error.to_string())
             }
-            StoreError::Passing(failure) | StoreError::Lasting(failure) => failure,
+            StoreError::Withheld(failure)
+            | StoreError::Passing(failure)
+            | StoreError::Lasting(failure) => failure,
         }
     }
 }

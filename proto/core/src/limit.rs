@@ -66,6 +66,9 @@ pub const LIVE_VERSION: u32 = 13;
 
 /// The command version in which renditions are made piece by piece.
 pub const PIECES_VERSION: u32 = 14;
+/// The command version that remembers failed reads and backups, keeps snapshots in tiers, and
+/// repairs a video without losing its added tracks.
+pub const RECOVERY_VERSION: u32 = 15;
 /// Longest message beside a video, in characters.
 pub const MESSAGE_CHARS_MAX: usize = 500;
 

@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use vs_core::id::JobId;
+use vs_core::{id::JobId, text::counted};
 use vs_wire::{MemberStatus, v1};
 
 use super::values::{Timestamp, node_name, row, timestamp, weight};
@@ -64,6 +64,19 @@ fn member_rows(state: &v1::ClusterState) -> Vec<MemberRow> {
     state.members.iter().map(|member| MemberRow::new(member, state.leader)).collect()
 }
 
+/// How many more storage nodes may fail before a video is lost, as words that follow "videos".
+#[must_use]
+pub fn survival(survivable_losses: u64, videos_at_risk: u64) -> String {
+    let survive = match survivable_losses {
+        0 => "no loss of a node".to_owned(),
+        losses => format!("the loss of any {}", counted(losses, "node")),
+    };
+    match videos_at_risk {
+        0 => format!("survive {survive}"),
+        videos => format!("survive {survive} · {videos} at risk"),
+    }
+}
+
 /// How many more voters may fail, not counting those that are down.
 pub fn fault_tolerance(state: &v1::ClusterState) -> String {
     if state.leader.is_none() {
@@ -76,7 +89,7 @@ pub fn fault_tolerance(state: &v1::ClusterState) -> String {
         .count();
     let up = state.voters.saturating_sub(u32::try_from(down).unwrap_or(u32::MAX));
     match up.checked_sub(state.quorum) {
-        Some(spare) => format!("can lose {spare}"),
+        Some(spare) => format!("can lose {}", counted(spare, "voter")),
         None => format!("no quorum: {up} up"),
     }
 }
@@ -148,6 +161,9 @@ row! {
         chunks_healthy: u64 = status.chunks_healthy,
         chunks_degraded: u64 = status.chunks_degraded,
         chunks_missing: u64 = status.chunks_missing,
+        /// How many more storage nodes every video survives.
+        survivable_losses: Option<u32> = status.survivable_losses,
+        videos_at_risk: u64 = status.videos_at_risk,
         last_pass_at: Option<Timestamp> = timestamp(status.last_pass_at_ms),
         #[serde(flatten)]
         work: CurrentWork = current_work!(status),

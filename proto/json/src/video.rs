@@ -298,6 +298,8 @@ row! {
         note: Option<String> = non_empty(&redundancy.note),
         stand_ins: u64 = redundancy.stand_ins,
         owed: u64 = redundancy.owed,
+        /// How many more storage nodes the video survives.
+        survivable_losses: Option<u32> = redundancy.survivable_losses,
     }
 }
 

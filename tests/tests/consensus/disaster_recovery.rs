@@ -189,6 +189,8 @@ fn lost_metadata_is_restored_from_a_saved_snapshot() {
         loaded.out().contains("incarnation 1") && loaded.out().starts_with("n1r1 "),
         "it is a new node: {loaded}"
     );
+    loaded.says(&["--join HOST:PORT", "--token-file"]);
+    assert!(!loaded.err.contains("127.0.0.1:7400"), "the node may have another address: {loaded}");
     cluster.restart(2);
     assert_eq!(cluster.tools(2).show(&id)["id"], id.as_str());
     for name in ["n1r1", "n281474976710656"] {

@@ -22,6 +22,7 @@ use vs_tests::{
 };
 
 const SUBTITLES: &str = "1\n00:00:00,200 --> 00:00:01,800\nBonsoir\n";
+const NEWEST_RUNS_KEPT: usize = 10;
 
 /// Runs a backup command, and requires its exit code and that it tells of exactly these videos.
 /// Returns the bytes of all.
@@ -420,6 +421,10 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
         (vec![tools.home().join("b/Film.fr.vtt")], 1)
     );
     must(tools, "backup create b --prune --yes");
+    assert_eq!(with("Bonsoir").len(), 1, "an earlier run has it");
+    for _ in 0..NEWEST_RUNS_KEPT {
+        must(tools, "backup create b --prune --yes --keep-days 0 --keep-months 0");
+    }
     assert_eq!((with("Salut").len(), with("Bonsoir").len()), (1, 0));
 
     // the flag is remembered

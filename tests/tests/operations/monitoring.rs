@@ -219,7 +219,7 @@ fn health_and_metrics_tell_of_paused_repair_dead_nodes_and_a_lost_quorum() {
         .await_metric("vsd_cluster_disk_left_seconds", |left| left.is_finite() && left > 0.0);
 
     cluster.kill(dead);
-    await_problems(cluster.node(asked), &["nodes", "redundancy"]);
+    await_problems(cluster.node(asked), &["nodes", "redundancy", "survival"]);
     cluster.node(asked).await_metric("vsd_cluster_nodes{state=\"down\"}", |nodes| nodes == 1.0);
     cluster
         .node(asked)
@@ -232,7 +232,7 @@ fn health_and_metrics_tell_of_paused_repair_dead_nodes_and_a_lost_quorum() {
     assert!(logs.code == 9 && logs.err.contains(&format!("! n{}", dead + 1)), "{logs}");
 
     must(&tools, "repair pause");
-    await_problems(cluster.node(asked), &["nodes", "redundancy", "repair"]);
+    await_problems(cluster.node(asked), &["nodes", "redundancy", "survival", "repair"]);
     cluster.node(asked).await_metric("vsd_cluster_paused{work=\"repair\"}", |paused| paused == 1.0);
     poll_slowly("status to tell", || {
         vsctl(&tools, "status").out().find("repair is paused: `vsctl repair resume`")
@@ -480,7 +480,7 @@ fn the_cluster_version_is_held_until_the_upgrade_is_finished() {
     vsctl(&tools, "cluster upgrade finish --yes")
         .ok()
         .says(&["not possible", "the upgrade is complete"]);
-    assert_eq!(version(&tools), json!([14, false]));
+    assert_eq!(version(&tools), json!([15, false]));
     must(&tools, "backup create b");
     assert_checks(&doctor(&tools, &[]), "ok", &["cluster-version", "backup"]);
 }
@@ -490,7 +490,7 @@ fn the_cluster_version_rises_after_the_delay() {
     let began = Instant::now();
     let cluster = upgraded(&["metadata.upgrade_delay=3s"]);
     poll_slowly("the version to rise", || {
-        (version(cluster.tools(0)) == json!([14, false])).then_some(())
+        (version(cluster.tools(0)) == json!([15, false])).then_some(())
     });
     assert!(began.elapsed().as_secs() >= 3);
 }

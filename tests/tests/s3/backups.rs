@@ -31,9 +31,9 @@ fn a_plain_backup_is_incremental_is_repaired_and_is_one_in_a_folder_when_rclone_
     let key = "backup/Été+1&%41.mp4";
     assert!(Some(s3.get(key)) == fs::read(&kept.path).ok());
 
-    let transfers = proxy.count(&[".mp4"]);
+    let transfers = proxy.count(&["PUT", ".mp4"]);
     must(tools, &format!("backup create {place}"));
-    assert_eq!(proxy.count(&[".mp4"]), transfers);
+    assert_eq!(proxy.count(&["PUT", ".mp4"]), transfers);
 
     s3.flip_bit(key);
     vsctl(tools, &format!("backup verify {place}")).fails(8, "VS-E0801").says(&[key, &place]);

@@ -428,11 +428,11 @@ NODE  STATE     TERM  LAST   COMMIT  APPLIED  MATCH  LAG  HEARTBEAT
 n1    LEADER    7     18432  18432   18432    –      0    –
 n2    FOLLOWER  7     18432  18432   18432    18432  0    12 ms
 n3    FOLLOWER  7     18432  18432   18432    18432  0    12 ms
-voters 3 · quorum 2 · can lose 1 · last election 02:14:09 ago
+voters 3 · quorum 2 · can lose 1 voter · last election 02:14:09 ago
 ";
         assert_eq!(render_text(&state, &test_style(OutputFormat::Table)), expected);
         state.members[2].state = "down".to_owned();
-        assert_eq!(fault_tolerance(&state), "can lose 0");
+        assert_eq!(fault_tolerance(&state), "can lose 0 voters");
         state.members[0].state = "down".to_owned();
         (state.leader, state.last_election_ms, state.age_ms) = (None, None, Some(75_000));
         assert_eq!(

@@ -112,6 +112,7 @@ fn render_text(repair: &Value, style: &Style) -> String {
         format!("repair    {} on {}", text(repair, "state"), text(repair, "leader")),
         format!("chunks    {chunks}"),
     ];
+    lines.extend(super::space::survival_line(repair));
     lines.extend(current_work_lines(repair, 9, style));
     lines.join("\n") + "\n"
 }

@@ -148,6 +148,9 @@ fn redundancy_lines(redundancy: &Value) -> Vec<String> {
     }
 
     let mut lines = vec![chunks];
+    if let Some(losses) = redundancy["survivable_losses"].as_u64().filter(|_| missing == 0) {
+        lines.push(format!("              they {}", vs_json::cluster::survival(losses, 0)));
+    }
     if redundancy["note"].is_string() {
         lines.push(format!("              {}", text(redundancy, "note")));
     }

@@ -11,7 +11,7 @@ use vs_core::{
     text::{copies_on_nodes, counted, sanitize},
     unit::human_duration,
 };
-use vs_json::values::Timestamp;
+use vs_json::{cluster::survival, values::Timestamp};
 use vs_wire::v1::{self, ShrinkState};
 
 use crate::{
@@ -81,6 +81,9 @@ row! {
         shrink_state: Option<&'static str> = shrink_state_name(space.shrink_state()),
         tier_bytes: u64 = tier_bytes(status),
         tiers: Vec<TierSpaceRow> = status.tiers.iter().map(TierSpaceRow::of).collect(),
+        /// How many more storage nodes every video survives.
+        survivable_losses: Option<u32> = status.survivable_losses,
+        videos_at_risk: u64 = status.videos_at_risk,
     }
 }
 
@@ -118,8 +121,11 @@ fn tier_line(tier: &Value, style: &Style) -> String {
     let size = |key| human::bytes(style, number(tier, key));
     let objects = number(tier, "objects");
     let name = sanitize(tier["name"].as_str().unwrap_or_default());
-    let stored =
+    let mut stored =
         format!("tier      {} in {name}, as {}", size("bytes"), counted(objects, "object"));
+    if tier["keeps_versions"] == true {
+        stored += ", beside old versions that the bucket keeps";
+    }
 
     match number(tier, "get_requests") {
         0 => format!("{stored}; reading all takes {}", counted(objects, "request")),
@@ -130,6 +136,12 @@ fn tier_line(tier: &Value, style: &Style) -> String {
             requests(number(tier, "put_requests"), gets)
         ),
     }
+}
+
+/// How many more nodes the videos survive, if the row says so.
+pub(super) fn survival_line(row: &Value) -> Option<String> {
+    let losses = row["survivable_losses"].as_u64()?;
+    Some(format!("safety    the videos {}", survival(losses, number(row, "videos_at_risk"))))
 }
 
 /// The text of a [`SpaceRow`] for people.
@@ -169,6 +181,7 @@ pub(super) fn space_lines(row: &Value, style: &Style) -> Vec<String> {
         ),
     ];
 
+    lines.extend(survival_line(row));
     lines.extend(row["tiers"].as_array().into_iter().flatten().map(|tier| tier_line(tier, style)));
     if number(row, "trash_bytes") > 0 {
         let until = human::when_of(row, "trash_until", style);

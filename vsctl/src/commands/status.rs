@@ -213,7 +213,7 @@ mod tests {
         assert_eq!(row["videos"]["failed"], 0);
         let expected = "\
 cluster   5b7d8f3c  vsd 0.1.0  up 3m10s  at 127.0.0.1:7400
-quorum    n1 leads term 2 · voters 3 · quorum 2 · can lose 0 · 4 elections seen, the last 1m01s ago
+quorum    n1 leads term 2 · voters 3 · quorum 2 · can lose 0 voters · 4 elections seen, the last 1m01s ago
 nodes     2 up · 1 down (n3)
 videos    3 ready · 1 trashed
 uploaded  1.0 GiB

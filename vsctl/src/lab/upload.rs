@@ -47,6 +47,7 @@ pub(crate) async fn upload_test_video(
     app: &App,
 ) -> UploadOutcome {
     let transfer = TransferOptions {
+        verifies_duplicates: false,
         encoding: None,
         options: VideoOptions {
             title: Some(title),

@@ -1,12 +1,12 @@
 //! Tiers, and the nightly backup.
 
-use vs_json::values::{Timestamp, non_empty, timestamp};
+use vs_json::values::{Timestamp, node_name, non_empty, timestamp};
 use vs_wire::v1;
 
 use crate::output::schema::{Column, Schema, keys, row};
 
 row! {
-    pub(crate) struct TierRow(tier: &v1::Tier, bucket: &v1::BucketInfo) {
+    pub(crate) struct TierRow(tier: &v1::Tier, bucket: &v1::BucketInfo, snapshots: &v1::TierSnapshots) {
         name: String = tier.name.clone(),
         state: &'static str = state_of(tier),
         place: String = bucket.place.clone(),
@@ -27,18 +27,24 @@ row! {
         scrub_paused: bool = tier.is_scrub_paused,
         scrubbed_at: Option<Timestamp> = timestamp(tier.scrubbed_at_ms),
         error: Option<String> = non_empty(&tier.error),
+        scrub_error: Option<String> = non_empty(&tier.scrub_error),
+        keeps_versions: bool = tier.keeps_versions,
+        snapshot_key_id: Option<String> = non_empty(&snapshots.key_id),
+        snapshot_at: Option<Timestamp> = timestamp(snapshots.taken_at_ms),
+        uncovered_videos: u64 = snapshots.uncovered_videos,
     }
 }
 
 impl TierRow {
     pub(crate) fn of(tier: &v1::Tier) -> Self {
-        Self::new(tier, &tier.bucket.clone().unwrap_or_default())
+        let bucket = tier.bucket.clone().unwrap_or_default();
+        Self::new(tier, &bucket, &tier.snapshots.clone().unwrap_or_default())
     }
 }
 
 fn state_of(tier: &v1::Tier) -> &'static str {
     match tier {
-        _ if !tier.error.is_empty() => "failing",
+        _ if !tier.error.is_empty() || !tier.scrub_error.is_empty() => "failing",
         v1::Tier { damaged_videos: 1.., .. } => "damaged",
         v1::Tier { is_claimed: false, .. } => "unclaimed",
         _ => "ok",
@@ -57,6 +63,7 @@ pub(crate) static TIERS: Schema = Schema {
         Column::number("arriving_videos", "ARRIVING").wide(),
         Column::number("leaving_videos", "LEAVING").wide(),
         Column::time("scrubbed_at", "SCRUBBED").wide(),
+        Column::time("snapshot_at", "SNAPSHOT").wide(),
         Column::custom("default", "DEFAULT", |tier, _| yes_or_no(&tier["default"])),
         Column::custom("encrypted", "ENCRYPTED", |tier, _| yes_or_no(&tier["encrypted"])),
         Column::custom("sse", "SSE", |tier, _| yes_or_no(&tier["sse"])).wide(),
@@ -71,14 +78,15 @@ fn yes_or_no(value: &serde_json::Value) -> String {
 
 row! {
     /// A tier in `vsctl df`. The requests are those that the moves under way will take.
-    pub(crate) struct TierSpaceRow(name: &str, stored: v1::TierAmount, arriving: v1::TierAmount, leaving: v1::TierAmount) {
-        name: String = name.to_owned(),
+    pub(crate) struct TierSpaceRow(tier: &v1::Tier, stored: v1::TierAmount, arriving: v1::TierAmount, leaving: v1::TierAmount) {
+        name: String = tier.name.clone(),
         bytes: u64 = stored.bytes,
         objects: u64 = stored.objects,
         arriving_bytes: u64 = arriving.bytes,
         leaving_bytes: u64 = leaving.bytes,
         put_requests: u64 = arriving.objects,
         get_requests: u64 = arriving.objects + leaving.objects,
+        keeps_versions: bool = tier.keeps_versions,
     }
 }
 
@@ -86,7 +94,7 @@ impl TierSpaceRow {
     pub(crate) fn of(tier: &v1::Tier) -> Self {
         let [stored, arriving, leaving] =
             [tier.stored, tier.arriving, tier.leaving].map(Option::unwrap_or_default);
-        Self::new(&tier.name, stored, arriving, leaving)
+        Self::new(tier, stored, arriving, leaving)
     }
 }
 
@@ -109,6 +117,7 @@ row! {
         last_run_at: Option<Timestamp> = timestamp(schedule.last_run_ms),
         next_run_at: Option<Timestamp> = timestamp(schedule.next_run_ms),
         error: Option<String> = non_empty(&schedule.error),
+        node: Option<String> = schedule.node.map(node_name),
     }
 }
 
@@ -118,6 +127,7 @@ pub(crate) static SCHEDULES: Schema = Schema {
     columns: &[
         Column::text("place", "PLACE"),
         Column::text("at", "AT"),
+        Column::text("node", "NODE").wide(),
         Column::text("state", "STATE"),
         Column::time("last_run_at", "LAST"),
         Column::time("next_run_at", "NEXT"),

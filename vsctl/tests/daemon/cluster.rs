@@ -20,7 +20,7 @@ NODE  STATE     TERM  LAST  COMMIT  APPLIED  MATCH  LAG  HEARTBEAT
 n1    LEADER    2     40    40      40       –      0    –
 n2    FOLLOWER  2     40    40      40       40     0    12 ms
 n3    FOLLOWER  2     40    40      40       40     0    12 ms
-voters 3 · quorum 2 · can lose 1 · last election 02:14:09 ago
+voters 3 · quorum 2 · can lose 1 voter · last election 02:14:09 ago
 ";
     assert_eq!((output.exit, output.stdout.as_str()), (Some(0), expected), "{output:?}");
 

@@ -584,6 +584,10 @@ impl upload_server::Upload for FakeDaemon {
         Ok(Response::new(Box::pin(futures::stream::iter(states))))
     }
 
+    async fn verify_stored(&self, _: Request<v1::SessionRef>) -> Answer<v1::StoredVerdict> {
+        Err(Status::unimplemented("the fake server stores nothing"))
+    }
+
     async fn abort(&self, request: Request<v1::SessionRef>) -> Answer<v1::Session> {
         self.check_write(&request, request.get_ref().dry_run)?;
         let mut state = self.state();

@@ -175,6 +175,7 @@ impl<'a> Upload<'a> {
             offered_sha256: None,
             file_modified_ms: None,
             tus_metadata: String::new(),
+            repairs: None,
             facts: VideoFacts::default(),
             access: Default::default(),
         };

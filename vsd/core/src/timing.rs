@@ -47,6 +47,8 @@ pub struct Timing {
     pub tier_patience: Duration,
     /// How often the leader looks whether a tier that works still does.
     pub tier_watch: Duration,
+    /// The shortest time between two snapshots in a tier.
+    pub tier_snapshot: Duration,
     /// How often chunks move between the fast and the slow disks of a node.
     pub disk_sorting: Duration,
 }
@@ -67,7 +69,9 @@ impl Timing {
         probe_retry: Duration::from_secs(3_600),
         thumbnail_scan: Duration::from_secs(3),
         tier_patience: Duration::from_secs(300),
-        tier_watch: Duration::from_secs(30),
+        // Backblaze answers 2,500 reads a day for free.
+        tier_watch: Duration::from_secs(60),
+        tier_snapshot: Duration::from_secs(600),
         disk_sorting: Duration::from_secs(10),
     };
 
@@ -90,6 +94,7 @@ impl Timing {
         thumbnail_scan: Duration::from_secs(3_600),
         tier_patience: Duration::from_secs(4),
         tier_watch: Duration::from_secs(1),
+        tier_snapshot: Duration::from_secs(2),
         disk_sorting: Duration::from_millis(500),
     };
 }

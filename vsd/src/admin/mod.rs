@@ -13,3 +13,4 @@ mod redundancy_issues;
 pub(crate) mod services;
 mod settings;
 pub(crate) mod status;
+mod survival;

@@ -12,10 +12,7 @@ use vs_core::{id::NodeId, state::NodeState, text::counted, unit::human_duration}
 use vs_wire::{WorkStatus, v1};
 use vsd_core::meta::{
     TableError, View,
-    table::{
-        AssetRecord, COMMAND_VERSION, DirRecord, DirState, Role, UpgradeRecord, UploadPhase,
-        UploadRecord,
-    },
+    table::{COMMAND_VERSION, DirRecord, DirState, Role, UpgradeRecord, UploadPhase, UploadRecord},
 };
 
 /// Replicas of a frequently watched video.
@@ -34,6 +31,7 @@ pub(crate) enum Subject {
     Encryption,
     Copies,
     Redundancy,
+    Survival,
     Videos,
     Uploads,
     Tiers,
@@ -53,6 +51,7 @@ impl Subject {
             Self::Encryption => "encryption-at-rest",
             Self::Copies => "copies",
             Self::Redundancy => "redundancy",
+            Self::Survival => "survival",
             Self::Videos => "videos",
             Self::Uploads => "uploads",
             Self::Tiers => "tiers",
@@ -258,10 +257,8 @@ pub(super) fn of_upload(
     nodes: &[v1::NodeInfo],
 ) -> Result<Option<Problem>, TableError> {
     let UploadPhase::Received { sha256, .. } = upload.phase else { return Ok(None) };
-    if view
-        .asset_with_content(&sha256, &upload.options)?
-        .as_ref()
-        .is_some_and(AssetRecord::is_reusable)
+    if let Some(same) = view.asset_with_content(&sha256, &upload.options)?
+        && view.is_reusable(&same)?
     {
         return Ok(None);
     }
@@ -308,9 +305,17 @@ pub(super) fn of_tier(tier: &v1::Tier) -> Vec<Problem> {
         let what = format!("tier {name} is only read since the metadata was recovered{waiting}");
         problems.push(Problem::warning(Subject::Tiers, what, format!("`vsctl tier claim {name}`")));
     }
+    if !tier.scrub_error.is_empty() && tier.error.is_empty() {
+        let what = format!("the scrub of tier {name} does not get on ({})", tier.scrub_error);
+        problems.push(Problem::warning(
+            Subject::Tiers,
+            what,
+            format!("see `vsctl tier check {name}`"),
+        ));
+    }
     if tier.damaged_videos > 0 {
         let what = format!(
-            "objects of {} are missing from tier {name}, or changed",
+            "objects of {} are missing from tier {name}, or changed or unreadable",
             counted(tier.damaged_videos, "video")
         );
         let remedy = format!("if you can put them back, run `vsctl tier check {name}` afterwards");

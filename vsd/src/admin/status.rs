@@ -14,7 +14,7 @@ use vsd_core::{
     derive::policy::is_deriving_on,
     meta::{
         TableError, View,
-        table::{JobKind, JobState, SettingName, videos::folder_in},
+        table::{JobKind, JobState, Scope, SettingName, videos::folder_in},
     },
 };
 
@@ -22,6 +22,7 @@ use super::{
     problems::{self, Problem},
     redundancy_issues::{DAMAGED_TITLES_MAX, RedundancyIssues},
     services::Services,
+    survival,
 };
 use crate::{library::describe::video_status, rpc::to_wall_ms, tier};
 
@@ -89,6 +90,15 @@ impl Services {
         }
         if let Some((repair, rebalance)) = &work {
             problems.extend(problems::of_work(repair, rebalance));
+        }
+
+        // These figures count private videos too.
+        let may_count_all = sight.sees_everything() || caller.has(Scope::Metrics);
+        if let Some((repair, _)) = work.as_ref().filter(|_| may_count_all) {
+            let width = self.meta.layouts().current(&view)?.map_or(0, |layout| layout.width());
+            problems.extend(survival::problem(repair, width, &view, &sight)?);
+            status.survivable_losses = survival::survivable_losses(repair, &catalog);
+            status.videos_at_risk = repair.videos_at_risk;
         }
 
         // `vsctl top` has room for the first few only.

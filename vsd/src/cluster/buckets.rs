@@ -24,7 +24,7 @@ use vsd_core::{
         View,
         table::{
             Reason, Rejection,
-            tiers::{BucketAccess, TierRecord},
+            tiers::{BucketAccess, SealedKey, TierRecord},
         },
     },
 };
@@ -90,7 +90,11 @@ impl Buckets {
 
     pub(crate) async fn key(&self, access: &BucketAccess) -> Result<Option<Hash>, Failure> {
         let Some(key) = &access.key else { return Ok(None) };
-        self.meta.unseal(&key.secret).await?.parse().map(Some).map_err(|_| unreadable())
+        self.unseal_key(key).await.map(Some)
+    }
+
+    pub(crate) async fn unseal_key(&self, key: &SealedKey) -> Result<Hash, Failure> {
+        self.meta.unseal(&key.secret).await?.parse().map_err(|_| unreadable())
     }
 
     pub(crate) fn metrics(&self, to: &mut Metrics) {

@@ -14,3 +14,4 @@ pub(crate) mod routers;
 pub(crate) mod serve;
 pub(crate) mod snapshot;
 pub(crate) mod stopped_node;
+mod tier_snapshot;

@@ -11,6 +11,7 @@ use tokio::{
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 
 use vs_client::{
+    cli::file_system::file_system_of,
     connect::{chunk::ChunkClient, connection::reach_self_at},
     trace::{Traces, collector_url},
 };
@@ -450,6 +451,8 @@ fn spawn_background(
         tokio::spawn(supervisor::keep_delivering(meta.clone())),
         tokio::spawn(supervisor::keep_sealing_keys(meta.clone())),
         tokio::spawn(services.tiers.clone().keep_applying_policy()),
+        tokio::spawn(services.tiers.clone().keep_snapshots()),
+        tokio::spawn(services.tiers.clone().keep_checking_versions()),
         tokio::spawn(services.tiers.clone().keep_backing_up(config.clone())),
         tokio::spawn(services.reader.tiers.clone().keep_cache_current()),
         tokio::spawn(sorting::keep_sorting(
@@ -505,6 +508,8 @@ fn local_node_info(
     let is_worker = config.node.roles.contains(&Role::Worker);
     let whisper = Whisper::new(config);
     let store = store.clone();
+    let folders = config.chunk_dirs().into_iter().chain([config.node.data_dir.clone()]);
+    let file_systems: Vec<_> = folders.filter_map(|folder| file_system_of(&folder)).collect();
     let reserve = reserve.clone();
 
     Box::new(move || {
@@ -524,6 +529,7 @@ fn local_node_info(
             transcribes: is_worker && whisper.is_installed(),
             rtmp_server: presence.rtmp_server(),
             viewers: presence.viewers(),
+            file_systems: file_systems.clone(),
         };
         v1::NodeInfo {
             report: Some(report),

@@ -8,7 +8,7 @@
 use std::{
     ffi::OsString,
     fs::{self, File},
-    io::{self, ErrorKind},
+    io::{self, ErrorKind, Seek},
     path::{Path, PathBuf},
 };
 
@@ -21,6 +21,7 @@ use serde::Serialize;
 use vs_client::cli::complete_hint;
 use vs_core::{
     error::{ErrorCode, Failure},
+    text::sanitize,
     unit::human_bytes,
 };
 use vsd_core::meta::table::Role;
@@ -28,16 +29,15 @@ use vsd_core::meta::table::Role;
 use super::{
     file_owner::FileOwner,
     stopped_node::{NodeArgs, to_json},
+    tier_snapshot::TierArgs,
 };
 use crate::{
-    config::{Config, node_spec},
+    config::{Config, NodeConfig, node_spec},
     join::data_dir,
-    raft::{
-        offline::{self, LoadedSnapshot},
-        rebuild::rebuild_state_if_damaged,
-        snapshot_file::SnapshotInfo,
-    },
+    raft::{offline, rebuild::rebuild_state_if_damaged, snapshot_file::SnapshotInfo},
+    sealing::SealingKeys,
     system::{print, rfc3339, wall_ms},
+    tier::snapshot_objects::Head,
 };
 
 #[derive(Debug, Subcommand)]
@@ -50,8 +50,8 @@ pub(crate) enum SnapshotCommand {
     /// Create a single-node cluster from a snapshot, in an empty data directory.
     #[command(after_help = "The old nodes come back, with their chunks, with `vsd serve --join \
                             ADDR`.\n\nExamples:\n  vsd snapshot load /backup/v.snapshot \
-                            --data-dir /srv/new\n  vsd snapshot load /backup/v.snapshot \
-                            --data-dir /srv/new --dry-run")]
+                            --data-dir /srv/new\n  vsd snapshot load s3://films/tier \
+                            --key-file cold.key --data-dir /srv/new")]
     Load(LoadArgs),
     /// Read a whole file, check it, and say what is in it.
     #[command(after_help = "Examples:\n  vsd snapshot info /backup/v.snapshot\n  vsd snapshot \
@@ -72,8 +72,10 @@ pub(crate) struct SaveArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct LoadArgs {
-    /// What `vsd snapshot save` wrote
+    /// What `vsd snapshot save` wrote, or the s3://BUCKET/PREFIX of a tier
     file: PathBuf,
+    #[command(flatten)]
+    tier: TierArgs,
     #[command(flatten)]
     place: NodeArgs,
     /// Say what would be done, and change nothing
@@ -83,8 +85,10 @@ pub(crate) struct LoadArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct InfoArgs {
-    /// What `vsd snapshot save` wrote
+    /// What `vsd snapshot save` wrote, or the s3://BUCKET/PREFIX of a tier
     file: PathBuf,
+    #[command(flatten)]
+    tier: TierArgs,
     /// Write one JSON document
     #[arg(long)]
     json: bool,
@@ -123,7 +127,8 @@ fn save(args: &SaveArgs) -> Result<(), Failure> {
         // The first error is the one to report.
         let _ = fs::remove_file(&partial);
     })?;
-    print_info(file, saved.index, Some(&saved), args.json)
+    let bytes = fs::metadata(file).map_err(|error| file_error(file, &error))?.len();
+    print_info(file, bytes, saved.index, Some(&saved), args.json)
 }
 
 /// Gives a durable file its name, unless another file has it.
@@ -161,25 +166,43 @@ fn file_error(file: &Path, error: &io::Error) -> Failure {
     Failure::new(code, format!("{} {what}", file.display())).because(error)
 }
 
-/// Checks a snapshot, and returns its last entry and its header.
-fn verify_file(file: &Path) -> Result<(u64, Option<SnapshotInfo>), Failure> {
-    File::open(file)
-        .and_then(|opened| offline::verify_snapshot(&opened))
-        .map_err(|error| file_error(file, &error))
+/// A snapshot that was read and checked to its end.
+struct Checked {
+    /// It is ready to be read again.
+    file: File,
+    bytes: u64,
+    /// Its last entry.
+    index: u64,
+    saved: Option<SnapshotInfo>,
+    /// Present if it comes from a tier.
+    head: Option<Head>,
+}
+
+fn open_checked(source: &Path, tier: &TierArgs) -> Result<Checked, Failure> {
+    let failed = |error| file_error(source, &error);
+    let (head, mut file) = match tier.fetch(source)? {
+        Some((head, file)) => (Some(head), file),
+        None => (None, File::open(source).map_err(failed)?),
+    };
+
+    let (index, saved) = offline::verify_snapshot(&file).map_err(failed)?;
+    let bytes = file.metadata().map_err(failed)?.len();
+    file.rewind().map_err(failed)?;
+    Ok(Checked { file, bytes, index, saved, head })
 }
 
 fn info(args: &InfoArgs) -> Result<(), Failure> {
-    let (index, saved) = verify_file(&args.file)?;
-    print_info(&args.file, index, saved.as_ref(), args.json)
+    let Checked { bytes, index, saved, .. } = open_checked(&args.file, &args.tier)?;
+    print_info(&args.file, bytes, index, saved.as_ref(), args.json)
 }
 
 fn print_info(
     file: &Path,
+    bytes: u64,
     index: u64,
     saved: Option<&SnapshotInfo>,
     as_json: bool,
 ) -> Result<(), Failure> {
-    let bytes = fs::metadata(file).map_err(|error| file_error(file, &error))?.len();
     print(&if as_json {
         json_of(file, bytes, index, saved)?
     } else {
@@ -248,7 +271,6 @@ fn json_of(
     })
 }
 
-#[allow(clippy::print_stderr, reason = "what to do next")]
 fn load(args: &LoadArgs) -> Result<(), Failure> {
     let config = args.place.config()?;
     let _owner = FileOwner::of_data_dir(&config);
@@ -260,7 +282,7 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
     }
 
     let root = &config.node.data_dir;
-    let (index, saved) = verify_file(&args.file)?;
+    let Checked { file, index, saved, head, .. } = open_checked(&args.file, &args.tier)?;
     if args.dry_run {
         let of = saved.map(|saved| format!(" of cluster {}", saved.cluster)).unwrap_or_default();
         data_dir::ensure_empty(root)?;
@@ -273,15 +295,13 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
 
     let who = format!("vsd snapshot, process {}", std::process::id());
     let loaded = data_dir::create_from_snapshot(root, &who, |folder| {
-        load_metadata(&args.file, folder, &config)
+        Ok(offline::load_snapshot(&file, folder, &node_spec(&config), wall_ms())?)
     })?;
+    if let Some(head) = &head {
+        SealingKeys::new(root).add(&head.sealing_keys)?;
+    }
 
-    let addr = config.node.advertised_addr();
-    eprintln!("hint: start it with `{}`", complete_hint("vsd serve"));
-    eprintln!(
-        "hint: start the old nodes, which keep their chunks, with `vsd serve --join {addr} \
-         --data-dir DIR`"
-    );
+    print_next_steps(&config, head.as_ref());
     print(&format!(
         "{} is the only node of cluster {}, incarnation {}, with its metadata up to entry \
          {index}\n",
@@ -289,7 +309,28 @@ fn load(args: &LoadArgs) -> Result<(), Failure> {
     ))
 }
 
-fn load_metadata(file: &Path, folder: &Path, config: &Config) -> Result<LoadedSnapshot, Failure> {
-    let opened = File::open(file).map_err(|error| file_error(file, &error))?;
-    Ok(offline::load_snapshot(&opened, folder, &node_spec(config), wall_ms())?)
+#[allow(clippy::print_stderr, reason = "what to do next")]
+fn print_next_steps(config: &Config, head: Option<&Head>) {
+    let addr = configured_addr(&config.node);
+    let listen = if addr.is_some() { "" } else { ", and `--listen` if it needs another address" };
+    eprintln!("hint: start it with `{}`{listen}", complete_hint("vsd serve"));
+    eprintln!(
+        "hint: start the old nodes, which keep their chunks, as before but with `--join {}`; with \
+         TLS they also need `--token-file`, with a token of `vsctl node token`",
+        addr.as_deref().unwrap_or("HOST:PORT")
+    );
+
+    if let Some(Head { tier, .. }) = head {
+        eprintln!(
+            "hint: the videos in tier {} play at once; `vsctl status` then names the next steps",
+            sanitize(tier)
+        );
+    }
+}
+
+/// The address at which other nodes reach this one. `None` if the configuration names none, because
+/// the node may then get its address from the flags of `vsd serve`.
+fn configured_addr(node: &NodeConfig) -> Option<String> {
+    let has_own_address = node.listen != NodeConfig::default().listen && node.listen.port() != 0;
+    (has_own_address || !node.advertise.is_empty()).then(|| node.advertised_addr())
 }

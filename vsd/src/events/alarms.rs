@@ -87,10 +87,13 @@ fn observe_chunks(status: &RepairStatus) -> Vec<Observation> {
         (chunks > 0).then(|| format!("{} {what}", counted(chunks, "chunk")))
     };
     let mut observed = vec![(Alarm::ChunksMissing, cause(status.chunks_missing, "cannot be read"))];
+    let at_risk = (status.margin.at_risk > 0)
+        .then(|| format!("{} with too few replicas", counted(status.margin.at_risk, "video")));
+    let degraded = cause(status.chunks_degraded, "with too few replicas").or(at_risk);
+
     // A chunk that loses its last replica no longer counts as degraded, which is no repair.
-    if status.chunks_degraded > 0 || status.chunks_missing == 0 {
-        observed
-            .push((Alarm::ChunksDegraded, cause(status.chunks_degraded, "with too few replicas")));
+    if degraded.is_some() || status.chunks_missing == 0 {
+        observed.push((Alarm::ChunksDegraded, degraded));
     }
     observed
 }

@@ -4,7 +4,7 @@ use tonic::Request;
 use vs_wire::v1::{self, backup_server::Backup};
 
 use crate::{
-    operations::backup::{BackupService, watching},
+    operations::backup::{BackupService, known, watching},
     rpc::{Reply, reply, split},
 };
 
@@ -40,6 +40,18 @@ impl Backup for BackupService {
     ) -> Reply<v1::RestoreWatchingResponse> {
         let (call, request) = split(request)?;
         reply(watching::restore(&self.meta, &call, request).await)
+    }
+
+    async fn list_backups(&self, _: Request<v1::ListBackupsRequest>) -> Reply<v1::BackupList> {
+        reply(known::list(&self.meta).await)
+    }
+
+    async fn note_backup(
+        &self,
+        request: Request<v1::KnownBackup>,
+    ) -> Reply<v1::NoteBackupResponse> {
+        let (call, backup) = split(request)?;
+        reply(known::note(&self.meta, &call, backup).await.map(|()| v1::NoteBackupResponse {}))
     }
 
     async fn restore_video_details(

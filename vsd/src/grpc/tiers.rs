@@ -39,6 +39,11 @@ impl Tiers for TierService {
         reply(self.scrub_tier(&call, request).await)
     }
 
+    async fn snapshot_tier(&self, request: Request<v1::SnapshotTierRequest>) -> Reply<v1::Tier> {
+        let (call, request) = split(request)?;
+        reply(self.request_snapshot(&call, request).await)
+    }
+
     async fn claim_tier(&self, request: Request<v1::TierRequest>) -> Reply<v1::Tier> {
         let (call, request) = split(request)?;
         reply(self.claim_tier(&call, request).await)

@@ -54,6 +54,11 @@ impl Upload for Uploader {
         reply(self.abort_upload(&call, &request.upload, request.dry_run).await)
     }
 
+    async fn verify_stored(&self, request: Request<v1::SessionRef>) -> Reply<v1::StoredVerdict> {
+        let (call, request) = split(request)?;
+        reply(self.verify_stored_video(&call.caller, &request.upload).await)
+    }
+
     async fn list_sessions(
         &self,
         request: Request<v1::ListSessionsRequest>,

@@ -19,10 +19,11 @@ use vsd_core::{
     meta::{
         View,
         table::{
-            AssetRecord, FolderRules, IngestStatus, Progress, SettingName, SourceInfo,
+            AssetRecord, FolderRules, IngestStatus, Progress, Scope, SettingName, SourceInfo,
             SourceStream, VideoRecord,
             chats::ChatRecord,
             streams::{StreamRecord, StreamState},
+            tiers::LossCause,
         },
     },
     recorded::RecordingDates,
@@ -110,6 +111,7 @@ impl Library {
             sha256: asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default(),
             chapters: asset.chapters().iter().map(Into::into).collect(),
             warnings: source_warnings(&asset),
+            lost_tracks: asset.lost_tracks.iter().map(|hash| hash.0.to_vec()).collect(),
             video: Some(video),
             age_ms,
         };
@@ -128,7 +130,7 @@ impl Library {
         let note = match &asset.status {
             _ if stream.is_open() => format!("it is a stream, and is {}", stream.name()),
             IngestStatus::Uploading | IngestStatus::Processing => String::new(),
-            IngestStatus::Ready if asset.damaged => damage_note(&asset),
+            IngestStatus::Ready if asset.damaged => damage_note(&asset, context.caller),
             IngestStatus::Ready => Self::deferral_reason(view, &asset, &context.policy)?,
             IngestStatus::Failed { reason } => reason.clone(),
         };
@@ -277,15 +279,19 @@ fn source_to_wire(source: &SourceInfo, bytes: u64) -> v1::Source {
     }
 }
 
-fn damage_note(asset: &AssetRecord) -> String {
-    match asset.lost_object {
-        Some(id) => format!(
-            "{} is missing from its tier, or changed: put it back, restore a backup, or upload the \
-             same file again",
-            ObjectKey { asset: asset.id, id }
-        ),
-        None => format!("chunks are missing: {DAMAGE_ADVICE}"),
-    }
+fn damage_note(asset: &AssetRecord, caller: &Caller) -> String {
+    let Some(id) = asset.lost_object else { return format!("chunks are missing: {DAMAGE_ADVICE}") };
+    let key = ObjectKey { asset: asset.id, id };
+    let what = match &asset.objects.loss_cause {
+        None => format!("{key} is missing from its tier, or changed"),
+        // The answer may name the bucket and its server.
+        Some(LossCause::Unreadable(answer)) if caller.has(Scope::Operate) => {
+            format!("its tier returns other objects, but not {key} ({answer})")
+        }
+        Some(LossCause::Unreadable(_)) => format!("its tier does not return {key}"),
+        Some(LossCause::GivenUp) => "its tier was given up".to_owned(),
+    };
+    format!("{what}: put it back, restore a backup, or upload the same file again")
 }
 
 /// A note on each rendition that is begun or has failed. A quick one is never meant to be whole.

@@ -14,7 +14,7 @@ use vs_core::{
     hash::ChunkHash,
     id::NodeId,
     layout::Layout,
-    manifest::MisplacedReplica,
+    manifest::{MisplacedReplica, Track},
     state::{NodeState, ReplicaState},
     text::copies_on_nodes,
 };
@@ -41,6 +41,8 @@ pub(crate) const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 struct PlacedGroup {
     group: ChunkGroup,
     misplaced: Vec<MisplacedReplica>,
+    /// It belongs to an unfinished rendition, which the video can do without.
+    is_draft: bool,
 }
 
 impl PlacedGroup {
@@ -85,12 +87,9 @@ impl Library {
         asset: AssetRecord,
         node_timeout: Duration,
     ) -> Result<ReplicaCount, Failure> {
-        let layout = self.meta.layouts().get(&state.view(), asset.placement_epoch)?;
-        let layout = layout.ok_or_else(|| {
-            Failure::new(
-                ErrorCode::Internal,
-                format!("the layout of {} is missing", asset.placement_epoch),
-            )
+        let epoch = asset.placement_epoch;
+        let layout = self.meta.layouts().get(&state.view(), epoch)?.ok_or_else(|| {
+            Failure::new(ErrorCode::Internal, format!("the layout of {epoch} is missing"))
         })?;
         let infos = self.meta.node_infos(&state.view())?;
         let id = asset.id;
@@ -180,6 +179,8 @@ impl Library {
             .filter(|(node, chunk)| addr_of(*node).is_some() && !elsewhere.contains(chunk));
         let undecided_nodes = undecided.map(|(node, _)| node).collect();
 
+        answer.survivable_losses = survivable_losses(&groups, &layout, &report);
+
         for (placed, health) in found {
             let data = u64::try_from(placed.group.data_count).unwrap_or(0);
             match health {
@@ -198,6 +199,14 @@ impl Library {
     }
 }
 
+/// How many more nodes the group survives that is worst off.
+fn survivable_losses(groups: &[PlacedGroup], layout: &Layout, report: &ChunkReport) -> Option<u32> {
+    let losses = groups.iter().filter(|placed| !placed.is_draft).map(|placed| {
+        placed.placing(layout).survivable_losses(|node, chunk| report.status(node, chunk))
+    });
+    losses.min()?.try_into().ok()
+}
+
 fn may_answer(info: &v1::NodeInfo) -> bool {
     !matches!(info.status(), NodeState::Down | NodeState::Out)
 }
@@ -207,8 +216,10 @@ fn groups(view: &View<'_>, asset: &AssetRecord) -> Result<Vec<PlacedGroup>, Fail
     let misplaced = MisplacedReplicas::load(view, asset.id)?;
     let mut all = Vec::new();
     for part in view.parts_of(asset) {
-        for group in part?.groups(asset.id, asset.scheme) {
-            all.push(PlacedGroup { misplaced: misplaced.of_group(&group), group });
+        let part = part?;
+        let is_draft = asset.track(&part.track).is_some_and(Track::is_draft);
+        for group in part.groups(asset.id, asset.scheme) {
+            all.push(PlacedGroup { misplaced: misplaced.of_group(&group), group, is_draft });
         }
     }
     Ok(all)

@@ -75,6 +75,7 @@ impl LiveService {
 
         Ok(v1::Chat {
             deleted: chat.deleted,
+            posted: chat.posted,
             mode: mode.into(),
             may_write,
             may_moderate,

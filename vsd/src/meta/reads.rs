@@ -1,6 +1,8 @@
 //! The reads that services begin with: the state as fresh as a caller asks for, and the nodes.
 
-use vs_core::error::Failure;
+use std::fs::File;
+
+use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1::{self, Consistency};
 use vsd_core::meta::{View, table::NodeRecord};
 
@@ -8,6 +10,13 @@ use super::{cluster_view::node_info, handle::Meta};
 use crate::raft::generation::StateRead;
 
 impl Meta {
+    /// Takes a snapshot of the state as it is now, and opens its file.
+    pub(crate) async fn snapshot_file(&self) -> Result<File, Failure> {
+        self.inner.snapshot().await?;
+        let file = self.inner.state.snapshot_file();
+        file.ok_or_else(|| Failure::new(ErrorCode::Busy, "the snapshot was replaced meanwhile"))
+    }
+
     /// The state, and for a stale read how many milliseconds old it may be.
     pub(crate) async fn read_with(
         &self,

@@ -167,6 +167,7 @@ pub(crate) fn upload_begin(n: u64) -> Command {
         offered_sha256: None,
         file_modified_ms: None,
         tus_metadata: String::new(),
+        repairs: None,
     }))
 }
 

@@ -13,6 +13,7 @@ use vs_wire::{WorkStatus, v1};
 use vsd_core::meta::table::{COMMAND_VERSION, JobState, Role};
 
 use super::{
+    backup_checks,
     check::{Check, list_or},
     health::Health,
     sink_check,
@@ -88,6 +89,7 @@ pub(super) async fn run(
         .chain([snapshot(health), sink_check::run(&health.sinks, wall_ms())])
         .chain(tiers(health))
         .chain(nightly_backup(health))
+        .chain(backup_checks::run(&health.status.tiers, &health.backups, health.version, wall_ms()))
         .collect()
 }
 
@@ -145,12 +147,17 @@ fn availability(health: &Health) -> [Check; 3] {
 }
 
 /// Whether the videos are intact, and whether there is room for more.
-fn data(health: &Health) -> [Check; 6] {
+fn data(health: &Health) -> [Check; 7] {
     let chunks = match health.moves {
         Some(_) => health.check(Subject::Redundancy, "every chunk has all its replicas"),
         None => Check::new("redundancy", "not known: no leader answers")
             .fail_if(true, "vsctl cluster status --stale"),
     };
+
+    let survival = health.status.survivable_losses.map_or_else(
+        || "no video on the nodes has been counted".to_owned(),
+        |losses| format!("the videos {}", vs_json::cluster::survival(losses.into(), 0)),
+    );
 
     let is_below = |days: u32| health.disk_left.is_some_and(|left| left < DAY * days);
     let left =
@@ -164,6 +171,7 @@ fn data(health: &Health) -> [Check; 6] {
 
     [
         chunks,
+        health.check(Subject::Survival, survival),
         health.check(Subject::Videos, "no video is damaged"),
         health.check(Subject::Uploads, "none depends on a node that is down or removed"),
         health.check(Subject::Disks, "all chunk directories take writes"),

@@ -7,7 +7,7 @@ use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX, state::NodeState};
 use vs_wire::{WorkStatus, v1};
 use vsd_core::{
     access::caller::Caller,
-    meta::table::{JobRecord, JobState},
+    meta::table::{JobRecord, JobState, notes::KnownBackup},
 };
 
 use super::check::Check;
@@ -41,6 +41,7 @@ pub(crate) struct Health {
     /// None if nothing was uploaded lately.
     pub(super) disk_left: Option<Duration>,
     pub(super) backup_ms: Option<u64>,
+    pub(super) backups: Vec<KnownBackup>,
     /// When an original was last given up, if no snapshot was saved since.
     pub(super) shrunk_ms: Option<u64>,
     pub(super) version: u32,
@@ -86,6 +87,7 @@ impl Health {
             disk_left: left_s
                 .map(|seconds| Duration::from_secs(seconds.try_into().unwrap_or(u64::MAX))),
             backup_ms: notes.backup_ms,
+            backups: notes.backups,
             shrunk_ms: notes.shrunk_ms,
             version: view.upgrade()?.version,
             jobs: view.jobs(None, PAGE_ITEMS_MAX)?,
@@ -175,6 +177,12 @@ impl Health {
             self.backup_ms.unwrap_or(0) / 1_000,
         );
 
+        to.total(
+            "cluster_backup_damaged_videos",
+            "Videos with a damaged file in the backup that was last written or verified.",
+            self.backups.last().map_or(0, |backup| backup.damaged_videos),
+        );
+
         to.total("cluster_events_total", "Events of the stream.", self.events);
         sinks::status::metrics(&self.sinks, to);
         tier::status::metrics(&self.status.tiers, to);
@@ -192,6 +200,15 @@ impl Health {
                 ("missing", repair.chunks_missing),
             ];
             to.by("state", "cluster_chunks", "Chunks, as repair found them last.", chunks);
+            if let Some(losses) = self.status.survivable_losses {
+                let about = "How many more storage nodes every video survives.";
+                to.total("cluster_survivable_losses", about, losses.into());
+            }
+            to.total(
+                "cluster_videos_at_risk",
+                "Videos that survive fewer than their scheme promises.",
+                repair.videos_at_risk,
+            );
             let paused = [("repair", repair.status()), ("rebalance", rebalance.status())]
                 .map(|(name, status)| (name, u64::from(status == WorkStatus::Paused)));
             to.by("work", "cluster_paused", "1 while an operator has paused it.", paused);

@@ -2,6 +2,7 @@
 //! upgrades, and backups.
 
 pub(crate) mod backup;
+mod backup_checks;
 mod check;
 pub(crate) mod cluster_checks;
 mod disk_checks;

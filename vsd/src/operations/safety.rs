@@ -3,7 +3,7 @@
 
 use std::{cmp::Reverse, collections::HashMap, fmt, time::Duration};
 
-use vs_core::{layout::Scheme, text::counted, unit::human_ago};
+use vs_core::{text::counted, unit::human_ago};
 use vs_wire::{WorkStatus, v1};
 use vsd_core::{catalog::Catalog, meta::table::Role};
 
@@ -22,6 +22,10 @@ pub(crate) struct Safety {
 enum Copies {
     NoVideos,
     Damaged {
+        videos: u64,
+    },
+    /// They survive fewer losses than their schemes promise.
+    AtRisk {
         videos: u64,
     },
     /// No leader answers.
@@ -74,21 +78,25 @@ impl Safety {
 
 fn copies_of(health: &Health, catalog: &Catalog) -> Copies {
     let listed = || catalog.assets().filter(|(.., usage)| usage.listed > 0);
-    let Some(spare) = listed().map(|(_, asset, _)| spare_nodes(asset.facts.scheme)).min() else {
+    if listed().next().is_none() {
         return Copies::NoVideos;
-    };
+    }
     if let Some(&videos) = health.status.videos_by_status.get(v1::Video::DAMAGED) {
         return Copies::Damaged { videos };
     }
 
     let nodes = &health.status.nodes;
     let machines = nodes_by_machine(nodes);
+    if let videos @ 1.. = health.status.videos_at_risk {
+        return Copies::AtRisk { videos };
+    }
     if let [nodes] = machines[..] {
         return Copies::OnOneMachine { nodes };
     }
 
     let Some((repair, rebalance)) = &health.moves else { return Copies::Unknown };
-    let is_unsettled = repair.chunks_degraded + repair.chunks_missing > 0
+    let is_unsettled = repair.last_pass_at_ms.is_none()
+        || repair.chunks_degraded + repair.chunks_missing > 0
         || rebalance.status() != WorkStatus::Idle
         || nodes.iter().any(|node| stores(node) && !node.status().is_up())
         || listed().any(|(_, asset, _)| asset.is_misplaced);
@@ -96,7 +104,8 @@ fn copies_of(health: &Health, catalog: &Catalog) -> Copies {
         return Copies::Incomplete;
     }
 
-    // Chunks are of no use without the metadata.
+    // Videos in a tier need no storage node, but no chunk is of use without the metadata.
+    let spare = health.status.survivable_losses.map_or(usize::MAX, |losses| losses as usize);
     let voters = count_by_machine(nodes.iter().filter(|node| node.voter));
     Copies::Survive {
         machines: spare_machines(spare, &machines).min(voters.len().saturating_sub(1)),
@@ -124,14 +133,6 @@ fn count_by_machine<'a>(nodes: impl Iterator<Item = &'a v1::NodeInfo>) -> Vec<us
     counts
 }
 
-/// How many nodes a scheme can lose, if it has as many as it wants.
-fn spare_nodes(scheme: Scheme) -> usize {
-    match scheme {
-        Scheme::Replicate(copies) => usize::from(copies).saturating_sub(1),
-        Scheme::Erasure { parity, .. } => parity.into(),
-    }
-}
-
 /// The machines with the most nodes fail first, and one has to be left.
 fn spare_machines(spare_nodes: usize, machines: &[usize]) -> usize {
     let lost_nodes = |failed: &usize| machines[..*failed].iter().sum::<usize>();
@@ -144,6 +145,9 @@ impl fmt::Display for Safety {
             Copies::NoVideos => return write!(to, "There are no videos yet."),
             Copies::Damaged { videos } => {
                 write!(to, "Parts of {} are lost", counted(videos, "video"))
+            }
+            Copies::AtRisk { videos } => {
+                write!(to, "Copies of {} are missing", counted(videos, "video"))
             }
             Copies::Unknown => {
                 write!(to, "Too few machines answer to tell if your videos are safe")
@@ -179,6 +183,9 @@ impl fmt::Display for Safety {
 
 #[cfg(test)]
 mod tests {
+    use vs_core::layout::Scheme;
+    use vsd_core::repair::margin::spare_members;
+
     use super::*;
 
     #[test]
@@ -191,7 +198,11 @@ mod tests {
             (Scheme::Replicate(1), &[1, 1, 1], 0),
             (Scheme::ERASURE_CODED, &[1; 5], 2),
         ] {
-            assert_eq!(spare_machines(spare_nodes(scheme), machines), expected, "{machines:?}");
+            assert_eq!(
+                spare_machines(spare_members(scheme, 5), machines),
+                expected,
+                "{machines:?}"
+            );
         }
     }
 }

@@ -9,10 +9,7 @@ use futures::{
 };
 use tokio::{fs::File, task::spawn_blocking, time::timeout};
 use tokio_util::io::ReaderStream;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    id::NodeId,
-};
+use vs_core::{error::Failure, id::NodeId};
 use vs_wire::v1;
 use vsd_core::meta::{Command, LibraryCommand};
 
@@ -107,11 +104,7 @@ impl OperationsService {
         call.audit("snapshot");
         let meta = self.services.meta.clone();
         let shrunk_ms = meta.read().await?.view().notes()?.shrunk_ms;
-        meta.inner.snapshot().await?;
-
-        let file = meta.inner.state.snapshot_file();
-        let file = file
-            .ok_or_else(|| Failure::new(ErrorCode::Busy, "the snapshot was replaced meanwhile"))?;
+        let file = meta.snapshot_file().await?;
         let bytes = ReaderStream::with_capacity(File::from_std(file), SNAPSHOT_BLOCK_BYTES);
 
         let note_saved = async move {

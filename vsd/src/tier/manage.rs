@@ -25,6 +25,7 @@ use vsd_core::{
 use super::{
     entered::EnteredBucket,
     service::TierService,
+    snapshot_objects::StoredSnapshot,
     status::{bucket_info, describe_all},
 };
 use crate::{
@@ -71,7 +72,9 @@ impl TierService {
         let access = entered.seal(&self.meta).await?;
         self.write_marker(&entered.bucket, claim).await?;
         self.meta.change(call, add(access), false).await?;
-        Ok(v1::Tier { unneeded, ..self.describe(call, &name).await? })
+
+        let keeps_versions = self.check_versions(&self.find(&name).await?).await;
+        Ok(v1::Tier { unneeded, keeps_versions, ..self.describe(call, &name).await? })
     }
 
     /// Refuses a prefix that is in use. Returns the objects that its new owner will delete.
@@ -180,8 +183,13 @@ impl TierService {
         }
 
         // What the leader has recorded may be a few seconds old.
-        let tier = self.describe(call, &request.name).await?;
-        Ok(v1::Tier { unneeded: Some(unneeded_in(&inventory)), error: String::new(), ..tier })
+        let keeps_versions = self.check_versions(&client.tier).await;
+        Ok(v1::Tier {
+            unneeded: Some(unneeded_in(&inventory)),
+            error: String::new(),
+            keeps_versions,
+            ..self.describe(call, &request.name).await?
+        })
     }
 
     pub(crate) async fn scrub_tier(
@@ -269,6 +277,10 @@ impl TierService {
     async fn empty(self, tier: TierRecord) -> Result<(), Failure> {
         let client = TierClient::for_record(&*self.host, tier, SHORT_PATIENCE).await?;
         client.delete(&Vec::from_iter(client.list(OBJECTS_FOLDER).await?.into_keys())).await?;
+
+        let store = self.host.open_tier(&client.tier).await?.store;
+        let snapshots = StoredSnapshot::list(&*store).await?;
+        client.delete(&Vec::from_iter(snapshots.into_iter().flat_map(|it| it.keys))).await?;
         client.delete(&[MARKER_KEY]).await
     }
 
@@ -283,7 +295,7 @@ impl TierService {
         Ok(earlier.map(Response::into_result).transpose()?.is_some())
     }
 
-    async fn find(&self, name: &str) -> Result<TierRecord, Failure> {
+    pub(super) async fn find(&self, name: &str) -> Result<TierRecord, Failure> {
         find_tier(&self.meta.read().await?.view(), name)
     }
 
@@ -291,7 +303,7 @@ impl TierService {
         TierClient::open(&*self.host, self.find(name).await?.id, SHORT_PATIENCE).await
     }
 
-    async fn describe(&self, call: &Call, name: &str) -> Result<v1::Tier, Failure> {
+    pub(super) async fn describe(&self, call: &Call, name: &str) -> Result<v1::Tier, Failure> {
         let found = self.list_tiers(call).await?.items.into_iter().find(|tier| tier.name == name);
         found.ok_or_else(|| Rejection::from(Reason::NoTier { name: name.to_owned() }).into())
     }

@@ -8,7 +8,6 @@ use bytes::Bytes;
 use futures::FutureExt;
 use tokio::sync::Semaphore;
 use vs_core::{
-    bucket::StoreError,
     cipher::StorageKey,
     error::{ErrorCode, Failure},
     id::AssetId,
@@ -22,8 +21,8 @@ use vsd_core::{
     meta::table::AssetState,
     storage::ChunkKey,
     tier::{
+        check::{Loss, record_failed_read},
         client::{SHORT_PATIENCE, TierClient},
-        inventory::record_loss,
     },
 };
 
@@ -126,10 +125,12 @@ impl TierReader {
             Err(error) => error,
         };
 
-        let is_lost = matches!(error, StoreError::Missing | StoreError::Changed);
-        if is_lost && let Err(failure) = record_loss(&client, object.key).await {
-            tracing::debug!(%asset, %failure, "damage not recorded");
+        if let Err(failure) = record_failed_read(&client, object.key, &error).await {
+            tracing::debug!(%asset, %failure, "the failed read is not recorded");
         }
+        let record = self.host.local_state().view().asset(asset)?;
+        let is_lost = Loss::proven_by(&error, object.key.id).is_some()
+            || record.is_some_and(|record| record.lost_object == Some(object.key.id));
         let code = if is_lost { ErrorCode::Integrity } else { ErrorCode::OtherServer };
         let name = &client.tier.name;
         Err(Failure::new(code, format!("cannot read from tier {name}"))

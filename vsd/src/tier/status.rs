@@ -9,7 +9,7 @@ use vsd_core::{
         View,
         table::{
             Scope,
-            tiers::{BucketAccess, TierRecord, Trouble},
+            tiers::{BucketAccess, TierRecord},
         },
     },
 };
@@ -29,17 +29,29 @@ pub(crate) fn describe_all(
 
     let usages = catalog.tier_usage(&Sight::new(view, caller)?);
     // A cause may name the bucket and its server.
-    let cause_of = |trouble: Trouble| {
-        if caller.has(Scope::Operate) { trouble.cause } else { "an operator sees why".to_owned() }
+    let shown = |cause: Option<String>| match cause {
+        Some(_) if !caller.has(Scope::Operate) => "an operator sees why".to_owned(),
+        cause => cause.unwrap_or_default(),
     };
     let describe = |tier: TierRecord| {
         let usage = usages.get(&tier.id).copied().unwrap_or_default();
+        let snapshots = v1::TierSnapshots {
+            key_id: tier.snapshot_key().map(|key| key.id.clone()).unwrap_or_default(),
+            taken_at_ms: tier.snapshots.last.map_or(0, |last| last.taken_ms),
+            // A caller who sees only some videos is not told of more.
+            uncovered_videos: catalog.uncovered_in(&tier).min(usage.stored.videos),
+            is_requested: tier.snapshots.is_requested(),
+            error: shown(tier.snapshots.failure),
+        };
         v1::Tier {
             name: tier.name,
             bucket: Some(bucket_info(tier.access)),
             is_default: tier.is_default,
             is_claimed: tier.claim.is_some(),
-            error: tier.trouble.map(cause_of).unwrap_or_default(),
+            error: shown(tier.trouble.map(|trouble| trouble.cause)),
+            scrub_error: shown(tier.scrub_failure),
+            keeps_versions: tier.keeps_versions,
+            snapshots: Some(snapshots),
             stored: Some(amount_to_wire(usage.stored)),
             arriving: Some(amount_to_wire(usage.arriving)),
             leaving: Some(amount_to_wire(usage.leaving)),
@@ -78,6 +90,9 @@ pub(crate) fn metrics(tiers: &[v1::Tier], to: &mut Metrics) {
         tier.stored.unwrap_or_default().bytes
     });
     add("tier_objects", "Their objects.", |tier| tier.stored.unwrap_or_default().objects);
+    add("tier_uncovered_videos", "Videos there that no snapshot in the tier knows of.", |tier| {
+        tier.snapshots.as_ref().map_or(0, |snapshots| snapshots.uncovered_videos)
+    });
     add("tier_waiting_bytes", "Bytes of the videos that have yet to move there.", |tier| {
         tier.arriving.unwrap_or_default().bytes
     });

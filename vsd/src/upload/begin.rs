@@ -50,6 +50,7 @@ pub(super) fn begin_command(
     let offered_sha256 =
         (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
 
+    let repaired = repaired_asset(&state.view(), &request.repairs)?;
     let keeps_facts = state.view().upgrade()?.has_library_commands();
     let facts = VideoFacts::from(request.facts.filter(|_| keeps_facts).unwrap_or_default());
     facts.check()?;
@@ -65,7 +66,10 @@ pub(super) fn begin_command(
         tags: described.tags,
         size: Some(request.size).filter(|size| *size > 0),
         options: TrackOptions {
-            renditions: described.renditions,
+            // Later uploads of the file find the asset by these options.
+            renditions: repaired
+                .as_ref()
+                .map_or(described.renditions, |old| old.options.renditions.clone()),
             keep_original: !request.drop_original,
         },
         redundancy: described.redundancy,
@@ -74,7 +78,24 @@ pub(super) fn begin_command(
         file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
         offered_sha256: offered_sha256.map_err(|error| invalid(error.to_string()))?,
         tus_metadata: if keeps_tus_metadata { request.tus_metadata } else { String::new() },
+        repairs: repaired.map(|old| old.id),
     })
+}
+
+/// The asset of the video that an upload is to repair, if it names one.
+fn repaired_asset(view: &View<'_>, video: &str) -> Result<Option<AssetRecord>, Failure> {
+    if video.is_empty() {
+        return Ok(None);
+    }
+    view.upgrade()?.require_recovery()?;
+
+    let id = video.parse().map_err(|_| invalid(format!("`{video}` is not a video's id")))?;
+    let asset = view.video(id)?.map(|video| view.asset(video.asset)).transpose()?.flatten();
+    match asset {
+        Some(asset) if asset.damaged => Ok(Some(asset)),
+        _ => Err(Failure::new(ErrorCode::Conflict, format!("there is no damaged video {video}"))
+            .hint(format!("vsctl show {video}"))),
+    }
 }
 
 /// What a request says of its video.
@@ -109,7 +130,9 @@ pub(crate) fn access_of(
     caller: &Caller,
     request: &v1::BeginRequest,
 ) -> Result<VideoAccess, Failure> {
-    if !request.owner.is_empty() || !request.video.is_empty() {
+    let is_restored =
+        [&request.owner, &request.video, &request.repairs].iter().any(|it| !it.is_empty());
+    if is_restored || !request.viewers.is_empty() {
         caller.require(Need::Scope(Scope::Operate))?;
     }
     if request.private && view.security()?.is_none() {
@@ -118,10 +141,12 @@ pub(crate) fn access_of(
 
     let named =
         (!request.owner.is_empty()).then(|| find_account(view, &request.owner)).transpose()?;
+    let viewers = request.viewers.iter().filter_map(|name| view.account_named(name).transpose());
+    let viewers = viewers.map(|account| Ok(account?.id)).collect::<Result<_, Failure>>()?;
     Ok(VideoAccess {
         is_confined: named.is_some() || !caller.has(Scope::Operate),
         owner: named.map(|account| account.id).or(caller.account()),
-        viewers: request.private.then(Default::default),
+        viewers: request.private.then_some(viewers),
     })
 }
 
@@ -160,14 +185,17 @@ pub(super) async fn check_can_begin(
         None => None,
     };
     // The client sends no bytes if the library can reuse the content that it has.
-    if !begin.access.is_confined && existing.as_ref().is_some_and(AssetRecord::is_reusable) {
+    if !begin.access.is_confined
+        && let Some(existing) = &existing
+        && view.is_reusable(existing)?
+    {
         return Ok(());
     }
 
     let bytes = begin.size.unwrap_or(0);
     check_room(uploader, bytes, begin.options.keep_original && !is_deriving_on(&view)?)?;
     // Only an original can be checked against the cluster: the size of the tracks is not known yet.
-    if existing.is_some() || !begin.options.keep_original {
+    if existing.is_some() || begin.repairs.is_some() || !begin.options.keep_original {
         Ok(())
     } else {
         check_cluster_room(uploader, &view, begin, bytes)

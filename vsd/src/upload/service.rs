@@ -16,8 +16,9 @@ use vsd_core::{
     access::caller::Caller,
     meta::{
         Command, View,
-        table::{Role, Scope, UploadPhase, UploadRecord, VideoAccess},
+        table::{AssetState, Role, Scope, UploadPhase, UploadRecord, VideoAccess},
     },
+    upload::stored_track::verify_asset,
 };
 
 use super::{
@@ -61,6 +62,14 @@ impl Uploader {
         // The first upload into a new library may be quicker than the leader's own upgrade, and
         // needs it for its sidecars.
         self.meta().take_upgrade_step().await?;
+
+        // A repeated call may come after the repair, when the video is no longer damaged.
+        if !request.repairs.is_empty() {
+            let upload = upload_id(&request.upload)?;
+            if self.meta().read().await?.view().upload(upload)?.is_some() {
+                return self.session(upload).await;
+            }
+        }
 
         let begin = begin_command(self, request, access)?;
         let upload = begin.upload;
@@ -193,6 +202,32 @@ impl Uploader {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Reads all that is stored of the video of an upload that has ended.
+    pub(crate) async fn verify_stored_video(
+        &self,
+        caller: &Caller,
+        upload: &str,
+    ) -> Result<v1::StoredVerdict, Failure> {
+        self.check_owner(caller, upload).await?;
+        let state = self.meta().read().await?;
+        let record = find_record(&state.view(), upload_id(upload)?)?;
+        let asset = state.view().asset(record.asset)?;
+        drop(state);
+
+        let asset = asset.filter(|asset| asset.state == AssetState::Live).ok_or_else(|| {
+            Failure::new(ErrorCode::Conflict, "the upload has no stored video")
+                .hint("upload the file again")
+        })?;
+        let failure = Box::pin(verify_asset(self.host(), &asset)).await?;
+
+        // A failure may name the bucket of a tier and its server.
+        let failure = match failure {
+            Some(_) if !caller.has(Scope::Operate) => "a read has failed".to_owned(),
+            failure => failure.map(|it| it.to_string()).unwrap_or_default(),
+        };
+        Ok(v1::StoredVerdict { failure })
     }
 
     /// The session as it is now. It has the progress only if its spool is on this node.

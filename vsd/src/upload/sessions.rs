@@ -21,7 +21,10 @@ use vs_wire::v1::{self, SessionState};
 use vsd_core::{
     meta::{
         View,
-        table::{Role, SettingName, UploadEnd, UploadPhase, UploadRecord},
+        table::{
+            AssetRecord, Role, SettingName, UploadEnd, UploadPhase, UploadRecord,
+            uploads::RepairOutcome,
+        },
     },
     storage::cipher::KeyRing,
     stream::presentation::Presentation,
@@ -442,6 +445,7 @@ fn fill_outcome(
             let presentation = Presentation::load(view, &asset)?;
             session.notices.extend(presentation.as_ref().and_then(Presentation::browser_notice));
         }
+        fill_repair(session, record, &asset, view)?;
 
         let sidecars = asset
             .tracks
@@ -450,5 +454,36 @@ fn fill_outcome(
         session.sidecar_hashes = sidecars.map(|track| track.sha256.0.to_vec()).collect();
     }
     session.durable_offset = session.size;
+    Ok(())
+}
+
+/// Says what has become of a stored copy that could not be read, or how sure a duplicate is.
+fn fill_repair(
+    session: &mut v1::Session,
+    record: &UploadRecord,
+    asset: &AssetRecord,
+    view: &View<'_>,
+) -> Result<(), Failure> {
+    match record.repair.outcome {
+        Some(RepairOutcome::Replaced) => session
+            .notices
+            .push("the library could not use its copy of this file, and has this one now".into()),
+        Some(RepairOutcome::KeptBeside(old)) => session.warnings.push(format!(
+            "the library cannot read its copy of this file now, so this is a second video; video {} \
+             stays, because its subtitles or its poster may come back. If it stays damaged, only \
+             `vsctl backup restore` repairs it",
+            old.short()
+        )),
+        None => {}
+    }
+
+    if session.deduplicated {
+        session.tier = view.tier_name(asset.tier())?.unwrap_or_default();
+        session.verified_at_ms = asset.objects.verified_ms.unwrap_or(0);
+        // Before the cluster version is raised, such a video still counts as a duplicate.
+        if view.is_in_doubt(asset)? {
+            session.warnings.push("the library cannot read its copy now, so keep your file".into());
+        }
+    }
     Ok(())
 }

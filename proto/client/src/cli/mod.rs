@@ -4,12 +4,14 @@ pub(crate) mod choice;
 pub mod config_file;
 pub mod docs;
 pub(crate) mod exit;
+pub mod file_system;
 pub mod flags;
 pub(crate) mod hints;
 pub mod marker;
 pub(crate) mod resolve;
 pub mod secret_file;
 pub mod secret_output;
+pub mod supervised;
 
 pub use choice::{ColorWhen, Origin, OutputFormat, ProgressWhen, Setting};
 pub use exit::{

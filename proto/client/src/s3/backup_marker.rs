@@ -8,7 +8,7 @@ use vs_core::{
 
 use super::bucket::{Bucket, SHORT_PATIENCE, retry};
 
-pub(super) const BACKUP_MARKER_KEY: &str = "v-stack-backup.json";
+pub const BACKUP_MARKER_KEY: &str = "v-stack-backup.json";
 pub const BACKUP_HEADER_KEY: &str = "v-stack/backup.json";
 const FORMAT: u32 = 1;
 

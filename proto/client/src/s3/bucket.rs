@@ -7,10 +7,11 @@ use std::{
 };
 
 use bytes::Bytes;
-use hyper::Uri;
+use hyper::{Request, Uri};
 use object_store::{
     GetOptions, ObjectStore, ObjectStoreExt, RetryConfig, StaticCredentialProvider,
-    aws::{AmazonS3, AmazonS3Builder, AwsCredential},
+    aws::{AmazonS3, AmazonS3Builder, AwsAuthorizer, AwsCredential},
+    client::HttpRequestBody,
     list::{PaginatedListOptions, PaginatedListStore},
     path::Path,
 };
@@ -23,7 +24,7 @@ use vs_core::{
 
 use super::{
     credentials::Credentials,
-    transport::{Transport, unwrapped},
+    transport::{Transport, broken, unwrapped},
 };
 use crate::outbound::http::HttpClient;
 
@@ -119,6 +120,21 @@ impl Bucket {
     /// When the request fails.
     pub async fn copy(&self, from: &str, to: &str) -> Result<(), StoreError> {
         self.s3.copy(&self.path(from)?, &self.path(to)?).await.map_err(unwrapped)
+    }
+
+    /// The answer to a request that `object_store` has no call for. `target` follows the bucket in
+    /// the URL.
+    pub(super) async fn get_xml(&self, target: &str) -> Result<String, StoreError> {
+        let keys = self.s3.credentials().get_credential().await.map_err(unwrapped)?;
+        let mut request = Request::get(format!("{}/{target}", self.endpoint))
+            .body(HttpRequestBody::empty())
+            .map_err(broken)?;
+        AwsAuthorizer::new(&keys, "s3", &self.spec.region)
+            .try_authorize(&mut request, None)
+            .map_err(unwrapped)?;
+
+        let answer = self.transport.exchange(request).await?;
+        Ok(String::from_utf8_lossy(answer.body()).into_owned())
     }
 
     pub(super) fn path(&self, key: &str) -> Result<Path, StoreError> {

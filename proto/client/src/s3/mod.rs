@@ -7,7 +7,10 @@
 pub mod backup_marker;
 pub mod bucket;
 pub mod credentials;
+pub mod key_file;
 pub mod multipart;
 pub mod neighbours;
+pub mod options;
 mod refusal;
 mod transport;
+pub mod versions;

@@ -5,12 +5,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use hyper::Request;
-use object_store::{
-    aws::AwsAuthorizer,
-    client::HttpRequestBody,
-    multipart::{MultipartStore, PartId},
-};
+use object_store::multipart::{MultipartStore, PartId};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use roxmltree::{Document, Node};
 use vs_core::bucket::StoreError;
@@ -23,6 +18,8 @@ use super::{
 
 /// The most parts that S3 takes for one object.
 pub const PARTS_MAX: u64 = 10_000;
+/// The most that every store takes. Scaleway takes no more.
+pub const PORTABLE_PARTS_MAX: u64 = 1_000;
 /// What a signature wants encoded in a query, and in a path.
 const IN_QUERY: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 const IN_PATH: &AsciiSet = &IN_QUERY.remove(b'/');
@@ -136,16 +133,7 @@ impl Bucket {
         name: &str,
         read: impl Fn(Node<'_, '_>) -> Option<T>,
     ) -> Result<Page<T>, StoreError> {
-        let keys = self.s3.credentials().get_credential().await.map_err(unwrapped)?;
-        let mut request = Request::get(format!("{}/{target}", self.endpoint))
-            .body(HttpRequestBody::empty())
-            .map_err(broken)?;
-        AwsAuthorizer::new(&keys, "s3", &self.spec.region)
-            .try_authorize(&mut request, None)
-            .map_err(unwrapped)?;
-
-        let answer = self.transport.exchange(request).await?;
-        let text = String::from_utf8_lossy(answer.body());
+        let text = self.get_xml(target).await?;
         let document = Document::parse(&text).map_err(broken)?;
         let root = document.root_element();
         let elements = root.children().filter(|child| child.tag_name().name() == name);

@@ -35,6 +35,19 @@ pub(super) fn explain(answer: &Parts, body: &[u8]) -> StoreError {
     match code {
         "NoSuchKey" | "NoSuchUpload" => StoreError::Missing,
         "InvalidRange" => StoreError::Changed,
+        "InvalidObjectState" => StoreError::Withheld(
+            Failure::new(ErrorCode::Integrity, "the store has moved the object to an archive")
+                .because(&said)
+                .hint("restore it in the store, and remove the lifecycle rule that archives it"),
+        ),
+        "ExpiredToken" | "TokenRefreshRequired" => lasting(
+            "the temporary credentials have expired",
+            "use credentials without a session token, since V-Stack cannot renew one",
+        ),
+        _ if status == StatusCode::FORBIDDEN && is_about_cap(&said) => lasting(
+            "the account at the store has reached a cap",
+            "raise the cap on transactions, downloads or storage, or wait for the next day",
+        ),
         "NoSuchBucket" | "InvalidBucketName" => {
             lasting("the store has no such bucket", "create the bucket first, or correct its name")
         }
@@ -58,12 +71,10 @@ pub(super) fn explain(answer: &Parts, body: &[u8]) -> StoreError {
             ),
             "set the clocks: `timedatectl set-ntp true`",
         ),
-        "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "ExpiredToken" | "InvalidToken" => {
-            lasting(
-                "the store does not accept the keys",
-                "check the access key and the secret key in the credentials",
-            )
-        }
+        "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "InvalidToken" => lasting(
+            "the store does not accept the keys",
+            "check the access key and the secret key in the credentials",
+        ),
         "PermanentRedirect" | "AuthorizationHeaderMalformed" | "InvalidRegion" => {
             lasting("the bucket is in another region", "name it with `--region`")
         }
@@ -79,6 +90,11 @@ pub(super) fn explain(answer: &Parts, body: &[u8]) -> StoreError {
     }
 }
 
+/// Backblaze has no code for this, but writes "transaction cap exceeded" and the like.
+fn is_about_cap(said: &str) -> bool {
+    said.to_ascii_lowercase().replace('_', " ").contains("cap exceeded")
+}
+
 pub(super) fn child_text<'a>(parent: Node<'a, '_>, name: &str) -> Option<&'a str> {
     parent.children().find(|child| child.tag_name().name() == name)?.text()
 }
@@ -86,4 +102,28 @@ pub(super) fn child_text<'a>(parent: Node<'a, '_>, name: &str) -> Option<&'a str
 fn clock_skew(answer: &Parts) -> Option<Duration> {
     let theirs = DateTimeParser::new().parse_timestamp(answer.headers.get(header::DATE)?).ok()?;
     Some(Timestamp::now().duration_since(theirs).unsigned_abs())
+}
+
+#[cfg(test)]
+mod tests {
+    use hyper::Response;
+
+    use super::*;
+
+    fn refusal(status: u16, code: &str, message: &str) -> StoreError {
+        let (answer, ()) = Response::builder().status(status).body(()).expect("valid").into_parts();
+        let body = format!("<Error><Code>{code}</Code><Message>{message}</Message></Error>");
+        explain(&answer, body.as_bytes())
+    }
+
+    #[test]
+    fn an_archive_a_cap_and_an_expired_token_are_not_blamed_on_the_keys() {
+        let archived = refusal(403, "InvalidObjectState", "not valid for the storage class");
+        assert!(matches!(archived, StoreError::Withheld(_)), "{archived:?}");
+
+        let what = |error| Failure::from(error).what;
+        assert!(what(refusal(403, "AccessDenied", "Transaction cap exceeded")).contains("a cap"));
+        assert!(what(refusal(400, "ExpiredToken", "")).contains("have expired"));
+        assert!(what(refusal(403, "AccessDenied", "Access Denied")).contains("these keys"));
+    }
 }

@@ -140,6 +140,7 @@ async fn copy_body(mut body: Incoming, mut to: impl Write) -> Result<(), StoreEr
 
 fn unreachable(failure: Failure) -> StoreError {
     match failure.code {
+        ErrorCode::OtherServer if failure.hint.is_some() => StoreError::Passing(failure),
         ErrorCode::OtherServer => StoreError::Passing(
             failure.hint("check that the store runs, and its address in `--url`"),
         ),

@@ -3,7 +3,10 @@
 
 use std::fmt;
 
-use crate::error::{ErrorCode, Failure};
+use crate::{
+    error::{ErrorCode, Failure},
+    manifest::Track,
+};
 
 /// The quality ladder: lines of the picture, and the highest bitrate in kbit/s.
 pub const LADDER: [(u32, u64); 4] = [(360, 500), (480, 1_000), (720, 2_500), (1_080, 5_000)];
@@ -32,6 +35,16 @@ impl Rendition {
             return Some(Self::Quick { lines: lines.parse().ok()? });
         }
         Some(Self::H264 { lines: name.strip_suffix('p')?.parse().ok()? })
+    }
+
+    /// Whether a track is a rendition whose source is among `tracks`. An AAC rendition outlives the
+    /// removal of its source, and is then the only copy of that audio.
+    #[must_use]
+    pub fn can_be_remade(track: &Track, tracks: &[Track]) -> bool {
+        match Self::from_name(&track.name) {
+            Some(Self::Aac { source }) => tracks.iter().any(|other| other.name == source),
+            rendition => rendition.is_some(),
+        }
     }
 
     /// `None` for audio.

@@ -1606,6 +1606,12 @@ pub struct BeginRequest {
     /// Ignored before cluster version 10.
     #[prost(message, optional, tag = "17")]
     pub facts: ::core::option::Option<VideoFacts>,
+    /// For operators: the id of a damaged video whose content this file replaces. Needs cluster version 15.
+    #[prost(string, tag = "18")]
+    pub repairs: ::prost::alloc::string::String,
+    /// For operators: the accounts that see a private video from the start. Unknown names are left out.
+    #[prost(string, repeated, tag = "19")]
+    pub viewers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// What was said of a video. It counts more than what the name of its file suggests.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1776,6 +1782,12 @@ pub struct Session {
     /// What is still to be done although the video is ready, such as a rendition for browsers.
     #[prost(string, repeated, tag = "30")]
     pub notices: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Of a duplicate: the tier that has the stored bytes, if one does.
+    #[prost(string, tag = "31")]
+    pub tier: ::prost::alloc::string::String,
+    /// When all its objects there were last read; 0 if that is not known.
+    #[prost(uint64, tag = "32")]
+    pub verified_at_ms: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListSessionsRequest {
@@ -1793,6 +1805,12 @@ pub struct ListSessionsResponse {
     pub items: ::prost::alloc::vec::Vec<Session>,
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredVerdict {
+    /// Why it cannot be read. Empty if all of it was read, and matches its hashes.
+    #[prost(string, tag = "1")]
+    pub failure: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -2095,6 +2113,27 @@ pub mod upload_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "ListSessions"));
             self.inner.unary(req, path, codec).await
         }
+        /// Reads all that the library has stored of an upload's video. If that fails, the next upload of the file replaces it.
+        pub async fn verify_stored(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SessionRef>,
+        ) -> std::result::Result<tonic::Response<super::StoredVerdict>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/vs.v1.Upload/VerifyStored",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Upload", "VerifyStored"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -2153,6 +2192,11 @@ pub mod upload_server {
             tonic::Response<super::ListSessionsResponse>,
             tonic::Status,
         >;
+        /// Reads all that the library has stored of an upload's video. If that fails, the next upload of the file replaces it.
+        async fn verify_stored(
+            &self,
+            request: tonic::Request<super::SessionRef>,
+        ) -> std::result::Result<tonic::Response<super::StoredVerdict>, tonic::Status>;
     }
     /// Resumable uploads. Data is spooled on the node that handled Begin; the spool's offset is authoritative.
     #[derive(Debug)]
@@ -2482,6 +2526,49 @@ pub mod upload_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSessionsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Upload/VerifyStored" => {
+                    #[allow(non_camel_case_types)]
+                    struct VerifyStoredSvc<T: Upload>(pub Arc<T>);
+                    impl<T: Upload> tonic::server::UnaryService<super::SessionRef>
+                    for VerifyStoredSvc<T> {
+                        type Response = super::StoredVerdict;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SessionRef>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Upload>::verify_stored(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = VerifyStoredSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -2931,6 +3018,9 @@ pub struct VideoDetail {
     /// As in Session.
     #[prost(string, repeated, tag = "9")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The SHA-256 of subtitles and posters that could not be read when the video was repaired.
+    #[prost(bytes = "vec", repeated, tag = "10")]
+    pub lost_tracks: ::prost::alloc::vec::Vec<::prost::alloc::vec::Vec<u8>>,
 }
 /// It lasts until the next one begins.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3046,6 +3136,9 @@ pub struct Redundancy {
     pub stand_ins: u64,
     #[prost(uint64, tag = "6")]
     pub owed: u64,
+    /// How many more storage nodes it survives. Absent if it has no chunks on nodes.
+    #[prost(uint32, optional, tag = "7")]
+    pub survivable_losses: ::core::option::Option<u32>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct EditVideoRequest {
@@ -3309,6 +3402,9 @@ pub struct NodeReport {
     /// How many watch each live stream here, by the number of its asset.
     #[prost(map = "uint64, uint64", tag = "9")]
     pub viewers: ::std::collections::HashMap<u64, u64>,
+    /// Opaque names of the file systems that hold its data, so that a backup can tell if it lies on one.
+    #[prost(string, repeated, tag = "10")]
+    pub file_systems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -4899,6 +4995,42 @@ pub struct Tier {
     pub unneeded: ::core::option::Option<TierAmount>,
     #[prost(bool, tag = "13")]
     pub is_scrub_paused: bool,
+    /// Why the scrub does not get on. Empty while it does.
+    #[prost(string, tag = "14")]
+    pub scrub_error: ::prost::alloc::string::String,
+    /// The bucket keeps deleted objects as old versions, and no lifecycle rule expires them.
+    #[prost(bool, tag = "15")]
+    pub keeps_versions: bool,
+    #[prost(message, optional, tag = "16")]
+    pub snapshots: ::core::option::Option<TierSnapshots>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TierSnapshots {
+    /// The key that they are encrypted with. Without one, none is written.
+    #[prost(string, tag = "1")]
+    pub key_id: ::prost::alloc::string::String,
+    /// When the last one was taken; 0 if none was.
+    #[prost(uint64, tag = "2")]
+    pub taken_at_ms: u64,
+    /// Videos in the tier that the last one does not find there.
+    #[prost(uint64, tag = "3")]
+    pub uncovered_videos: u64,
+    /// One was asked for, and is not written yet.
+    #[prost(bool, tag = "4")]
+    pub is_requested: bool,
+    /// Empty unless the last attempt has failed.
+    #[prost(string, tag = "5")]
+    pub error: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SnapshotTierRequest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// 32 bytes, only for a tier that is not encrypted. The caller has to keep a copy.
+    #[prost(bytes = "vec", tag = "2")]
+    pub key: ::prost::alloc::vec::Vec<u8>,
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TierSettings {
@@ -5005,6 +5137,12 @@ pub struct SetBackupScheduleRequest {
     pub minute_of_day: u32,
     #[prost(bool, tag = "3")]
     pub dry_run: bool,
+    /// With a node, the place of `bucket` is the absolute path of a folder there. Needs cluster version 15.
+    #[prost(uint64, optional, tag = "4")]
+    pub node: ::core::option::Option<u64>,
+    /// The folder may get a new backup, although this library had one there.
+    #[prost(bool, tag = "5")]
+    pub is_new: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BackupSchedule {
@@ -5024,6 +5162,9 @@ pub struct BackupSchedule {
     /// When an admin has set it.
     #[prost(uint64, tag = "6")]
     pub set_ms: u64,
+    /// The node whose folder the place of `bucket` is, if it is one.
+    #[prost(uint64, optional, tag = "7")]
+    pub node: ::core::option::Option<u64>,
 }
 /// Generated client implementations.
 pub mod tiers_client {
@@ -5266,6 +5407,25 @@ pub mod tiers_client {
             req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "RemoveTier"));
             self.inner.unary(req, path, codec).await
         }
+        /// Asks the leader to write a snapshot of the metadata there. Needs cluster version 15.
+        pub async fn snapshot_tier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SnapshotTierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Tiers/SnapshotTier");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Tiers", "SnapshotTier"));
+            self.inner.unary(req, path, codec).await
+        }
         /// What the policy would move now.
         pub async fn plan_tiers(
             &mut self,
@@ -5379,6 +5539,11 @@ pub mod tiers_server {
         async fn remove_tier(
             &self,
             request: tonic::Request<super::TierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
+        /// Asks the leader to write a snapshot of the metadata there. Needs cluster version 15.
+        async fn snapshot_tier(
+            &self,
+            request: tonic::Request<super::SnapshotTierRequest>,
         ) -> std::result::Result<tonic::Response<super::Tier>, tonic::Status>;
         /// What the policy would move now.
         async fn plan_tiers(
@@ -5814,6 +5979,51 @@ pub mod tiers_server {
                     };
                     Box::pin(fut)
                 }
+                "/vs.v1.Tiers/SnapshotTier" => {
+                    #[allow(non_camel_case_types)]
+                    struct SnapshotTierSvc<T: Tiers>(pub Arc<T>);
+                    impl<
+                        T: Tiers,
+                    > tonic::server::UnaryService<super::SnapshotTierRequest>
+                    for SnapshotTierSvc<T> {
+                        type Response = super::Tier;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SnapshotTierRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tiers>::snapshot_tier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SnapshotTierSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/vs.v1.Tiers/PlanTiers" => {
                     #[allow(non_camel_case_types)]
                     struct PlanTiersSvc<T: Tiers>(pub Arc<T>);
@@ -6027,6 +6237,12 @@ pub struct StatusResponse {
     pub cluster_version: u32,
     #[prost(message, repeated, tag = "14")]
     pub tiers: ::prost::alloc::vec::Vec<Tier>,
+    /// How many more storage nodes every video survives. Absent if no video is on the nodes, or no leader has counted.
+    #[prost(uint32, optional, tag = "15")]
+    pub survivable_losses: ::core::option::Option<u32>,
+    /// Videos that survive fewer than their scheme promises. Those that share their bytes count once.
+    #[prost(uint64, tag = "16")]
+    pub videos_at_risk: u64,
 }
 /// Bytes that videos share count once.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6522,6 +6738,14 @@ pub struct RepairStatusResponse {
     /// The running job.
     #[prost(uint64, optional, tag = "15")]
     pub job: ::core::option::Option<u64>,
+    /// As in StatusResponse, and as of the last pass.
+    #[prost(uint32, optional, tag = "16")]
+    pub survivable_losses: ::core::option::Option<u32>,
+    #[prost(uint64, tag = "17")]
+    pub videos_at_risk: u64,
+    /// Some of those, whose chosen scheme needs more nodes than the layout has.
+    #[prost(uint64, repeated, tag = "18")]
+    pub assets_short_of_nodes: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct OrderRepairRequest {
@@ -9715,6 +9939,43 @@ pub struct SavedPosition {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RestoreWatchingResponse {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListBackupsRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BackupList {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<KnownBackup>,
+    /// How often the metadata was recovered.
+    #[prost(uint64, tag = "2")]
+    pub incarnation: u64,
+    /// When that was last done; 0 if it is not known.
+    #[prost(uint64, tag = "3")]
+    pub recovered_at_ms: u64,
+    /// When the last backup to any place was completed; 0 if none was.
+    #[prost(uint64, tag = "4")]
+    pub completed_at_ms: u64,
+}
+/// All times are by the clock of the machine that made the backup, and 0 stands for never.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KnownBackup {
+    /// The absolute path of a folder, or `s3://BUCKET/PREFIX`. At most 4,096 characters.
+    #[prost(string, tag = "1")]
+    pub place: ::prost::alloc::string::String,
+    /// When the last run that has ended began.
+    #[prost(uint64, tag = "2")]
+    pub run_at_ms: u64,
+    /// All its files were read since then.
+    #[prost(uint64, tag = "3")]
+    pub all_read_at_ms: u64,
+    /// Videos with a file that was found damaged, and is not repaired.
+    #[prost(uint64, tag = "4")]
+    pub damaged_videos: u64,
+    /// As in Tier.
+    #[prost(bool, tag = "5")]
+    pub keeps_versions: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NoteBackupResponse {}
 /// Generated client implementations.
 pub mod backup_client {
     #![allow(
@@ -9924,6 +10185,47 @@ pub mod backup_client {
                 .insert(GrpcMethod::new("vs.v1.Backup", "RestoreWatching"));
             self.inner.unary(req, path, codec).await
         }
+        /// What this library knows of its backups, and of its own recoveries.
+        pub async fn list_backups(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListBackupsRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupList>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/ListBackups");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "ListBackups"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Replaces what it knows of the backup at one place. Before cluster version 15 nothing is kept.
+        pub async fn note_backup(
+            &mut self,
+            request: impl tonic::IntoRequest<super::KnownBackup>,
+        ) -> std::result::Result<
+            tonic::Response<super::NoteBackupResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static("/vs.v1.Backup/NoteBackup");
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("vs.v1.Backup", "NoteBackup"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -9974,6 +10276,19 @@ pub mod backup_server {
             request: tonic::Request<super::SavedWatching>,
         ) -> std::result::Result<
             tonic::Response<super::RestoreWatchingResponse>,
+            tonic::Status,
+        >;
+        /// What this library knows of its backups, and of its own recoveries.
+        async fn list_backups(
+            &self,
+            request: tonic::Request<super::ListBackupsRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupList>, tonic::Status>;
+        /// Replaces what it knows of the backup at one place. Before cluster version 15 nothing is kept.
+        async fn note_backup(
+            &self,
+            request: tonic::Request<super::KnownBackup>,
+        ) -> std::result::Result<
+            tonic::Response<super::NoteBackupResponse>,
             tonic::Status,
         >;
     }
@@ -10259,6 +10574,94 @@ pub mod backup_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RestoreWatchingSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/ListBackups" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListBackupsSvc<T: Backup>(pub Arc<T>);
+                    impl<
+                        T: Backup,
+                    > tonic::server::UnaryService<super::ListBackupsRequest>
+                    for ListBackupsSvc<T> {
+                        type Response = super::BackupList;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListBackupsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::list_backups(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListBackupsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/vs.v1.Backup/NoteBackup" => {
+                    #[allow(non_camel_case_types)]
+                    struct NoteBackupSvc<T: Backup>(pub Arc<T>);
+                    impl<T: Backup> tonic::server::UnaryService<super::KnownBackup>
+                    for NoteBackupSvc<T> {
+                        type Response = super::NoteBackupResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::KnownBackup>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backup>::note_backup(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = NoteBackupSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -13399,6 +13802,9 @@ pub struct Chat {
     /// Without its addresses. Absent for an uploaded video.
     #[prost(message, optional, tag = "8")]
     pub stream: ::core::option::Option<Stream>,
+    /// How many were ever posted.
+    #[prost(uint64, tag = "9")]
+    pub posted: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PostMessageRequest {

@@ -14,26 +14,29 @@ use crate::app::App;
 pub(super) struct AddedTracks {
     /// The codecs of the subtitles in the original. Their tracks are named `s0`, `s1` and so on.
     embedded_codecs: Vec<String>,
+    /// The SHA-256 of those that could not be read when the video was repaired.
+    lost: Vec<String>,
 }
 
 impl AddedTracks {
     pub(super) async fn of(manifest: &VideoManifest, app: &App) -> Result<Self, Failure> {
-        let has_subtitles = manifest.tracks.iter().any(|track| track.kind == TrackKind::Subtitle);
-        if !has_subtitles || manifest.track(ORIGINAL_TRACK).is_none() {
-            return Ok(Self { embedded_codecs: Vec::new() });
-        }
-
         let request = v1::GetVideoRequest {
             video: manifest.id.to_string(),
             consistency: app.consistency(),
             measure: false,
         };
         let detail = app.query("GetVideo", request, rpc!(meta.get_video)).await?;
+        let lost = lost_tracks(&detail);
 
-        let streams = detail.source.unwrap_or_default().streams;
+        let source = detail.source.filter(|_| manifest.track(ORIGINAL_TRACK).is_some());
+        let streams = source.unwrap_or_default().streams;
         let subtitles = streams.iter().filter(|stream| stream.kind == TrackKind::Subtitle.as_str());
         let embedded = subtitles.filter(|stream| !stream.is_left_out());
-        Ok(Self { embedded_codecs: embedded.map(|stream| stream.codec.clone()).collect() })
+        Ok(Self { embedded_codecs: embedded.map(|stream| stream.codec.clone()).collect(), lost })
+    }
+
+    pub(super) fn is_lost(&self, sha256: &String) -> bool {
+        self.lost.contains(sha256)
     }
 
     /// Every poster counts, because cover art cannot be told from a poster that replaced it.
@@ -45,4 +48,10 @@ impl AddedTracks {
 
         track.kind == TrackKind::Poster || (track.kind == TrackKind::Subtitle && !is_embedded)
     }
+}
+
+/// The SHA-256 of the added tracks that a video has lost in a repair, as records write it.
+pub(super) fn lost_tracks(detail: &v1::VideoDetail) -> Vec<String> {
+    let hashes = detail.lost_tracks.iter().filter_map(|hash| vs_wire::hash_from_wire(hash).ok());
+    hashes.map(|hash| hash.to_string()).collect()
 }

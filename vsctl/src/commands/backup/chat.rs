@@ -1,5 +1,7 @@
 //! The messages beside a video, as its record in a backup has them.
 
+use std::collections::HashSet;
+
 use serde::{Deserialize, Serialize};
 use vs_client::rpc;
 use vs_core::{error::Failure, id::VideoId, limit::PAGE_ITEMS_MAX};
@@ -21,12 +23,20 @@ pub(super) struct SavedChat {
     messages: Vec<SavedMessage>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct SavedMessage {
     author: String,
     text: String,
     position_ms: u64,
     posted_at_ms: u64,
+}
+
+impl From<v1::ChatMessage> for SavedMessage {
+    fn from(
+        v1::ChatMessage { author, text, position_ms, posted_at_ms, .. }: v1::ChatMessage,
+    ) -> Self {
+        Self { author, text, position_ms, posted_at_ms }
+    }
 }
 
 impl SavedChat {
@@ -36,45 +46,71 @@ impl SavedChat {
         }
 
         let chat = fetch_chat(video.id.clone(), app).await?;
-        let save = |v1::ChatMessage { author, text, position_ms, posted_at_ms, .. }| SavedMessage {
-            author,
-            text,
-            position_ms,
-            posted_at_ms,
-        };
         Ok(Some(Self {
             mode: chat.mode().name().to_owned(),
             muted: chat.muted,
-            messages: chat.messages.into_iter().map(save).collect(),
+            messages: chat.messages.into_iter().map(SavedMessage::from).collect(),
         }))
     }
 
     /// It may be repeated. The rules come first, so that hidden messages are never shown.
     pub(super) async fn restore(&self, video: VideoId, app: &App) -> Result<(), Failure> {
-        let mode = ChatMode::from_name(&self.mode).unwrap_or(ChatMode::Off);
-        for action in
-            self.muted.iter().cloned().map(Action::Mute).chain([Action::Mode(mode.into())])
-        {
-            change_chat(video.to_string(), action, app).await?;
-        }
+        self.set_rules(video, true, app).await?;
+        send(video, 0, &self.messages, app).await
+    }
 
-        let to_wire = |SavedMessage { author, text, position_ms, posted_at_ms }| v1::ChatMessage {
-            number: 0,
-            author,
-            text,
-            position_ms,
-            posted_at_ms,
-        };
-        for (after, page) in
-            (0..).step_by(RESTORED_AT_ONCE).zip(self.messages.chunks(RESTORED_AT_ONCE))
-        {
-            let request = v1::RestoreMessagesRequest {
-                video: video.to_string(),
-                after,
-                messages: page.iter().cloned().map(to_wire).collect(),
-            };
-            app.mutate("RestoreMessages", request, rpc!(live.restore_messages)).await?;
+    /// Adds the messages that a video does not have, behind those that it has. Returns whether there
+    /// are any.
+    pub(super) async fn add_missing(&self, video: VideoId, app: &App) -> Result<bool, Failure> {
+        let chat = fetch_chat(video.to_string(), app).await?;
+        let present: HashSet<_> = chat.messages.into_iter().map(SavedMessage::from).collect();
+        let missing: Vec<_> =
+            self.messages.iter().filter(|it| !present.contains(it)).cloned().collect();
+
+        if !missing.is_empty() && !app.dry_run {
+            // A chat that is in use keeps its mode, unless the messages were hidden.
+            self.set_rules(video, chat.posted == 0 || self.mode() == ChatMode::Off, app).await?;
+            send(video, chat.posted, &missing, app).await?;
+        }
+        Ok(!missing.is_empty())
+    }
+
+    fn mode(&self) -> ChatMode {
+        ChatMode::from_name(&self.mode).unwrap_or(ChatMode::Off)
+    }
+
+    async fn set_rules(&self, video: VideoId, with_mode: bool, app: &App) -> Result<(), Failure> {
+        let mode = with_mode.then(|| Action::Mode(self.mode().into()));
+        for action in self.muted.iter().cloned().map(Action::Mute).chain(mode) {
+            change_chat(video.to_string(), action, app).await?;
         }
         Ok(())
     }
+}
+
+/// `posted` is the number of messages that the video has ever had. If that has changed, the library
+/// takes none of these, so a repeated call adds none twice.
+async fn send(
+    video: VideoId,
+    posted: u64,
+    messages: &[SavedMessage],
+    app: &App,
+) -> Result<(), Failure> {
+    let to_wire = |SavedMessage { author, text, position_ms, posted_at_ms }| v1::ChatMessage {
+        number: 0,
+        author,
+        text,
+        position_ms,
+        posted_at_ms,
+    };
+    for (after, page) in (posted..).step_by(RESTORED_AT_ONCE).zip(messages.chunks(RESTORED_AT_ONCE))
+    {
+        let request = v1::RestoreMessagesRequest {
+            video: video.to_string(),
+            after,
+            messages: page.iter().cloned().map(to_wire).collect(),
+        };
+        app.mutate("RestoreMessages", request, rpc!(live.restore_messages)).await?;
+    }
+    Ok(())
 }

@@ -2,6 +2,8 @@
 //!
 //! - `v-stack/backup.json` is the [`Header`].
 //! - `v-stack/videos/ID.json` holds a [`Record`] and the SHA-256 of its JSON text.
+//! - `v-stack/runs.json` and `v-stack/history/ID.json` hold the [earlier runs](super::history).
+//! - `v-stack/reading.json` says [which files were read](super::reading).
 //! - `v-stack/access.json` and `v-stack/audit-CLUSTER.jsonl` hold
 //!   [accounts, links and the audit log](super::access).
 //! - `v-stack/files/ab/abcd…` is a track, named by its SHA-256. With `--as-files`, tracks are named
@@ -20,8 +22,13 @@ use vs_core::{
     hash::Hash,
     id::VideoId,
     library::naming::VideoFacts,
-    media::details::{Chapter, TrackDetails},
-    text::shell_quote_path,
+    limit::ID_PREFIX_MIN,
+    manifest::{ORIGINAL_TRACK, POSTER_TRACK, TrackKind},
+    media::{
+        details::{Chapter, TrackDetails},
+        rendition::Rendition,
+    },
+    text::{is_same_text, shell_quote_path},
 };
 use vs_wire::v1;
 
@@ -60,6 +67,17 @@ pub(super) struct Header {
     /// The places of its tiers by their names, which a restore asks to add again.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) tiers: BTreeMap<String, String>,
+    /// The incarnation of `cluster` that may write here. None if an earlier `vsctl` wrote last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) owner: Option<Incarnation>,
+}
+
+/// One life of a cluster's metadata. A recovery or a loaded snapshot begins another.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Incarnation {
+    pub(super) number: u64,
+    /// It tells two recoveries from the same snapshot apart. 0 if unknown.
+    pub(super) began_at_ms: u64,
 }
 
 impl Header {
@@ -106,6 +124,15 @@ pub(super) struct Record {
     pub(super) source: Option<SavedSource>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) chat: Option<SavedChat>,
+    /// The tracks of a damaged video that could not be read, and that no earlier run had copied.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) unsaved_tracks: Vec<String>,
+    /// The video's revision when its record last changed. 0 if unknown.
+    #[serde(default)]
+    pub(super) revision: u64,
+    /// The time of the first run that had the video. 0 if unknown.
+    #[serde(default)]
+    pub(super) first_run_ms: u64,
     #[serde(flatten)]
     pub(super) own: OwnSettings,
 }
@@ -155,6 +182,67 @@ impl OwnSettings {
 }
 
 impl Record {
+    /// Whether it says the same of its video as an earlier one. A revision rises without a change
+    /// too, as when a title is changed and changed back.
+    pub(super) fn is_same_as(&self, earlier: &Self) -> bool {
+        Self { revision: earlier.revision, ..self.clone() } == *earlier
+    }
+
+    pub(super) fn tags_to_wire(&self) -> Vec<v1::Tag> {
+        self.tags.clone().into_iter().map(|(key, value)| v1::Tag { key, value }).collect()
+    }
+
+    pub(super) fn original(&self) -> Option<&TrackFile> {
+        self.files.iter().find(|file| file.track == ORIGINAL_TRACK)
+    }
+
+    /// Whether `name` is the id of its video, a prefix of that which is long enough, or its title.
+    pub(super) fn is_named(&self, name: &str) -> bool {
+        let is_id_prefix = name.len() >= ID_PREFIX_MIN && self.id.to_string().starts_with(name);
+        let mut titles = self.own.stored_title.iter().chain([&self.title]);
+        is_id_prefix || titles.any(|title| is_same_text(title, name))
+    }
+
+    /// The tracks that it would need for a whole video, and does not have.
+    pub(super) fn missing_tracks(&self) -> Vec<String> {
+        // Earlier releases left out an AAC rendition even if it was the only copy of its audio.
+        let has = |name: &str| self.files.iter().any(|file| file.track == name);
+        let is_only_audio = |name: &&String| match Rendition::from_name(name) {
+            Some(Rendition::Aac { source }) => !has(ORIGINAL_TRACK) && !has(&source),
+            _ => false,
+        };
+        self.unsaved_tracks
+            .iter()
+            .chain(self.renditions.iter().filter(is_only_audio))
+            .cloned()
+            .collect()
+    }
+
+    /// Whether it has the original, or else all video and audio. Subtitles may still be missing.
+    pub(super) fn has_all_media(&self) -> bool {
+        self.missing_tracks().iter().all(|name| is_name_of_sidecar(name))
+    }
+
+    /// Takes the video and audio of an earlier record in place of its own.
+    pub(super) fn keep_media_of(&mut self, earlier: &Self) {
+        let media = earlier.files.iter().filter(|file| !is_name_of_sidecar(&file.track));
+        self.files.retain(|file| is_name_of_sidecar(&file.track));
+        self.files.splice(..0, media.cloned());
+
+        self.unsaved_tracks.retain(|name| is_name_of_sidecar(name));
+        self.renditions.clone_from(&earlier.renditions);
+        self.source.clone_from(&earlier.source);
+    }
+
+    /// Fails if a path leaves the backup, since its files are read, written and deleted.
+    pub(super) fn check_paths(&self, source: &Path) -> Result<(), Failure> {
+        let mut parts = self.files.iter().flat_map(|file| file.path.components());
+        if parts.all(|part| matches!(part, Component::Normal(_))) {
+            return Ok(());
+        }
+        Err(damaged(source, "it names a file outside the backup"))
+    }
+
     /// The library no longer names an owner or a viewer whose account was removed. The backup does,
     /// for as long as it can restore that account.
     pub(super) fn keep_removed_accounts(&mut self, earlier: &Self, removed_accounts: &[String]) {
@@ -197,6 +285,12 @@ impl TrackFile {
             bytes: self.bytes,
             sha256: self.sha256.parse().map_err(|_| damaged_or_missing(&self.path))?,
         })
+    }
+
+    /// Whether it can be added to a video as a track. Subtitles of the original can too, since one
+    /// of them may have been removed or replaced.
+    pub(super) fn is_addable(&self) -> bool {
+        self.is_sidecar || self.kind == TrackKind::Subtitle.as_str()
     }
 
     pub(super) fn is_named_by_title(&self) -> bool {
@@ -369,56 +463,6 @@ impl Backup {
         self.records.keys().chain(self.unreadable.keys()).copied()
     }
 
-    /// Gives a file that is named by title its name by hash, so that its successor can have the
-    /// name that players look for. The record names a complete file at every moment.
-    pub(super) async fn free_name(&mut self, id: VideoId, file: &TrackFile) -> Result<(), Failure> {
-        let Some(mut record) = self.records.get(&id).cloned() else { return Ok(()) };
-        let Ok(hash) = file.sha256.parse() else { return Ok(()) };
-        let moved = TrackFile { path: self.path_by_hash(hash), ..file.clone() };
-        let from = self.root.join(&file.path);
-        let to = self.root.join(&moved.path);
-        if from == to || !self.medium.exists(&from) {
-            return Ok(());
-        }
-
-        if !self.is_intact(&moved).await? {
-            self.medium.copy_track(&from, &to).await?;
-        }
-
-        for old in record.files.iter_mut().filter(|old| old.path == file.path) {
-            old.path.clone_from(&moved.path);
-        }
-        self.save(record).await?;
-        self.medium.remove(&from).await
-    }
-
-    /// The files named by hash that no record names. There are none while a record cannot be read,
-    /// since it may name any of them.
-    pub(super) fn unused_files(&self) -> Result<Vec<PathBuf>, Failure> {
-        if !self.unreadable.is_empty() {
-            return Ok(Vec::new());
-        }
-
-        let used = self.used_files();
-        let is_track = |path: &Path| {
-            path.file_name().is_some_and(|name| name.to_string_lossy().parse::<Hash>().is_ok())
-        };
-        let mut files = Vec::new();
-        for folder in self.medium.entries(&self.own_path("files"))? {
-            files.extend(self.medium.entries(&folder)?);
-        }
-        files.retain(|path| is_track(path) && !used.contains(path));
-        Ok(files)
-    }
-
-    fn used_files(&self) -> BTreeSet<PathBuf> {
-        self.records
-            .values()
-            .flat_map(|record| &record.files)
-            .map(|file| self.root.join(&file.path))
-            .collect()
-    }
-
     /// Writes the header, with the current list of videos.
     pub(super) async fn save_header(&mut self) -> Result<(), Failure> {
         self.header.videos = self.ids().collect();
@@ -435,31 +479,16 @@ impl Backup {
         Ok(())
     }
 
-    /// Deletes records, and then `unused` and those of their files that no other video has.
-    pub(super) async fn delete(
-        &mut self,
-        ids: &[VideoId],
-        unused: &[PathBuf],
-    ) -> Result<(), Failure> {
-        let gone: Vec<_> = ids.iter().filter_map(|id| self.records.remove(id)).collect();
+    /// Deletes records. The caller deletes their files afterwards, so that no record names a file
+    /// that is missing.
+    pub(super) async fn delete_records(&mut self, ids: &[VideoId]) -> Result<(), Failure> {
+        self.records.retain(|id, _| !ids.contains(id));
         self.unreadable.retain(|id, _| !ids.contains(id));
         // The header is written first, or the deleted records would count as lost after a crash.
         self.save_header().await?;
 
-        // Records go before files, so that no record names a file that is missing.
         for id in ids {
             self.medium.remove(&self.record_path(*id)).await?;
-        }
-
-        let used = self.used_files();
-        for file in gone.iter().flat_map(|record| &record.files) {
-            let path = self.root.join(&file.path);
-            if !used.contains(&path) {
-                self.medium.remove(&path).await?;
-            }
-        }
-        for path in unused {
-            self.medium.remove(path).await?;
         }
         Ok(())
     }
@@ -469,8 +498,13 @@ impl Backup {
     }
 }
 
+/// Subtitles are named `s0`, `s1` and so on.
+fn is_name_of_sidecar(track: &str) -> bool {
+    track == POSTER_TRACK || track.starts_with('s')
+}
+
 /// The id in a file name of the form `ID.json`.
-fn id_of_record(path: &Path) -> Option<VideoId> {
+pub(super) fn id_of_record(path: &Path) -> Option<VideoId> {
     path.file_name()?.to_str()?.strip_suffix(".json")?.parse().ok()
 }
 
@@ -511,13 +545,7 @@ pub(super) async fn write_checked(
     backup.medium.write_document(path, &format!("{stored:#}\n"), mode).await
 }
 
-/// Refuses a record whose paths leave the backup, since its files are read, written and deleted.
 fn read_record(backup: &Backup, path: &Path) -> Result<Record, Failure> {
     let record: Record = read_checked(backup, path, RECORD_KEY)?;
-    let is_inside = record
-        .files
-        .iter()
-        .flat_map(|file| file.path.components())
-        .all(|part| matches!(part, Component::Normal(_)));
-    if is_inside { Ok(record) } else { Err(damaged(path, "it names a file outside the backup")) }
+    record.check_paths(path).map(|()| record)
 }

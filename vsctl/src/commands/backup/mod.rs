@@ -10,15 +10,31 @@
 mod access;
 mod added_tracks;
 mod chat;
+mod claim;
 mod contents;
+mod copier;
 mod create;
+mod extract;
+mod guards;
+mod history;
+mod joined;
+mod known;
 mod last_run;
+mod ls;
 mod medium;
+mod prune;
+mod reading;
 mod report;
+mod reset;
 mod restore;
+mod restorer;
+mod runs;
 mod schedule;
+mod selection;
+mod sidecars;
 mod sinks;
 pub(crate) mod snapshot;
+mod supervised;
 mod verify;
 mod watching;
 
@@ -34,7 +50,11 @@ use crate::app::App;
 pub(crate) enum BackupCommand {
     Create(create::CreateArgs),
     Verify(verify::VerifyArgs),
+    #[command(alias = "list")]
+    Ls(ls::LsArgs),
     Restore(restore::RestoreArgs),
+    Extract(extract::ExtractArgs),
+    Claim(claim::ClaimArgs),
     Schedule(schedule::ScheduleArgs),
 }
 
@@ -45,6 +65,9 @@ pub(crate) async fn run(command: BackupCommand, app: &App) -> anyhow::Result<Exi
         BackupCommand::Create(args) => create::run(&args, app).await,
         BackupCommand::Verify(args) => verify::run(&args, app).await,
         BackupCommand::Restore(args) => restore::run(&args, app).await,
+        BackupCommand::Ls(args) => ls::run(&args, app).await,
+        BackupCommand::Extract(args) => extract::run(&args, app).await,
+        BackupCommand::Claim(args) => claim::run(&args, app).await,
         BackupCommand::Schedule(args) => schedule::run(&args, app).await,
     }
 }

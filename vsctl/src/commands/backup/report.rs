@@ -59,7 +59,11 @@ pub(super) enum Status {
     Repaired,
     /// `restore`: it got tracks, an owner or viewers that an earlier restore had left out.
     Completed,
-    /// `restore`: the library has it already.
+    /// `restore`: it got the details, tracks or messages of another time.
+    Reset,
+    /// `extract`: files of it were written.
+    Extracted,
+    /// `restore`: the library has it already. `extract`: the folder has.
     Present,
     /// `restore`: the library has it in the trash, where it stays.
     Trashed,
@@ -80,6 +84,8 @@ impl Status {
             Self::Restored => "restored",
             Self::Repaired => "repaired",
             Self::Completed => "completed",
+            Self::Reset => "reset",
+            Self::Extracted => "extracted",
             Self::Present => "present",
             Self::Trashed => "trashed",
             Self::Failed => "failed",

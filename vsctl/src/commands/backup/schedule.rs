@@ -1,14 +1,18 @@
 //! `vsctl backup schedule`: the backup that the cluster makes each night by itself.
 
+use std::path::Path;
+
 use clap::Args;
 use jiff::civil::Time;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    id::NodeId,
     text::sanitize,
 };
 use vs_wire::v1;
 
+use super::medium::{folder::place_of, place::is_in_bucket};
 use crate::{
     app::App,
     commands::s3::options::NewBucketOptions,
@@ -19,17 +23,23 @@ use crate::{
 const AFTER_HELP: &str = "\
 Examples:
   vsctl backup schedule s3://films/backup --credentials-file keys --encrypt
-  vsctl backup schedule
+  vsctl backup schedule /media/usb/films --node n1
 
 The first run begins at once. Without --credentials-file, the leader uses its
 own AWS_* variables. A new key is written to backup.key, or to --key-file.";
 
-/// Have the cluster back itself up to a bucket each night
+/// Have the cluster back itself up each night
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ScheduleArgs {
-    /// s3://BUCKET/PREFIX [default: show the schedule]
+    /// s3://BUCKET/PREFIX, or a folder [default: show the schedule]
     place: Option<String>,
+    /// The node that has the folder [default: the only one]
+    #[arg(long, value_name = "N", requires = "place")]
+    node: Option<NodeId>,
+    /// Begin a backup although the one in the folder is gone
+    #[arg(long, requires = "place")]
+    new: bool,
     /// The time of day, in UTC
     #[arg(long, value_name = "HH:MM", default_value = "03:00", value_parser = parse_minute_of_day, requires = "place")]
     at: u32,
@@ -49,7 +59,14 @@ fn parse_minute_of_day(text: &str) -> Result<u32, &'static str> {
 pub(super) async fn run(args: &ScheduleArgs, app: &App) -> anyhow::Result<Exit> {
     SCHEDULES.check(&app.style)?;
     let schedule = match &args.place {
-        Some(place) => turn_on(place, args, app).await?,
+        Some(place) => {
+            let request = if is_in_bucket(place) {
+                prepare_bucket(place, args, app).await?
+            } else {
+                prepare_folder(place, args, app).await?
+            };
+            turn_on(place, request, app).await?
+        }
         None if args.bucket != NewBucketOptions::default() => {
             return Err(Failure::new(ErrorCode::Invalid, "these options need a place")
                 .hint("add s3://BUCKET/PREFIX")
@@ -81,16 +98,23 @@ pub(super) async fn run(args: &ScheduleArgs, app: &App) -> anyhow::Result<Exit> 
     Ok(Exit::Ok)
 }
 
-async fn turn_on(
+/// Has the cluster try the bucket, and saves a new key. Returns the request that sets the schedule.
+async fn prepare_bucket(
     place: &str,
     args: &ScheduleArgs,
     app: &App,
-) -> Result<v1::BackupSchedule, Failure> {
+) -> Result<v1::SetBackupScheduleRequest, Failure> {
+    if args.node.is_some() || args.new {
+        return Err(Failure::new(ErrorCode::Invalid, "`--node` and `--new` are for a folder")
+            .hint("leave them out"));
+    }
+
     let (bucket, key) = args.bucket.read(place, "backup", app).await?;
     let trial = v1::SetBackupScheduleRequest {
         bucket: Some(bucket),
         minute_of_day: args.at,
         dry_run: true,
+        ..Default::default()
     };
 
     // A mistake leaves no key behind, and nothing is encrypted with a key that is not saved.
@@ -99,12 +123,61 @@ async fn turn_on(
     if let Some(key) = key {
         key.save(place, app)?;
     }
+    Ok(trial)
+}
 
-    let schedule = set(trial, app).await?;
+async fn prepare_folder(
+    path: &str,
+    args: &ScheduleArgs,
+    app: &App,
+) -> Result<v1::SetBackupScheduleRequest, Failure> {
+    let invalid = |what: String, hint: &str| Err(Failure::new(ErrorCode::Invalid, what).hint(hint));
+    if !Path::new(path).is_absolute() {
+        let hint =
+            "write it as its node sees it, like /media/usb/films, or write s3://BUCKET/PREFIX";
+        return invalid(format!("{path} is not an absolute path"), hint);
+    }
+    if args.bucket != NewBucketOptions::default() {
+        return invalid(
+            format!("{path} is a folder, and these options are for a bucket"),
+            "leave them out",
+        );
+    }
+
+    let mut nodes = app.status().await?.nodes;
+    nodes.retain(|node| !node.is_removed());
+    let node = match (args.node, nodes.as_slice()) {
+        (Some(node), _) => node.0,
+        (None, [only]) => only.id,
+        (None, _) => {
+            return invalid(
+                format!("which node has {path}?"),
+                "add `--node N`; `vsctl node ls` lists them",
+            );
+        }
+    };
+
+    Ok(v1::SetBackupScheduleRequest {
+        bucket: Some(v1::BucketSettings { place: place_of(Path::new(path)), ..Default::default() }),
+        minute_of_day: args.at,
+        node: Some(node),
+        is_new: args.new,
+        dry_run: false,
+    })
+}
+
+async fn turn_on(
+    place: &str,
+    request: v1::SetBackupScheduleRequest,
+    app: &App,
+) -> Result<v1::BackupSchedule, Failure> {
+    let minute = request.minute_of_day;
+    let nightly = format!("each night at {:02}:{:02} UTC", minute / 60, minute % 60);
+    let schedule = set(request, app).await?;
     app.print_change(
-        &format!("back up to {place} now, and each night"),
+        &format!("back up to {place} now, and {nightly}"),
         &format!(
-            "backing up to {place} now, and each night\n  see how it ends: vsctl backup schedule"
+            "backing up to {place} now, and {nightly}\n  see how it ends: vsctl backup schedule"
         ),
     );
     Ok(schedule)

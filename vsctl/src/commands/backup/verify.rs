@@ -1,19 +1,28 @@
 //! `vsctl backup verify`: reads a whole backup. It needs no cluster.
 
+use std::{collections::BTreeSet, time::Duration};
+
 use clap::Args;
-use vs_core::error::{ErrorCode, Exit, Failure};
+use vs_core::{
+    error::{ErrorCode, Exit, Failure},
+    id::VideoId,
+};
+use vs_wire::v1;
 
 use super::{
     access::{SavedAccess, shortfall},
-    contents::{Backup, Record},
-    medium::{
-        files::{damaged_or_missing, is_outage},
-        place::BackupPlace,
-    },
+    contents::{Backup, Record, TrackFile},
+    history::History,
+    known::{self, Knowledge},
+    medium::{files::damaged_or_missing, place::BackupPlace},
+    reading::Reading,
     report::{Outcome, Report, Status},
     sinks, watching,
 };
-use crate::app::App;
+use crate::{app::App, commands::upload::find_cluster};
+
+/// How long a library that may not be there is waited for.
+const LIBRARY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Check every file of a backup against its SHA-256
 #[derive(Args, Debug)]
@@ -29,7 +38,11 @@ pub(crate) struct VerifyArgs {
 pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     let backup = Backup::open(args.place.open().await?)?;
     let mut report = Report::new(app)?;
-    check_videos(&backup, &mut report, app).await?;
+    let history = History::read(&backup)?;
+    let damaged_videos = check_videos(&backup, &history, &mut report, app).await?;
+    if !app.dry_run {
+        note_result(&backup, damaged_videos, app).await;
+    }
 
     let incomplete = backup.check_complete(app).err();
     // A file that only another user may read is not damaged.
@@ -37,6 +50,7 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
     let damaged =
         unreadable.into_iter().flatten().find(|failure| failure.code != ErrorCode::LocalFile);
     let access = check_access(&backup, app).err().or(damaged);
+    let access = access.or(history.unreadable.into_values().next());
     let mut failures = report.print("read", incomplete.is_none() && access.is_none())?;
     failures.extend(access);
     if !backup.has_header {
@@ -59,25 +73,59 @@ pub(super) async fn run(args: &VerifyArgs, app: &App) -> anyhow::Result<Exit> {
         .into())
 }
 
-/// Reads the files of every video, and adds the outcomes to the report.
-async fn check_videos(backup: &Backup, report: &mut Report<'_>, app: &App) -> Result<(), Failure> {
+/// Reads the files of every video in all runs, and adds the outcomes to the report. Returns the
+/// videos with a damaged file.
+async fn check_videos(
+    backup: &Backup,
+    history: &History,
+    report: &mut Report<'_>,
+    app: &App,
+) -> Result<BTreeSet<VideoId>, Failure> {
     let total = backup.records.len() as u64;
     let reporter = app.progress_reporter();
     let task = reporter.task("verify");
     task.start_stage("reading", "videos", 0, total, "videos");
+
+    let mut damaged = BTreeSet::new();
     for (record, done) in backup.records.values().zip(1..) {
-        let checked = match check_files(backup, record).await {
-            Err(failure) if is_outage(&failure) => return Err(failure),
+        let files = [record.files.clone(), history.earlier_files(record)].concat();
+        let checked = match check_files(backup, &files).await {
+            Err(failure) if backup.medium.is_outage(&failure) => return Err(failure),
             checked => checked,
         };
-        let outcome = checked.map(|bytes| Outcome { status: Status::Intact, bytes });
+        damaged.extend(checked.is_err().then_some(record.id));
+
+        let whole = checked.and_then(|bytes| check_whole(record).map(|()| bytes));
+        let outcome = whole.map(|bytes| Outcome { status: Status::Intact, bytes });
         report.add(record.id, &record.title, outcome);
         task.set(done, total);
     }
     drop(task);
 
     report.add_unreadable(&backup.unreadable);
-    Ok(())
+    Ok(damaged)
+}
+
+/// Tells the next run which videos to repair, and `vsctl doctor` what was found. A backup is often
+/// verified on a disk that is read-only, or far from its library, so neither has to work.
+async fn note_result(backup: &Backup, damaged: BTreeSet<VideoId>, app: &App) {
+    let damaged_videos = (damaged.len() + backup.unreadable.len()) as u64;
+    if !damaged.is_empty() {
+        let mut reading = Reading::read(backup);
+        reading.damaged = damaged;
+        drop(reading.save(backup).await);
+    }
+
+    let tell_library = async {
+        let library = Knowledge::fetch(&backup.medium.place, app).await.ok()?;
+        let known = library.backup?;
+        if find_cluster(app).await.ok()? == backup.header.cluster {
+            let all_read_at_ms = app.style.now_ms;
+            known::note(v1::KnownBackup { all_read_at_ms, damaged_videos, ..known }, app).await;
+        }
+        Some(())
+    };
+    drop(tokio::time::timeout(LIBRARY_TIMEOUT, Box::pin(tell_library)).await);
 }
 
 /// Checks the file of accounts and links, and prints what it holds or what is missing from it.
@@ -99,12 +147,22 @@ fn check_access(backup: &Backup, app: &App) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Checks the files of a video against their SHA-256, and returns their total size.
-pub(super) async fn check_files(backup: &Backup, record: &Record) -> Result<u64, Failure> {
-    for file in &record.files {
+/// Checks files against their SHA-256, and returns their total size.
+pub(super) async fn check_files(backup: &Backup, files: &[TrackFile]) -> Result<u64, Failure> {
+    for file in files {
         if !backup.is_intact(file).await? {
             return Err(damaged_or_missing(&backup.root.join(&file.path)));
         }
     }
-    Ok(record.files.iter().map(|file| file.bytes).sum())
+    Ok(files.iter().map(|file| file.bytes).sum())
+}
+
+/// Fails if a record does not have all that its video had.
+pub(super) fn check_whole(record: &Record) -> Result<(), Failure> {
+    let missing = record.missing_tracks();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let what = format!("the backup does not have its {}", missing.join(" and its "));
+    Err(Failure::new(ErrorCode::Integrity, what))
 }

@@ -1,4 +1,4 @@
-//! The file with the key of a tier or a backup: 64 hexadecimal digits. `#` begins a comment.
+//! The file with the key of a tier or a backup, which is written if it is missing.
 
 use std::{
     fs::File,
@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use vs_client::cli::secret_file::read_short_text;
+use vs_client::s3::key_file::read_key;
 use vs_core::{
     cipher::StorageKey,
     error::{ErrorCode, Failure},
@@ -23,20 +23,8 @@ pub(crate) struct KeyFile {
 }
 
 impl KeyFile {
-    /// No error quotes the file.
     pub(crate) fn read(path: &Path) -> Result<Self, Failure> {
-        let text = read_short_text(path)?.to_ascii_lowercase();
-        let lines = text.split(['\n', '\r']).filter_map(|line| line.split('#').next());
-        let words: Vec<_> = lines.flat_map(str::split_whitespace).collect();
-        match words.concat().parse() {
-            Ok(Hash(secret)) => Ok(Self { path: path.to_owned(), secret, is_saved: true }),
-            Err(_) => Err(Failure::new(
-                ErrorCode::Config,
-                format!("cannot use the key file {}", path.display()),
-            )
-            .because("it must have one key of 64 hexadecimal digits")
-            .hint("for a new key, name a file that does not exist")),
-        }
+        Ok(Self { path: path.to_owned(), secret: read_key(path)?, is_saved: true })
     }
 
     /// A new key has to be [saved](Self::save) before it is used.

@@ -4,4 +4,5 @@ pub(super) mod key_file;
 pub(super) mod options;
 pub(super) mod policy;
 pub(super) mod scrub;
+mod snapshot;
 pub(crate) mod tier;

@@ -91,19 +91,15 @@ pub(crate) async fn await_end(tiers: &[v1::Tier], app: &App) -> Result<Vec<v1::T
     for before in tiers {
         let mut told_error = String::new();
         let after = loop {
-            match fetch_tiers(app).await?.into_iter().find(|tier| tier.name == before.name) {
-                Some(tier)
-                    if tier.is_scrubbing && !tier.error.is_empty() && tier.error != told_error =>
-                {
-                    app.print_message(&sanitize(&format!(
-                        "! waiting for tier {}: {}",
-                        tier.name, tier.error
-                    )));
-                    told_error = tier.error;
-                }
-                Some(tier) if tier.is_scrubbing => tokio::time::sleep(POLL_INTERVAL).await,
-                over => break over,
+            let now = fetch_tiers(app).await?.into_iter().find(|tier| tier.name == before.name);
+            let Some(tier) = now.as_ref().filter(|tier| tier.is_scrubbing) else { break now };
+
+            let error = if tier.error.is_empty() { &tier.scrub_error } else { &tier.error };
+            if !error.is_empty() && *error != told_error {
+                app.print_message(&sanitize(&format!("! waiting for tier {}: {error}", tier.name)));
+                told_error.clone_from(error);
             }
+            tokio::time::sleep(POLL_INTERVAL).await;
         };
 
         let Some(after) = after.filter(|after| after.scrubbed_at_ms != before.scrubbed_at_ms)
@@ -121,7 +117,7 @@ pub(crate) async fn await_end(tiers: &[v1::Tier], app: &App) -> Result<Vec<v1::T
 pub(crate) fn check_undamaged(tiers: &[v1::Tier]) -> Result<(), Failure> {
     let Some(tier) = tiers.iter().find(|tier| tier.damaged_videos > 0) else { return Ok(()) };
     let what = format!(
-        "objects of {} are missing from tier {}, or changed",
+        "objects of {} are missing from tier {}, or changed or unreadable",
         counted(tier.damaged_videos, "video"),
         tier.name
     );

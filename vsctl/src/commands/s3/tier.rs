@@ -3,7 +3,13 @@
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args, Subcommand};
-use vs_client::rpc;
+use vs_client::{
+    rpc,
+    s3::{
+        options::StoreOptions,
+        versions::{EXPIRE_VERSIONS, KEEPS_VERSIONS},
+    },
+};
 use vs_core::{
     error::{Exit, Failure},
     text::{counted, sanitize},
@@ -12,8 +18,9 @@ use vs_wire::v1;
 
 use super::{
     key_file::KeyFile,
-    options::{NewBucketOptions, StoreOptions},
+    options::{NewBucketOptions, settings_for_nodes},
     scrub::{self, fetch_tiers},
+    snapshot::{self, SnapshotArgs},
 };
 use crate::{
     app::App,
@@ -41,6 +48,7 @@ pub(crate) enum TierCommand {
     Ls,
     Check(CheckArgs),
     Set(SetArgs),
+    Snapshot(SnapshotArgs),
     /// Let a recovered library write and delete there; asks first
     #[command(after_help = "Examples:\n  vsctl tier claim cold --dry-run\n  vsctl tier claim cold")]
     Claim(TierName),
@@ -121,6 +129,7 @@ pub(crate) async fn run(command: TierCommand, app: &App) -> anyhow::Result<Exit>
         TierCommand::Check(args) => return check(args, app).await,
         TierCommand::Add(args) => add(args, app).await?,
         TierCommand::Set(args) => set(args, app).await?,
+        TierCommand::Snapshot(args) => snapshot::run(args, app).await?,
         TierCommand::Claim(TierName { name }) => claim(name, app).await?,
         TierCommand::GiveUp(TierName { name }) => give_up(name, app).await?,
         TierCommand::Rm(TierName { name }) => remove(name, app).await?,
@@ -132,11 +141,21 @@ pub(crate) async fn run(command: TierCommand, app: &App) -> anyhow::Result<Exit>
 fn list(tiers: &[v1::Tier], app: &App) -> anyhow::Result<Exit> {
     output::list(&app.style, &TIERS, &Vec::from_iter(tiers.iter().map(TierRow::of)), None)?;
     if app.style.is_for_people() {
-        for tier in tiers.iter().filter(|tier| !tier.error.is_empty()) {
-            app.print_message(&sanitize(&format!("! {}: {}", tier.name, tier.error)));
-        }
+        tiers.iter().for_each(|tier| print_warnings(tier, app));
     }
     Ok(Exit::Ok)
+}
+
+fn print_warnings(tier: &v1::Tier, app: &App) {
+    let warn = |text: &str| app.print_message(&sanitize(&format!("! {}: {text}", tier.name)));
+    if !tier.error.is_empty() {
+        warn(&tier.error);
+    } else if !tier.scrub_error.is_empty() {
+        warn(&format!("its scrub does not get on: {}", tier.scrub_error));
+    }
+    if tier.keeps_versions {
+        warn(&format!("its bucket {KEEPS_VERSIONS}; {EXPIRE_VERSIONS}"));
+    }
 }
 
 async fn add(args: AddArgs, app: &App) -> Result<v1::Tier, Failure> {
@@ -166,6 +185,7 @@ async fn add(args: AddArgs, app: &App) -> Result<v1::Tier, Failure> {
         &format!("add tier {name} in {place}"),
         &format!("added tier {name} in {place}\n  move a video there: vsctl redundancy set ID tier:{name}"),
     );
+    print_warnings(&tier, app);
     Ok(tier)
 }
 
@@ -173,7 +193,7 @@ async fn set(args: SetArgs, app: &App) -> Result<v1::Tier, Failure> {
     let key = args.key_file.as_deref().map(KeyFile::read).transpose()?;
     let bucket = v1::BucketSettings {
         key: key.map(|key| key.secret.to_vec()).unwrap_or_default(),
-        ..args.store.to_wire()?
+        ..settings_for_nodes(&args.store, app)?
     };
     let request = v1::TierSettings {
         name: args.tier.name,
@@ -235,11 +255,16 @@ async fn claim(name: String, app: &App) -> Result<v1::Tier, Failure> {
 
 async fn confirm_claim(planned: &v1::Tier, app: &App) -> Result<(), Failure> {
     let v1::TierAmount { objects, bytes, .. } = planned.unneeded.unwrap_or_default();
-    let what = format!(
+    let mut what = format!(
         "take the prefix from any other library, and delete {} ({}) that this one does not know",
         counted(objects, "object"),
         human::bytes(&app.style, bytes)
     );
+    if objects > 0 && planned.damaged_videos > 0 {
+        let videos = counted(planned.damaged_videos, "damaged video");
+        what += &format!(", although they may be the only intact bytes of its {videos}");
+    }
+
     if app.dry_run {
         app.print_plan(&format!("plan: {what}"));
         return Ok(());

@@ -9,6 +9,7 @@ mod append;
 pub(crate) mod batch;
 mod content;
 mod details;
+mod duplicate;
 mod dvd;
 pub(crate) mod files;
 pub(crate) mod limits;
@@ -117,6 +118,9 @@ pub(crate) struct UploadArgs {
     /// If the library has the same bytes
     #[arg(long, value_name = "WHAT", value_enum, default_value_t = OnDuplicate::Skip)]
     on_duplicate: OnDuplicate,
+    /// Read such bytes now, and replace them if that fails
+    #[arg(long, conflicts_with_all = ["on_duplicate", "watch"])]
+    verify: bool,
     /// Go on with other files when one fails
     #[arg(long)]
     continue_on_error: bool,
@@ -190,6 +194,7 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
     let repeats = options.on_duplicate == OnDuplicate::New
         && !inputs.iter().flatten().all(|input| names.insert(input.name()));
     let transfer = TransferOptions {
+        verifies_duplicates: args.verify,
         options,
         wait: args.transfer.wait,
         limiter: RateLimiter::new(args.transfer.bwlimit),

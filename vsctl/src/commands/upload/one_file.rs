@@ -1,6 +1,6 @@
 //! Uploads one file.
 
-use std::{io, path::PathBuf, time::Duration};
+use std::{fs, io, path::PathBuf, time::Duration};
 
 use vs_client::{cli::config_file, rpc, sidecar::ReadSidecar};
 use vs_core::{
@@ -14,6 +14,7 @@ use vs_wire::v1::{self, SessionState};
 
 use super::{
     details::fill_in,
+    duplicate::{age_of_proof, not_replaced, read_stored_copy},
     files::Input,
     limits::{RateLimiter, RetryBudget},
     options::{OnDuplicate, VideoOptions, WaitUntil},
@@ -43,6 +44,8 @@ pub(crate) const DUPLICATE: &str = "the library had the same bytes already";
 pub(crate) struct TransferOptions {
     pub(crate) options: VideoOptions,
     pub(crate) wait: WaitUntil,
+    /// Whether the library has to read its copy of a duplicate.
+    pub(crate) verifies_duplicates: bool,
     pub(crate) limiter: RateLimiter,
     /// Whether to use resume records.
     pub(crate) resumable: bool,
@@ -99,7 +102,7 @@ pub(crate) async fn upload_file(
         .cloned()
         .collect();
 
-    let upload = upload_input(input, sent, is_alone, transfer, reporter, app, &mut outcome);
+    let upload = upload_verified(input, sent, is_alone, transfer, reporter, app, &mut outcome);
     let result = Box::pin(upload).await;
     let session = match result {
         Ok(session) => session,
@@ -202,6 +205,42 @@ async fn ensure_stored(
         return Err("a node may run an older vsd: `vsctl status`".to_owned());
     }
     Ok(notices)
+}
+
+/// Uploads an input. If it is a duplicate of a copy that is to be verified and cannot be read, it is
+/// uploaded once more, which replaces that copy.
+async fn upload_verified(
+    input: &Input,
+    sidecars: Vec<v1::Sidecar>,
+    is_alone: bool,
+    transfer: &TransferOptions,
+    reporter: &ProgressReporter,
+    app: &App,
+    outcome: &mut UploadOutcome,
+) -> Result<v1::Session, Failure> {
+    let upload = upload_input(input, sidecars.clone(), is_alone, transfer, reporter, app, outcome);
+    let session = Box::pin(upload).await?;
+    let name = input.name();
+    if !session.deduplicated || !transfer.verifies_duplicates {
+        outcome.notices.extend(age_of_proof(&session, app).map(|age| format!("{name}: {age}")));
+        return Ok(session);
+    }
+
+    let Some(why) = read_stored_copy(&session, app).await? else {
+        outcome.notices.push(format!("{name}: the library has read all of its copy just now"));
+        return Ok(session);
+    };
+    if matches!(input, Input::Stdin) {
+        return Err(not_replaced(&why));
+    }
+
+    // The record would lead back to the session that has ended as a duplicate.
+    if let Some(record) = outcome.record.take() {
+        fs::remove_file(&record).map_err(|error| not_replaced(&why).because(error))?;
+    }
+    let again = upload_input(input, sidecars, is_alone, transfer, reporter, app, outcome);
+    let session = Box::pin(again).await?;
+    if session.deduplicated { Err(not_replaced(&why)) } else { Ok(session) }
 }
 
 /// Opens the input, looks for a session to resume, and sends the bytes. What it learns about the
@@ -328,6 +367,7 @@ fn open_resume_file(
     // match.
     let options = options.replace(r#", tus_metadata: """#, "");
     let options = options.replace(r#", private: false, owner: "", video: """#, "");
+    let options = options.replace(r#", repairs: "", viewers: []"#, "");
     let options = options.replace(", facts: None", "") + transfer.options.base_folder.as_str();
 
     let key = ResumeKey {

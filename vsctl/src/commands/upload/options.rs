@@ -145,6 +145,10 @@ pub(crate) struct RestoredVideo {
     /// That of a recording is empty.
     pub(crate) file_name: Option<String>,
     pub(crate) sidecars: Vec<v1::Sidecar>,
+    /// The accounts that see it, if it is private.
+    pub(crate) viewers: Vec<String>,
+    /// The id of the damaged video that it repairs.
+    pub(crate) repairs: String,
 }
 
 impl VideoOptions {
@@ -203,6 +207,8 @@ impl VideoOptions {
             private: self.private,
             owner: self.restored.owner.clone(),
             video: self.restored.id.clone(),
+            viewers: self.restored.viewers.clone(),
+            repairs: self.restored.repairs.clone(),
             title: self.title_of(file_name),
             description: self.description.clone(),
             tags: self.tags.clone(),

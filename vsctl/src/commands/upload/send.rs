@@ -304,7 +304,7 @@ impl Uploader<'_> {
         }
 
         let begin = rpc!(upload.begin);
-        let answer = self.app.mutate_via("Begin", &self.client, request, begin).await?;
+        let answer = Box::pin(self.app.mutate_via("Begin", &self.client, request, begin)).await?;
         self.client = answer.client;
         answer.value.session.ok_or_else(|| {
             Failure::new(ErrorCode::Internal, "the server answered without a session")

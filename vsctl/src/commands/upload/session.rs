@@ -174,6 +174,7 @@ async fn resume(args: ResumeArgs, app: &App) -> anyhow::Result<Exit> {
     }
 
     let transfer = TransferOptions {
+        verifies_duplicates: false,
         encoding: args.transfer.encoding,
         options,
         wait: args.transfer.wait,

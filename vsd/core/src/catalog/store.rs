@@ -30,7 +30,7 @@ use crate::{
         table_def::{TableDef, id_of},
         view::View,
     },
-    repair::scheme_policy::SchemeFacts,
+    repair::{margin::spare_members, scheme_policy::SchemeFacts},
 };
 
 /// [`ListPosition::key`].
@@ -68,6 +68,8 @@ pub struct AssetSummary {
     pub shrinkable_bytes: u64,
     pub is_damaged: bool,
     pub is_misplaced: bool,
+    /// The losses of nodes that it survives if every member is in its place. `None` in a tier.
+    pub spare_members: Option<u8>,
     pub(super) stored_tracks: u16,
     /// Present if it is in a tier, or the policy has sent it to one.
     pub(super) tiering: Option<Box<Tiering>>,
@@ -82,6 +84,7 @@ pub(super) struct Tiering {
     pub(super) bytes: u64,
     pub(super) objects: u64,
     pub(super) has_lost_object: bool,
+    pub(super) written_index: u64,
     pub(super) sent_ms: Option<u64>,
 }
 
@@ -91,6 +94,7 @@ impl Tiering {
             bytes: asset.tiered_bytes(),
             objects: asset.object_count(),
             has_lost_object: asset.lost_object.is_some(),
+            written_index: asset.objects.written_index,
             sent_ms: asset.assignment.map(|assignment| assignment.at_ms),
         };
         (tiering != Self::default()).then_some(tiering)
@@ -295,8 +299,9 @@ impl Catalog {
     ) -> Result<(), TableError> {
         let summary = match record.filter(|asset| asset.state == AssetState::Live) {
             Some(asset) => {
-                let physical_bytes =
-                    asset.physical_bytes(layouts.width(view, asset.placement_epoch)?);
+                let room = layouts.width(view, asset.placement_epoch)?;
+                let physical_bytes = asset.physical_bytes(room);
+                let spare = u8::try_from(spare_members(asset.scheme, room)).ok();
                 Some(AssetSummary {
                     status: asset.status.clone(),
                     facts: asset.into(),
@@ -307,6 +312,7 @@ impl Catalog {
                     shrinkable_bytes: shrinkable_share(asset, physical_bytes),
                     is_damaged: asset.damaged,
                     is_misplaced: asset.has_misplaced_replicas(),
+                    spare_members: spare.filter(|_| asset.tier().is_none()),
                     stored_tracks: asset.stored_tracks().count().try_into().unwrap_or(u16::MAX),
                     tiering: Tiering::of(asset).map(Box::new),
                     has_picture: asset

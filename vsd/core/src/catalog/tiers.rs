@@ -5,7 +5,11 @@ use std::collections::BTreeMap;
 use vs_core::{id::TierId, tier::estimated_objects};
 
 use super::store::{AssetSummary, Catalog, Tiering};
-use crate::{access::sight::Sight, meta::table::Redundancy, tier::policy::Candidate};
+use crate::{
+    access::sight::Sight,
+    meta::table::{Redundancy, tiers::TierRecord},
+    tier::policy::Candidate,
+};
 
 /// Videos that share their bytes count once.
 #[derive(Clone, Copy, Debug, Default)]
@@ -71,6 +75,15 @@ impl Catalog {
             }
         }
         usage
+    }
+
+    /// How many assets have objects in this tier that its last snapshot does not name.
+    #[must_use]
+    pub fn uncovered_in(&self, tier: &TierRecord) -> u64 {
+        let in_tier = self.assets().filter(|(_, asset, _)| asset.facts.tier == Some(tier.id));
+        let is_covered =
+            |asset: &AssetSummary| tier.snapshots.covers(asset.tiering().written_index);
+        in_tier.filter(|(_, asset, _)| !is_covered(asset)).count() as u64
     }
 
     /// The intact assets outside the trash for which nobody has chosen a scheme.

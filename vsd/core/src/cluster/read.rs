@@ -15,6 +15,7 @@ use vs_core::{
         chunk_list::{ChunkList, ListedChunk},
         gather::read_group,
     },
+    state::NodeState,
     sync::lock,
 };
 
@@ -71,6 +72,14 @@ impl<'a, N: NodeHost> ChunkReader<'a, N> {
         let silent = got.unavailable.iter().filter(|node| !unavailable.contains(node));
         lock(&self.unavailable).extend(silent);
         Ok(got.members?.pop().unwrap_or_default())
+    }
+
+    /// Whether a node that is still a member is silent, or has not answered this reader.
+    pub(crate) fn has_silent_node(&self) -> bool {
+        let cluster = self.node.cluster_view();
+        let is_member =
+            |id: &NodeId| cluster.node(*id).is_some_and(|it| it.state != NodeState::Out);
+        lock(&self.unavailable).iter().any(is_member)
     }
 
     /// The chunks of a track whose parts are committed under this version.

@@ -120,6 +120,10 @@ impl Revision<'_> {
             let name = &planned.track.name;
             let made = conversion.made.iter().find(|made| made.track.name == *name);
             match (made, self.asset.track(name)) {
+                (Some(made), Some(old)) if is_unchanged_in_tier(old, &made.track) => {
+                    let Track { kind, language, details, .. } = made.track.clone();
+                    tracks.push(Track { kind, language, details, ..old.clone() });
+                }
                 (Some(made), _) => tracks.push(made.track.clone()),
                 (None, Some(old)) if old.may_be_added() => tracks.push(old.clone()),
                 (None, Some(old)) => {
@@ -227,6 +231,12 @@ impl Revision<'_> {
         }
         missing
     }
+}
+
+/// Whether a track keeps its objects. New ones would have other names, which earlier snapshots do
+/// not know.
+fn is_unchanged_in_tier(old: &Track, made: &Track) -> bool {
+    old.tier().is_some() && old.sha256 == made.sha256
 }
 
 /// Whether an earlier release has made a track of this stream that is wrong.

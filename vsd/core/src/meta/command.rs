@@ -38,6 +38,7 @@ use super::{
         jobs::is_zero,
         jobs::{JobKind, JobRecord},
         nodes::NodeSpec,
+        notes::KnownBackup,
         renditions::{EncoderId, RenditionKey},
         settings::SettingName,
         uploads::{OnDuplicate, Redundancy, TrackOptions},
@@ -198,6 +199,12 @@ pub enum Command {
         #[serde(with = "serde_bytes")]
         part: Vec<u8>,
     },
+    /// These added tracks of the asset that the upload replaces are lost for good.
+    UploadGiveUpTracks {
+        upload: UploadId,
+        ballot: Ballot,
+        tracks: Vec<Hash>,
+    },
     /// All parts of the original are stored: the video is listed, unless the library already has
     /// this content.
     OriginalStored {
@@ -298,6 +305,12 @@ pub enum Command {
         version: Version,
         damaged: bool,
         term: LeaderTerm,
+    },
+    /// The nodes that answer do not have all chunks of these assets, or have them again. They are
+    /// at most a page.
+    AssetsUnreadable {
+        assets: Vec<AssetId>,
+        is_unreadable: bool,
     },
     /// Begins a new version of the same content, by this scheme and this epoch.
     VersionBegin {
@@ -436,6 +449,12 @@ pub enum Command {
     },
     /// A backup of all videos was completed.
     BackupDone,
+    /// Replaces what is known of the backup at one place.
+    BackupNote(KnownBackup),
+    /// There is no backup at this place any more.
+    BackupForget {
+        place: String,
+    },
     /// A snapshot was saved that knows of the originals that had shrunk until this time.
     SnapshotSaved {
         shrunk_ms: u64,
@@ -471,6 +490,12 @@ impl Command {
             Self::Tier(command) => command.version(),
             Self::Events(command) => command.version(),
             Self::Library(command) => command.version(),
+
+            Self::UploadGiveUpTracks { .. }
+            | Self::AssetsUnreadable { .. }
+            | Self::BackupNote(_)
+            | Self::BackupForget { .. } => 15,
+            Self::UploadBegin(begin) if begin.repairs.is_some() => 15,
 
             Self::WorkerSet { .. } | Self::NodeJoinEphemeral { .. } => 14,
             _ if self.has_transcript() => 11,
@@ -659,6 +684,9 @@ pub struct UploadBegin {
     pub tus_metadata: String,
     #[serde(default, skip_serializing_if = "VideoFacts::is_empty")]
     pub facts: VideoFacts,
+    /// The damaged asset that it replaces, whatever its hash is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub repairs: Option<AssetId>,
 }
 
 /// The parameters of an upload that may still change while its bytes arrive.

@@ -41,6 +41,7 @@ pub fn begin_incarnation(txn: &mut Txn<'_>, wall_ms: u64) -> Result<u64, TableEr
     // and any later one.
     txn.put::<EndedIncarnations>(&cluster.incarnation, &counters::peek_next(txn, Counter::Asset)?);
     cluster.incarnation = cluster.incarnation.saturating_add(1);
+    cluster.recovered_ms = View::new(txn).upgrade()?.has_recovery().then_some(wall_ms);
     txn.put::<Cluster>(&(), &cluster);
     for counter in ID_COUNTERS {
         counters::start_incarnation(txn, counter, cluster.incarnation)?;

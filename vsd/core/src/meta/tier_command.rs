@@ -8,7 +8,7 @@ use vs_core::{
 
 use super::table::{
     LeaderTerm,
-    tiers::{BackupSchedule, BucketAccess, Trouble},
+    tiers::{BackupSchedule, BucketAccess, LossCause, SealedKey, TierSnapshot, Trouble},
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,6 +60,30 @@ pub enum TierCommand {
         version: Version,
         lost: Option<ObjectId>,
     },
+    /// An object of this version counts as lost, although it may still exist.
+    ObjectLost {
+        asset: AssetId,
+        version: Version,
+        object: ObjectId,
+        cause: LossCause,
+    },
+    /// A read of this object has failed. A check will tell whether the object or its store is at
+    /// fault.
+    ReadFailed {
+        asset: AssetId,
+        version: Version,
+        object: ObjectId,
+    },
+    /// Every object of this version was read intact just now.
+    ObjectsVerified {
+        asset: AssetId,
+        version: Version,
+    },
+    /// Whether the bucket keeps deleted objects for ever, as old versions.
+    KeepsVersions {
+        tier: TierId,
+        keeps_versions: bool,
+    },
 
     ScrubBegin {
         tier: TierId,
@@ -77,6 +101,25 @@ pub enum TierCommand {
         pass: u64,
         done_until: Option<AssetId>,
     },
+    /// Why the pass does not get on. The next progress ends that.
+    ScrubFailed {
+        tier: TierId,
+        failure: String,
+    },
+
+    /// An operator asks for a snapshot, and may give the key for this and later ones.
+    SnapshotRequest {
+        tier: TierId,
+        key: Option<SealedKey>,
+    },
+    SnapshotWritten {
+        tier: TierId,
+        snapshot: TierSnapshot,
+    },
+    SnapshotFailed {
+        tier: TierId,
+        failure: String,
+    },
 
     /// `None` turns the nightly backup off.
     BackupSchedule {
@@ -92,6 +135,16 @@ impl TierCommand {
     /// See [`Command::version`](super::command::Command::version).
     pub(super) fn version(&self) -> u32 {
         match self {
+            Self::ObjectLost { .. }
+            | Self::ReadFailed { .. }
+            | Self::ObjectsVerified { .. }
+            | Self::KeepsVersions { .. }
+            | Self::ScrubFailed { .. }
+            | Self::SnapshotRequest { .. }
+            | Self::SnapshotWritten { .. }
+            | Self::SnapshotFailed { .. } => 15,
+            Self::BackupSchedule { schedule: Some(schedule) } if schedule.folder.is_some() => 15,
+
             Self::Add { .. }
             | Self::Set { .. }
             | Self::Claim { .. }

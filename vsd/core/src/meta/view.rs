@@ -626,8 +626,36 @@ impl<'a> View<'a> {
 
     /// Those of the tiers and of the nightly backup.
     pub fn buckets(&self) -> Read<Vec<BucketAccess>> {
-        let of_backup = self.backup_schedule()?.map(|schedule| schedule.access);
+        let schedule = self.backup_schedule()?.filter(|schedule| schedule.folder.is_none());
+        let of_backup = schedule.map(|schedule| schedule.access);
         Ok(self.tiers()?.into_iter().map(|tier| tier.access).chain(of_backup).collect())
+    }
+
+    /// Whether an upload of the same file may end with this asset, and drop its own bytes. It may
+    /// not while there is reason to doubt that the asset can be read.
+    pub fn is_reusable(&self, asset: &AssetRecord) -> Read<bool> {
+        let is_doubted = self.upgrade()?.has_recovery() && self.is_in_doubt(asset)?;
+        Ok(asset.is_served() && !is_doubted)
+    }
+
+    /// The asset whose place an upload with this content takes, unless it ends as a duplicate.
+    pub fn asset_replaced_by(
+        &self,
+        upload: &UploadRecord,
+        content: &Hash,
+    ) -> Read<Option<AssetRecord>> {
+        let old = match upload.repair.target {
+            Some(target) => self.asset(target)?,
+            None => self.asset_with_content(content, &upload.options)?,
+        };
+        Ok(old.filter(|old| old.state == AssetState::Live && old.id != upload.asset))
+    }
+
+    /// Whether a read of an asset has failed, or its tier is away.
+    pub fn is_in_doubt(&self, asset: &AssetRecord) -> Read<bool> {
+        let tier = asset.tier().map(|id| self.tier(id)).transpose()?.flatten();
+        let is_tier_away = tier.is_some_and(|tier| !tier.is_readable());
+        Ok(is_tier_away || asset.is_unreadable || asset.objects.failed_read.is_some())
     }
 
     /// The alarms that are raised.

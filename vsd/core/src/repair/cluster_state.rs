@@ -13,6 +13,7 @@ use vs_core::{
     state::{NodeState, ReplicaState},
 };
 
+use super::margin::ClusterWidth;
 use crate::{
     cluster::{
         io::{ChunkQuery, MetaState, NodeHost},
@@ -134,6 +135,7 @@ pub(crate) struct PassContext {
     pub(crate) grace_ms: u64,
     pub(crate) bytes_per_s: u64,
     pub(crate) concurrency: usize,
+    pub(crate) width: ClusterWidth,
 }
 
 /// One node, as it was when the pass began.
@@ -252,12 +254,20 @@ impl PassContext {
             nodes.insert(record.id, node);
         }
 
+        let layouts = host.layouts().in_use(&view)?;
+        let replaced = usize::try_from(view.notes()?.widest_layout).unwrap_or(usize::MAX);
+        let width = ClusterWidth {
+            current: layouts.last().map_or(0, Layout::width),
+            widest: layouts.iter().map(Layout::width).fold(replaced, usize::max),
+        };
+
         let setting = |name| view.setting(name);
         Ok(Some(Self {
             // This is the index of this same state, so that nodes never get an older one.
             log_index: global_log_index(host.incarnation(), state.applied_index()?),
             term,
-            layouts: host.layouts().in_use(&view)?,
+            layouts,
+            width,
             nodes,
             moves_stopped: view
                 .cluster()?
@@ -391,6 +401,7 @@ impl PassContext {
             grace_ms: 0,
             bytes_per_s: 1,
             concurrency: 1,
+            width: ClusterWidth::default(),
         }
     }
 }

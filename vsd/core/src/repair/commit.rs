@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use vs_core::{
     hash::ChunkHash,
     id::{AssetId, Epoch, NodeId},
+    limit::PAGE_ITEMS_MAX,
     manifest::Part,
     state::ReplicaState,
 };
@@ -147,6 +148,22 @@ impl<S: NodeHost> Repairer<S> {
                 Ok(false)
             }
         }
+    }
+
+    /// Sets or clears the mark that keeps an upload of the same file from counting as a duplicate.
+    pub(crate) async fn mark_unreadable(
+        &self,
+        assets: &[AssetId],
+        is_unreadable: bool,
+    ) -> Result<(), Unavailable> {
+        if !self.host.local_state().view().upgrade()?.has_recovery() {
+            return Ok(());
+        }
+        for some in assets.chunks(PAGE_ITEMS_MAX as usize) {
+            let mark = Command::AssetsUnreadable { assets: some.to_vec(), is_unreadable };
+            self.host.propose(mark).await?;
+        }
+        Ok(())
     }
 
     /// Marks an asset as damaged, or clears the mark.

@@ -282,6 +282,9 @@ impl<S: NodeHost> Repairer<S> {
         self.has_urgent_repairs
             .store(survey.is_urgent() && term.is_allowed(TaskKind::Repair), Relaxed);
 
+        self.mark_unreadable(&survey.newly_unreadable, true).await?;
+        self.mark_unreadable(&survey.no_longer_unreadable, false).await?;
+
         let mut with_losses = survey.lost.clone();
         with_losses.extend(survey.lost_drafts.keys().map(|key| key.asset));
         self.confirm_losses(&with_losses).boxed().await?;

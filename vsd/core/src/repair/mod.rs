@@ -17,6 +17,7 @@ pub(crate) mod cluster_state;
 pub(crate) mod commit;
 pub mod drain;
 pub(crate) mod executor;
+pub mod margin;
 pub(crate) mod migrate;
 mod migration_loop;
 mod migration_queue;

@@ -20,6 +20,8 @@ use vs_core::{
     state::{NodeState, ReplicaState},
 };
 
+use super::margin;
+
 /// The redundancy of a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum GroupHealth {
@@ -197,6 +199,19 @@ impl GroupPlacement<'_> {
             }
         }
         plan
+    }
+
+    /// How many more nodes the group survives, given what they report of each chunk.
+    pub fn survivable_losses(&self, held: impl Fn(NodeId, &ChunkHash) -> ReplicaState) -> usize {
+        let mut stored = self.replicas_to_query();
+        stored.retain(|(node, chunk)| held(*node, chunk) == ReplicaState::Stored);
+
+        let holders_of = |member: &ChunkRef| {
+            let replicas = stored.iter().filter(|(_, chunk)| *chunk == member.hash);
+            replicas.map(|(node, _)| *node).collect()
+        };
+        let holders: Vec<_> = self.group.members.iter().map(holders_of).collect();
+        margin::survivable_losses(&holders, self.group.data_count)
     }
 
     /// Whether the nodes that are `up` can restore the group, wherever its members are.

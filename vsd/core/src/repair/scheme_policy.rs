@@ -4,8 +4,9 @@
 //! Invariants:
 //! - Between the two view limits an asset keeps its scheme, so that it does not change back and
 //!   forth.
-//! - An asset becomes erasure coded only when there is a node for each member of a stripe. It stays
-//!   so when nodes leave: full replicas would need twice the space.
+//! - An asset becomes erasure coded only when there is a node for each member of a stripe. When
+//!   nodes leave, it gets replicas again, unless somebody has chosen erasure coding for it: replicas
+//!   need twice the space.
 
 use std::fmt;
 
@@ -239,8 +240,9 @@ pub fn desired_scheme(
         return DesiredScheme { scheme, tier: None, reason: why, deferred: None };
     }
 
-    // The layout is too small for a stripe. Existing stripes stay, and new ones are deferred.
-    if asset.scheme.is_erasure_coded() {
+    // The layout is too small for a stripe. Stripes that were asked for stay, and all others are
+    // deferred.
+    if asset.scheme.is_erasure_coded() && asset.redundancy == Redundancy::Erasure {
         return DesiredScheme { scheme: asset.scheme, tier: None, reason: why, deferred: None };
     }
     DesiredScheme {
@@ -347,6 +349,16 @@ mod tests {
             3,
         );
         assert_eq!((copies.scheme, copies.deferred), (Scheme::REPLICATED, None));
+    }
+
+    #[test]
+    fn stripes_that_nobody_chose_become_replicas_on_too_few_nodes() {
+        let cold = asset(Scheme::ERASURE_CODED, Redundancy::Auto);
+        let on = |nodes| desired_scheme(&cold, 0, OLD, &POLICY, nodes).scheme;
+        assert_eq!(
+            [3, 4, 5].map(on),
+            [Scheme::REPLICATED, Scheme::REPLICATED, Scheme::ERASURE_CODED]
+        );
     }
 
     #[test]

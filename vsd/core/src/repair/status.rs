@@ -4,6 +4,7 @@ use std::{sync::Mutex, time::Duration};
 
 use vs_core::{id::JobId, sync::lock};
 
+use super::margin::Margin;
 use crate::{
     cluster::{io::NodeHost, view::FullNodeReport},
     rate::TokenBucket,
@@ -109,6 +110,7 @@ pub struct RepairStatus {
     pub chunks_healthy: u64,
     pub chunks_degraded: u64,
     pub chunks_missing: u64,
+    pub margin: Margin,
     /// Nodes without space for what is placed on them.
     pub full_nodes: FullNodeReport,
     /// Wall clock time of that survey; none before the first one of this leader.

@@ -13,7 +13,8 @@ use vs_core::{
 };
 
 use super::{
-    cluster_state::{LayoutHistory, MisplacedReplicas, PassContext},
+    cluster_state::{ChunkReport, LayoutHistory, MisplacedReplicas, PassContext},
+    margin::Margin,
     plan::{self, GroupHealth, GroupPlacement, Recoverability, RepairPlan},
     priority::{TaskClass, TaskLimit, TaskPriority, keep_most_urgent},
     task::{CopyTask, TaskKind},
@@ -67,11 +68,30 @@ struct AssetFindings {
     settled: bool,
     /// Every group can be read.
     readable: bool,
+    /// The same, and how many losses the worst group survives, without the groups of drafts.
+    are_tracks_readable: bool,
+    survivable_losses: Option<usize>,
     /// Some group cannot be restored from any node.
     is_lost: bool,
     /// The asset can be committed once its tasks are done.
     can_finish: bool,
     tasks: Vec<CopyTask>,
+}
+
+impl AssetFindings {
+    /// Adds what the nodes have reported of the groups of one part.
+    fn add_margins(
+        &mut self,
+        placements: &[GroupPlacement<'_>],
+        plans: &[RepairPlan],
+        report: &ChunkReport,
+    ) {
+        self.are_tracks_readable &= plans.iter().all(|plan| plan.health != GroupHealth::Missing);
+
+        let held = |node, chunk: &ChunkHash| report.status(node, chunk);
+        let losses = placements.iter().map(|placement| placement.survivable_losses(held));
+        self.survivable_losses = losses.chain(self.survivable_losses).min();
+    }
 }
 
 /// The result of a survey: the health of all chunks, and the work to do.
@@ -81,6 +101,7 @@ pub(crate) struct Survey {
     pub(crate) healthy: u64,
     pub(crate) degraded: u64,
     pub(crate) missing: u64,
+    pub(crate) margin: Margin,
     /// The most urgent tasks, in order.
     pub(crate) tasks: Vec<CopyTask>,
     /// Total data left to write.
@@ -99,6 +120,10 @@ pub(crate) struct Survey {
     pub(crate) ready_to_place: Vec<(AssetId, Epoch)>,
     /// Assets that are marked as damaged and can be read.
     pub(crate) readable_again: Vec<AssetId>,
+    /// Assets that cannot be read, and are not marked as unreadable yet.
+    pub(crate) newly_unreadable: Vec<AssetId>,
+    /// Assets that have that mark, and can be read.
+    pub(crate) no_longer_unreadable: Vec<AssetId>,
     /// Assets that are not marked as damaged and have lost chunks.
     pub(crate) lost: Vec<AssetId>,
     /// Drafts that have lost chunks, with their generations. That is no damage of their assets.
@@ -277,6 +302,8 @@ impl Survey {
         let mut seen = AssetFindings {
             settled: true,
             readable: true,
+            are_tracks_readable: true,
+            survivable_losses: None,
             is_lost: false,
             can_finish: true,
             tasks: Vec::new(),
@@ -310,15 +337,19 @@ impl Survey {
                 )
             };
             let mut plans: Vec<_> = placements.iter().map(plan_group).collect();
+            let (track_at, _) = name;
+            let draft = rendition_of_draft(&asset.tracks[track_at]);
             if search_all_nodes(host, context, asset.id, &placements, &mut plans).await {
-                let (track_at, _) = name;
-                match rendition_of_draft(&asset.tracks[track_at]) {
+                match draft {
                     Some(rendition) => {
                         let key = RenditionKey { asset: asset.id, name: rendition.to_owned() };
                         self.lost_drafts.insert(key, asset.rendition(rendition).generation);
                     }
                     None => seen.is_lost = true,
                 }
+            }
+            if draft.is_none() {
+                seen.add_margins(&placements, &plans, &report);
             }
 
             if let Some(newest) = layouts.last() {
@@ -332,6 +363,9 @@ impl Survey {
             }
         }
 
+        if let Some(losses) = seen.survivable_losses {
+            self.margin.add(&state.view(), asset, losses, context.width)?;
+        }
         self.add_asset(context, subject, to, seen);
         Ok(())
     }
@@ -347,7 +381,15 @@ impl Survey {
     ) {
         let asset = subject.asset;
         let layouts = subject.epochs.layouts();
-        let AssetFindings { settled, readable, is_lost, can_finish, tasks } = seen;
+        let AssetFindings {
+            settled,
+            readable,
+            are_tracks_readable,
+            is_lost,
+            can_finish,
+            tasks,
+            ..
+        } = seen;
 
         let needs_commit = subject.is_placeable() && (to > 0 || asset.has_misplaced_replicas());
         if settled && needs_commit {
@@ -364,6 +406,11 @@ impl Survey {
         }
         if is_lost && !asset.damaged {
             self.lost.push(asset.id);
+        }
+        match (are_tracks_readable, asset.is_unreadable) {
+            (false, false) => self.newly_unreadable.push(asset.id),
+            (true, true) => self.no_longer_unreadable.push(asset.id),
+            (true, false) | (false, true) => {}
         }
 
         // All tasks of an asset get the same fullness, so that its moves stay together in the
@@ -385,7 +432,13 @@ impl Survey {
         seen: &mut AssetFindings,
     ) {
         let group = placement.group;
+
+        // A stripe is not whole in a layout that has too few nodes for it, although no location is
+        // empty.
+        let is_cut_short = subject.asset.scheme.is_erasure_coded()
+            && placement.placed_layout.width() < group.width;
         let counted = match plan.health {
+            GroupHealth::Healthy if is_cut_short => &mut self.degraded,
             GroupHealth::Healthy => &mut self.healthy,
             GroupHealth::Degraded => &mut self.degraded,
             GroupHealth::Missing => &mut self.missing,

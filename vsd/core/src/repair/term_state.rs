@@ -361,6 +361,7 @@ impl TermState {
             chunks_healthy: survey.healthy,
             chunks_degraded: survey.degraded,
             chunks_missing: survey.missing,
+            margin: survey.margin.clone(),
             full_nodes: self.full_nodes(context, survey),
             last_pass_at_ms: Some(survey.made_at_ms),
         }

@@ -32,7 +32,10 @@ use crate::{
         read::{ChunkReader, require_part},
     },
     meta::table::SettingName,
-    tier::{client::TierClient, inventory::record_loss},
+    tier::{
+        check::{Loss, record_failed_read},
+        client::TierClient,
+    },
     upload::manifest::TrackBuilder,
 };
 
@@ -283,12 +286,14 @@ async fn read_or_mark<S: NodeHost>(
     source: &TierClient<'_, S>,
     object: &Object,
 ) -> Result<Vec<Bytes>, Failure> {
-    match source.read_object(object).await {
-        Ok(chunks) => Ok(chunks),
-        Err(lost @ (StoreError::Missing | StoreError::Changed)) => {
-            record_loss(source, object.key).await?;
-            Err(lost.into())
-        }
-        Err(error) => Err(source.report_trouble(error).await),
+    let error = match source.read_object(object).await {
+        Ok(chunks) => return Ok(chunks),
+        Err(error) => error,
+    };
+
+    record_failed_read(source, object.key, &error).await?;
+    match Loss::proven_by(&error, object.key.id) {
+        Some(_) => Err(error.into()),
+        None => Err(source.report_trouble(error).await),
     }
 }

@@ -61,9 +61,11 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
     pub async fn read_chunk(&self, object: &Object, chunk: ChunkRef) -> Result<Bytes, StoreError> {
         let found = object.ranges(self.tier.is_encrypted()).find(|(listed, _)| *listed == chunk);
         let (_, range) = found.ok_or(StoreError::Missing)?;
+        // Some stores answer a range that is the whole object as if none was asked for.
+        let range = (object.chunks.len() > 1).then_some(range);
 
         self.retry(|| async {
-            let stored = self.open.store.get(&object.key.to_string(), Some(range.clone())).await?;
+            let stored = self.open.store.get(&object.key.to_string(), range.clone()).await?;
             self.compute(object, move |object, key| object.unpack(chunk, stored, key)).await?
         })
         .await
@@ -149,13 +151,18 @@ impl<'a, H: NodeHost> TierClient<'a, H> {
         read.await.map_err(|error| match error {
             StoreError::Missing => not_ours("its marker is missing"),
             StoreError::Changed => not_ours("another library has claimed it"),
-            StoreError::Passing(failure) | StoreError::Lasting(failure) => failure,
+            error => error.into(),
         })
     }
 
     pub async fn probe(&self, name: &str) -> Result<(), StoreError> {
         let bytes = self.tier.trouble.as_ref().map_or(0, |trouble| trouble.refused_bytes);
-        self.retry(|| marker::probe(&*self.open.store, name, bytes as usize)).await
+        self.probe_with(name, bytes as usize).await
+    }
+
+    /// Writes, reads and deletes an object of at least so many bytes.
+    pub(super) async fn probe_with(&self, name: &str, bytes: usize) -> Result<(), StoreError> {
+        self.retry(|| marker::probe(&*self.open.store, name, bytes)).await
     }
 
     /// Tells `vsctl status` what a move waits for, and keeps further moves from starting.

@@ -3,23 +3,25 @@
 use std::collections::BTreeSet;
 
 use vs_core::{
-    bucket::StoreError,
     error::Failure,
-    id::{AssetId, TierId},
+    id::TierId,
     manifest::ObjectId,
-    tier::{OBJECTS_FOLDER, Object, ObjectKey},
+    tier::{OBJECTS_FOLDER, ObjectKey},
 };
 
-use super::client::TierClient;
+use super::{
+    check::{Loss, check_object, record_check},
+    client::TierClient,
+    objects::{for_each_asset_in, objects_of},
+};
 use crate::{
-    cluster::{
-        io::{MetaState, NodeHost, RepairEvent},
-        scan::asset_page,
-    },
+    cluster::io::{MetaState, NodeHost},
     meta::{
-        TierCommand,
         kv::TableError,
-        table::{AssetIdState, AssetRecord, AssetState, tiers::TierRecord},
+        table::{
+            AssetIdState, AssetRecord, AssetState,
+            tiers::{LossCause, TierRecord},
+        },
         view::View,
     },
 };
@@ -47,7 +49,8 @@ impl Inventory {
         let mut suspects = Vec::new();
         let mut known_losses = Vec::new();
         for_each_asset_in(client.host, &state, tier.id, |asset| {
-            let mut suspect = asset.lost_object.filter(|_| asset.tier() == Some(tier.id));
+            let marked = asset.lost_object.or(asset.objects.failed_read);
+            let mut suspect = marked.filter(|_| asset.tier() == Some(tier.id));
             for object in objects_of(&state.view(), asset, tier.id)? {
                 if sizes.remove(&object.key) != Some(object.bytes(tier.is_encrypted())) {
                     suspect = Some(object.key.id);
@@ -83,69 +86,19 @@ impl Inventory {
             let mut objects = objects_of(&state.view(), &asset, client.tier.id)?;
             drop(state);
 
-            let is_marked = |object: &Object| Some(object.key.id) == asset.lost_object;
-            objects.retain(|object| object.key == *suspect || is_marked(object));
-            let mut lost = None;
+            let marks = [asset.lost_object, asset.objects.failed_read];
+            objects.retain(|object| object.key == *suspect || marks.contains(&Some(object.key.id)));
+            let mut loss = None;
             for object in &objects {
-                if !is_intact(client, object).await? {
-                    lost = Some(object.key.id);
+                loss = check_object(client, &asset, object).await?;
+                if loss.is_some() {
                     break;
                 }
             }
-            record_check(client.host, &asset, lost).await?;
+            record_check(client.host, &asset, loss).await?;
         }
         Ok(())
     }
-}
-
-/// Fails if the store does not tell.
-pub(super) async fn is_intact<H: NodeHost>(
-    client: &TierClient<'_, H>,
-    object: &Object,
-) -> Result<bool, Failure> {
-    match client.read_object(object).await {
-        Ok(_) => Ok(true),
-        Err(StoreError::Missing | StoreError::Changed) => Ok(false),
-        Err(error) => Err(error.into()),
-    }
-}
-
-/// Marks an asset as damaged after a read has found one of its objects missing or changed, unless it
-/// no longer has that object.
-///
-/// # Errors
-/// When the metadata cannot be read or changed.
-pub async fn record_loss<H: NodeHost>(
-    client: &TierClient<'_, H>,
-    key: ObjectKey,
-) -> Result<(), Failure> {
-    let state = client.host.local_state();
-    let Some(asset) = state.view().asset(key.asset)?.filter(|asset| asset.lost_object.is_none())
-    else {
-        return Ok(());
-    };
-    if objects_of(&state.view(), &asset, client.tier.id)?.iter().any(|object| object.key == key) {
-        record_check(client.host, &asset, Some(key.id)).await?;
-    }
-    Ok(())
-}
-
-/// Returns false if the asset has changed since it was read.
-pub(super) async fn record_check(
-    host: &impl NodeHost,
-    asset: &AssetRecord,
-    lost: Option<ObjectId>,
-) -> Result<bool, Failure> {
-    if asset.lost_object == lost {
-        return Ok(true);
-    }
-
-    let checked = TierCommand::ObjectsChecked { asset: asset.id, version: asset.version, lost };
-    let is_recorded = host.propose(checked.into()).await?.into_result().is_ok();
-    if let Some(id) = lost.filter(|_| is_recorded) {
-        host.on_event(RepairEvent::ObjectLost(ObjectKey { asset: asset.id, id }));
-    }
-    Ok(is_recorded)
 }
 
 /// Those of these objects that no version has, or can ever get.
@@ -190,51 +143,19 @@ pub(crate) fn is_of_forgotten_move(tier: &TierRecord, asset: &AssetRecord, id: O
 /// When the metadata cannot be read or changed.
 pub async fn give_up<H: NodeHost>(host: &H, tier: TierId) -> Result<(), Failure> {
     let state = host.linearizable_state().await?;
-    let mut unmarked = Vec::new();
+    let mut ids = Vec::new();
     for_each_asset_in(host, &state, tier, |asset| {
-        unmarked.extend(asset.lost_object.is_none().then_some(asset.id));
+        ids.push(asset.id);
         Ok(())
     })
     .await?;
 
-    for id in unmarked {
+    for id in ids {
         let Some(asset) = state.view().asset(id)? else { continue };
         let first = objects_of(&state.view(), &asset, tier)?.first().map(|object| object.key.id);
-        record_check(host, &asset, first).await?;
+        let lost = asset.lost_object.or(first);
+        let loss = lost.map(|object| Loss { object, cause: Some(LossCause::GivenUp) });
+        record_check(host, &asset, loss).await?;
     }
     Ok(())
-}
-
-/// The objects that the current version of a live asset has in this tier.
-///
-/// # Errors
-/// When a part cannot be read. Nothing may be deleted then.
-pub fn objects_of(
-    view: &View<'_>,
-    asset: &AssetRecord,
-    tier: TierId,
-) -> Result<Vec<Object>, TableError> {
-    let mut objects = Vec::new();
-    if asset.state == AssetState::Live && asset.tier() == Some(tier) {
-        for part in view.parts_of(asset) {
-            objects.extend(part?.objects(asset.id));
-        }
-    }
-    Ok(objects)
-}
-
-/// Visits the assets that use a tier, in the order of their ids.
-pub(super) async fn for_each_asset_in<H: NodeHost>(
-    host: &H,
-    state: &H::State,
-    tier: TierId,
-    mut visit: impl FnMut(&AssetRecord) -> Result<(), TableError>,
-) -> Result<(), TableError> {
-    let mut after: Option<AssetId> = None;
-    loop {
-        let page = asset_page(host, state, after).await?;
-        let Some(last) = page.last() else { return Ok(()) };
-        after = Some(last.id);
-        page.iter().filter(|asset| asset.uses_tier(tier)).try_for_each(&mut visit)?;
-    }
 }

@@ -8,8 +8,9 @@ use vs_core::{
 };
 
 use super::{
+    check::{check_object, record_check, record_verified},
     client::{SHORT_PATIENCE, TierClient},
-    inventory::{for_each_asset_in, is_intact, objects_of, record_check},
+    objects::{for_each_asset_in, objects_of},
 };
 use crate::{
     cluster::io::{MetaState, NodeHost},
@@ -86,12 +87,21 @@ async fn scrub_asset<H: NodeHost>(
         }
 
         let began = host.now();
-        if !is_intact(&client, object).await? {
-            return record_check(host, &asset, Some(object.key.id)).await;
+        if let Some(loss) = check_object(&client, &asset, object).await? {
+            return record_check(host, &asset, Some(loss)).await;
         }
         keep_to_rate(host, began, object.bytes(client.tier.is_encrypted())).await?;
     }
-    record_check(host, &asset, None).await
+    record_verified(host, &asset).await
+}
+
+/// Tells operators why a pass does not get on. One that is not recorded is found again.
+pub(super) async fn report_failure(host: &impl NodeHost, tier: &TierRecord, failure: &Failure) {
+    let has_failures = host.local_state().view().upgrade().is_ok_and(|it| it.has_recovery());
+    if has_failures && tier.scrub_failure.is_none() {
+        let failed = TierCommand::ScrubFailed { tier: tier.id, failure: failure.to_string() };
+        drop(host.propose(failed.into()).await);
+    }
 }
 
 async fn keep_to_rate(host: &impl NodeHost, began: Duration, bytes: u64) -> Result<(), Failure> {

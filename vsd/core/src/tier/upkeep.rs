@@ -13,8 +13,9 @@ use vs_core::{
 
 use super::{
     client::{SHORT_PATIENCE, TierClient, set_trouble},
-    inventory::{Inventory, for_each_asset_in, unneeded_among},
-    scrub::scrub_if_due,
+    inventory::{Inventory, unneeded_among},
+    objects::for_each_asset_in,
+    scrub::{report_failure, scrub_if_due},
 };
 use crate::{
     cluster::io::{BackgroundWork, MetaState, NodeHost},
@@ -158,13 +159,18 @@ impl Collection {
     }
 }
 
-/// Changes whenever an object may have become unneeded.
+/// Changes whenever an object may have become unneeded, or could not be read.
 async fn fingerprint<H: NodeHost>(host: &H, tier: &TierRecord) -> Result<Hash, Failure> {
     let mut hasher = Hasher::default();
     hasher.update(&tier.moves_begun.to_be_bytes());
     for_each_asset_in(host, &host.local_state(), tier.id, |asset| {
         let pending = asset.pending.map(|pending| pending.version);
-        hasher.update(&codec::encode(&(asset.id, asset.version, pending)));
+        hasher.update(&codec::encode(&(
+            asset.id,
+            asset.version,
+            pending,
+            asset.objects.failed_read,
+        )));
         Ok(())
     })
     .await?;
@@ -175,6 +181,7 @@ async fn keep_scrubbing(host: &impl NodeHost) {
     loop {
         for tier in next_round(host).await {
             if let Err(failure) = scrub_if_due(host, &tier).await {
+                report_failure(host, &tier, &failure).await;
                 BackgroundWork::Tiers.report(host, failure);
                 host.sleep(host.timing().migration_retry).await;
             }

@@ -219,6 +219,7 @@ mod tests {
         UploadRecord {
             facts: Default::default(),
             tus_metadata: String::new(),
+            repair: Default::default(),
             access: Default::default(),
             id: UploadId::from_random([1; 16]),
             video: VideoId::from_random([2; 16]),

@@ -30,7 +30,8 @@ use super::{
     index::index_commands,
     lease::{UploadRole, keep_lease, upload_role},
     original::{Derivation, OriginalFile},
-    sidecar::sidecar_tracks,
+    rescue::{Rescue, rescue_tracks},
+    sidecar::{Sidecar, empty_tracks},
     stored_part::StoredPart,
     track_plan::{MediaPlan, TrackPlan},
     truncation::check_end,
@@ -46,6 +47,7 @@ use crate::{
         command::Command,
         kv::TableError,
         table::{
+            Reason, Rejection,
             assets::SourceInfo,
             response::Response,
             settings::SettingName,
@@ -459,19 +461,53 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
                 .collect());
         }
 
-        let mut sidecars = self.host.read_sidecars().await?;
+        let sent = self.host.read_sidecars().await?;
+        let mut sidecars = self.with_rescued_tracks(sent).boxed().await?;
         if !self.upgrade.has_track_details() {
             sidecars.iter_mut().for_each(|sidecar| sidecar.details = TrackDetails::default());
         }
 
         let embedded =
             plan.tracks.iter().filter(|plan| plan.track.kind == TrackKind::Subtitle).count();
-        let tracks = sidecar_tracks(&sidecars, embedded).map_err(AttemptError::Rejected)?;
+        let tracks = empty_tracks(&sidecars, embedded).map_err(AttemptError::Rejected)?;
         let writes = tracks.into_iter().zip(sidecars).map(|(track, sidecar)| {
             let whole = ChunkedSegment::untimed(self.writer.chunks(sidecar.data));
             self.writer.write(track, stream::iter([whole]), |_, _| {})
         });
         Ok(try_join_all(writes).await?)
+    }
+
+    /// The sidecars that were sent, behind the added tracks of the asset that this upload replaces.
+    async fn with_rescued_tracks(&self, sent: Vec<Sidecar>) -> Result<Vec<Sidecar>, AttemptError> {
+        let node = self.host.node();
+        let old = node.local_state().view().asset_replaced_by(&self.record, &self.sha256)?;
+        let Some(old) = old else {
+            return match self.record.repair.target {
+                Some(_) => {
+                    Err(AttemptError::Rejected(Rejection::from(Reason::NothingToRepair).into()))
+                }
+                None => Ok(sent),
+            };
+        };
+
+        let Rescue { sidecars, lost, obstacle } =
+            rescue_tracks(node, &old, &self.sha256, sent).await;
+
+        // Any other upload becomes a second video then, and the old one stays.
+        if let Some(obstacle) = obstacle.filter(|_| self.record.repair.target.is_some()) {
+            let why = "subtitles or the poster of the video cannot be read now, and a repair would \
+                       lose them; start the nodes that are down, and the store of its tier";
+            let refusal = Failure::new(ErrorCode::Integrity, "the video was not repaired");
+            return Err(AttemptError::Rejected(refusal.because(why).because(obstacle)));
+        }
+
+        if lost != self.record.repair.lost_tracks && self.upgrade.has_recovery() {
+            let upload = self.record.id;
+            let give_up =
+                Command::UploadGiveUpTracks { upload, ballot: self.ballot(), tracks: lost };
+            self.propose(give_up).await?;
+        }
+        Ok(sidecars)
     }
 
     /// Leaves out what the asset cannot have: in this cluster, and beside its original and these

@@ -25,15 +25,21 @@ pub struct Sidecar {
 /// # Errors
 /// When they are too many or too long, or one is neither WebVTT nor the only poster.
 pub fn sidecar_tracks(sidecars: &[Sidecar], first_subtitle: usize) -> Result<Vec<Track>, Failure> {
-    let invalid =
-        |why: String| Err(Failure::new(ErrorCode::Invalid, "invalid sidecars").because(why));
     let total_bytes: usize = sidecars.iter().map(|sidecar| sidecar.data.len()).sum();
     if sidecars.len() > SIDECARS_MAX || total_bytes > SIDECAR_BYTES_MAX {
         return invalid(format!(
             "the limits are {SIDECARS_MAX} files and {SIDECAR_BYTES_MAX} bytes together"
         ));
     }
+    empty_tracks(sidecars, first_subtitle)
+}
 
+/// A track without chunks for each sidecar. Rescued tracks may exceed the limits of one request, so
+/// those are not checked here.
+pub(super) fn empty_tracks(
+    sidecars: &[Sidecar],
+    first_subtitle: usize,
+) -> Result<Vec<Track>, Failure> {
     let mut tracks = Vec::new();
     let mut posters = 0;
     for (at, Sidecar { data, language, details }) in sidecars.iter().enumerate() {
@@ -52,4 +58,8 @@ pub fn sidecar_tracks(sidecars: &[Sidecar], first_subtitle: usize) -> Result<Vec
         }
     }
     Ok(tracks)
+}
+
+fn invalid(why: String) -> Result<Vec<Track>, Failure> {
+    Err(Failure::new(ErrorCode::Invalid, "invalid sidecars").because(why))
 }

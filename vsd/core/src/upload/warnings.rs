@@ -3,6 +3,7 @@
 use vs_core::{
     manifest::{LEFT_OUT, TrackKind},
     media::language::LanguageTag,
+    text::counted,
 };
 
 use super::{
@@ -12,12 +13,19 @@ use super::{
 use crate::meta::table::assets::{AssetRecord, SourceStream};
 
 /// A sentence for each audio, video or text stream that is damaged or has no track, and one for all
-/// bitmap subtitles.
+/// bitmap subtitles, and for added tracks that were lost.
 #[must_use]
 pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
     let streams = asset.source.as_ref().map_or(&[][..], |source| &source.streams);
     let mut warnings: Vec<_> = streams.iter().enumerate().filter_map(stream_warning).collect();
     warnings.extend(bitmap_warning(streams, asset.original().is_some()));
+    if !asset.lost_tracks.is_empty() {
+        warnings.push(format!(
+            "{} with subtitles or a poster could not be read when the video was repaired; add the \
+             files again, or run `vsctl backup restore DIR`",
+            counted(asset.lost_tracks.len(), "track")
+        ));
+    }
     warnings
 }
 

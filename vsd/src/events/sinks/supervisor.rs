@@ -62,7 +62,9 @@ pub(crate) async fn keep_sealing_keys(meta: Meta) {
         let sinks = meta.local().view().sinks().into_iter().flatten();
         let buckets = meta.local().view().buckets().into_iter().flatten();
         let of_sinks = sinks.flat_map(|sink| [sink.spec.secret, sink.spec.query]).flatten();
-        for sealed in of_sinks.chain(buckets.flat_map(BucketAccess::secrets)) {
+        let tiers = meta.local().view().tiers().into_iter().flatten();
+        let of_snapshots = tiers.filter_map(|tier| Some(tier.snapshots.key?.secret));
+        for sealed in of_sinks.chain(buckets.flat_map(BucketAccess::secrets)).chain(of_snapshots) {
             // Whoever needs the secret reports a key that is lost.
             drop(meta.unseal(&sealed).await);
         }

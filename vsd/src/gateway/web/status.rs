@@ -3,7 +3,7 @@
 
 use axum::extract::State;
 use maud::{Markup, html};
-use vs_core::{id::JobId, unit::human_bytes};
+use vs_core::{id::JobId, text::counted, unit::human_bytes};
 use vs_json::{cluster::fault_tolerance, values::node_name};
 use vs_wire::{
     CheckStatus,
@@ -50,6 +50,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
                 (tile("On disks", &human_bytes(status.physical_bytes), "on all machines together"))
                 (consensus_tile(&cluster))
                 (chunks_tile(repair.as_ref()))
+                (survival_tile(&status))
             }
             div { @for note in waiting { p.note.sentence { (with_code(note)) } } }
             (table("Nodes", &NODE_COLUMNS, status.nodes.iter().map(node)))
@@ -98,6 +99,15 @@ fn consensus_tile(cluster: &v1::ClusterState) -> Markup {
         None => "No leader".to_owned(),
     };
     tile("Consensus", &leader, &format!("term {} · {}", cluster.term, fault_tolerance(cluster)))
+}
+
+fn survival_tile(status: &v1::StatusResponse) -> Markup {
+    let Some(losses) = status.survivable_losses else { return html! {} };
+    let note = match status.videos_at_risk {
+        0 => "may fail, and no video is lost".to_owned(),
+        videos => format!("may fail; {} at risk", counted(videos, "video")),
+    };
+    tile("Redundancy", &counted(losses, "node"), &note)
 }
 
 fn chunks_tile(repair: Option<&v1::RepairStatusResponse>) -> Markup {

@@ -6,6 +6,7 @@
 //! before the last backup that it has restored.
 
 mod folders;
+pub(crate) mod known;
 pub(crate) mod watching;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -164,7 +165,12 @@ impl BackupService {
 
         // The viewers come before the links, which they keep out of subfolders.
         let rules = state.view().folder_rules()?;
-        for saved in request.folders.iter().filter(|saved| saved.set_at_ms > known_until_ms) {
+
+        // A recovery may have lost those that were saved before it.
+        let recovered_ms = state.view().cluster()?.and_then(|cluster| cluster.recovered_ms);
+        let may_be_lost = recovered_ms.is_some_and(|at_ms| request.saved_at_ms < at_ms);
+        request.folders.retain(|saved| may_be_lost || saved.set_at_ms > known_until_ms);
+        for saved in &request.folders {
             if let Some(command) = folders::restore_command(saved, &rules, &ids) {
                 commands.push(command.into());
                 answer.folders_added += 1;

@@ -11,7 +11,10 @@ use std::{
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
-use vs_client::s3::bucket::{Bucket, list_all, retry};
+use vs_client::s3::{
+    backup_marker::BACKUP_MARKER_KEY,
+    bucket::{Bucket, list_all, retry},
+};
 use vs_core::{
     bucket::{Store, StoreError, put_checked},
     cipher::StorageKey,
@@ -94,6 +97,11 @@ impl BucketFiles {
         let name = self.key_of(&path);
         let stored = match self.bucket.get_agreed(&name, None, PATIENCE).await {
             Err(StoreError::Missing) => return Ok(()),
+            // A store that returns another object is up, so this one counts as damaged.
+            Err(StoreError::Passing(_)) if self.bucket.find(BACKUP_MARKER_KEY).await.is_ok() => {
+                lock(&self.documents).insert(path, None);
+                return Ok(());
+            }
             stored => stored?,
         };
         let plain = match &self.key {

@@ -12,7 +12,10 @@ use nix::{
 };
 use serde::{Deserialize, Serialize};
 use tokio_util::task::AbortOnDropHandle;
-use vs_client::s3::bucket::{Bucket, SHORT_PATIENCE, retry};
+use vs_client::{
+    cli::supervised::SUPERVISOR_VARIABLE,
+    s3::bucket::{Bucket, SHORT_PATIENCE, retry},
+};
 use vs_core::{
     bucket::{Store, StoreError},
     error::{ErrorCode, Failure},
@@ -29,19 +32,30 @@ struct Holder {
     host: String,
     pid: i32,
     renewed_s: i64,
+    /// The cluster whose nightly backup this is, if it is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    supervisor: Option<String>,
 }
 
 impl Holder {
     fn this_process() -> Self {
         let host = gethostname().unwrap_or_default().to_string_lossy().into_owned();
-        Self { host, pid: Pid::this().as_raw(), renewed_s: Timestamp::now().as_second() }
+        Self {
+            host,
+            pid: Pid::this().as_raw(),
+            renewed_s: Timestamp::now().as_second(),
+            supervisor: std::env::var(SUPERVISOR_VARIABLE).ok(),
+        }
     }
 
     fn is_another_run(&self) -> bool {
         let own = Self::this_process();
         let has_ended = self.host == own.host
             && (self.pid == own.pid || kill(Pid::from_raw(self.pid), None) == Err(Errno::ESRCH));
-        !has_ended && own.renewed_s.abs_diff(self.renewed_s) < EXPIRY_S
+
+        // A cluster runs one nightly backup at a time, and has revoked the token of the one before.
+        let is_superseded = self.supervisor.is_some() && self.supervisor == own.supervisor;
+        !has_ended && !is_superseded && own.renewed_s.abs_diff(self.renewed_s) < EXPIRY_S
     }
 
     fn encode(&self) -> Vec<Bytes> {

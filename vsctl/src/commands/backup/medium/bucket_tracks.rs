@@ -14,14 +14,15 @@ use futures::{StreamExt, TryStreamExt, stream};
 use vs_client::{
     connect::chunk::ChunkClient,
     s3::{
+        backup_marker::BACKUP_MARKER_KEY,
         bucket::retry,
-        multipart::{PARTS_MAX, SentPart, Upload},
+        multipart::{PARTS_MAX, PORTABLE_PARTS_MAX, SentPart, Upload},
     },
 };
 use vs_core::{
     bucket::{Store, StoreError},
     cipher::TAG_BYTES,
-    error::Failure,
+    error::{ErrorCode, Failure},
     hash::Hasher,
     sync::lock,
 };
@@ -36,6 +37,8 @@ use crate::commands::download::file::fetch_in_order;
 /// What is encrypted as one message, and read by one request. It is part of the format.
 const BLOCK_BYTES: usize = 8 << 20;
 const READS_AT_ONCE: usize = 3;
+/// A part is in memory, so it grows to this only to stay within the parts that every store takes.
+const PORTABLE_PART_BLOCKS_MAX: u64 = 32;
 /// How often a track is sent that does not come back as it was.
 const WRITES_MAX: u32 = 4;
 
@@ -88,19 +91,19 @@ impl BucketFiles {
         name: &str,
         TrackSource { reader, track, task }: TrackSource<'_>,
     ) -> Result<(), Failure> {
-        let blocks_per_part = blocks_of(track.bytes).div_ceil(PARTS_MAX).max(1);
-        let part_bytes =
-            BLOCK_BYTES * usize::try_from(blocks_per_part).expect("a part fits into memory");
+        let blocks =
+            usize::try_from(blocks_per_part(track.bytes)).expect("a part fits into memory");
+        let part_bytes = BLOCK_BYTES * blocks;
         let mut sender = Sender::begin(self, name, track.bytes).await?;
 
         task.start_stage("sending", &track.name, 0, track.bytes, "bytes");
         let client = ChunkClient::new();
         let mut waiting = BytesMut::from(&track.init[..]);
         for (no, _) in (0..).zip(&track.parts) {
-            let part = reader.part(&track.name, no).await?;
+            let part = reader.part(&track.name, no).await.map_err(of_library)?;
             let chunks = part.chunks().copied().collect();
             let mut fetched = fetch_in_order(reader, part, chunks, &client);
-            while let Some(chunk) = fetched.try_next().await? {
+            while let Some(chunk) = fetched.try_next().await.map_err(of_library)? {
                 waiting.extend_from_slice(&chunk);
                 if waiting.len() > part_bytes {
                     sender.send(waiting.split_to(part_bytes).freeze()).await?;
@@ -144,6 +147,12 @@ impl BucketFiles {
         while let Some(block) = blocks.next().await {
             let block = match block {
                 Err(StoreError::Missing | StoreError::Changed) => return Ok(false),
+                // A store that returns another object is up, so this one is at fault.
+                Err(StoreError::Passing(_))
+                    if self.bucket.find(BACKUP_MARKER_KEY).await.is_ok() =>
+                {
+                    return Ok(false);
+                }
                 block => block?,
             };
             hasher.update(&block);
@@ -160,7 +169,8 @@ impl BucketFiles {
         reading: Reading,
     ) -> Result<Bytes, StoreError> {
         let start_of = |block: u64| self.stored_bytes(track_bytes.min(block * BLOCK_BYTES as u64));
-        let range = Some(start_of(nth)..start_of(nth + 1));
+        // Some stores answer a range that is the whole object as if none was asked for.
+        let range = (blocks_of(track_bytes) > 1).then(|| start_of(nth)..start_of(nth + 1));
         let stored = match reading {
             Reading::Once => retry(PATIENCE, || self.bucket.get(name, range.clone())).await?,
             Reading::UntilAgreed => self.bucket.get_agreed(name, range, PATIENCE).await?,
@@ -253,6 +263,20 @@ impl<'a> Sender<'a> {
     }
 }
 
+fn blocks_per_part(track_bytes: u64) -> u64 {
+    let blocks = blocks_of(track_bytes);
+    let portable = blocks.div_ceil(PORTABLE_PARTS_MAX).clamp(1, PORTABLE_PART_BLOCKS_MAX);
+    portable.max(blocks.div_ceil(PARTS_MAX))
+}
+
+/// A tier that is away fails one video. It must not pass for an outage of the backup's own store.
+fn of_library(failure: Failure) -> Failure {
+    match failure.code {
+        ErrorCode::OtherServer | ErrorCode::Config => Failure { code: ErrorCode::Busy, ..failure },
+        _ => failure,
+    }
+}
+
 fn blocks_of(plain_bytes: u64) -> u64 {
     plain_bytes.div_ceil(BLOCK_BYTES as u64)
 }
@@ -260,4 +284,17 @@ fn blocks_of(plain_bytes: u64) -> u64 {
 /// An encrypted track is named by its content, so no other bytes are ever encrypted under this name.
 fn message_name(name: &str, block: u64) -> Vec<u8> {
     [name.as_bytes(), &block.to_be_bytes()].concat()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_of_up_to_250_gib_has_no_more_parts_than_every_store_takes() {
+        let parts = |gib: u64| blocks_of(gib << 30).div_ceil(blocks_per_part(gib << 30));
+        assert!([1, 8, 9, 100, 250].into_iter().all(|gib| parts(gib) <= PORTABLE_PARTS_MAX));
+        assert!([251, 5_000].into_iter().all(|gib| parts(gib) <= PARTS_MAX));
+        assert_eq!(blocks_per_part(1 << 30), 1, "as in the uploads that earlier releases began");
+    }
 }

@@ -7,6 +7,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use tempfile::NamedTempFile;
+use tokio::task::block_in_place;
+use vs_client::s3::backup_marker::BACKUP_HEADER_KEY;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -25,6 +28,8 @@ pub(crate) struct Medium {
     pub(crate) root: PathBuf,
     /// The root with the options that reach it, for the commands in hints.
     pub(crate) arguments: String,
+    /// What a library knows it by.
+    pub(crate) place: String,
     /// `None` for a folder.
     pub(super) bucket: Option<BucketFiles>,
 }
@@ -157,6 +162,40 @@ impl Medium {
         }
     }
 
+    /// Copies a track into an empty file of this machine, and verifies that.
+    pub(crate) async fn copy_out(
+        &self,
+        path: &Path,
+        content: Content,
+        to: &mut NamedTempFile,
+    ) -> Result<(), Failure> {
+        let dest = to.path().to_owned();
+        let is_intact = match &self.bucket {
+            Some(bucket) => bucket.read_track(path, content, to).await.map_err(|failure| {
+                let is_local = matches!(failure.code, ErrorCode::NoSpace | ErrorCode::LocalFile);
+                if is_local { failure.hint("make room in the folder of `--to`") } else { failure }
+            })?,
+            None => {
+                let mut from = File::open(path).map_err(|_| damaged_or_missing(path))?;
+                block_in_place(|| io::copy(&mut from, to.as_file_mut()))
+                    .map_err(|error| file_error(path, "copy", &error))?;
+                has_content(&dest, content.bytes, content.sha256).await
+            }
+        };
+        if is_intact { Ok(()) } else { Err(damaged_or_missing(path)) }
+    }
+
+    /// Whether it is a bucket that keeps what is deleted from it. `None` if its store does not tell.
+    pub(crate) async fn keeps_versions(&self) -> Option<bool> {
+        let Some(files) = &self.bucket else { return Some(false) };
+        files.bucket.keeps_versions(BACKUP_HEADER_KEY).await.ok()
+    }
+
+    /// Whether its store has failed, so that the next video would fail too.
+    pub(crate) fn is_outage(&self, failure: &Failure) -> bool {
+        self.is_bucket() && matches!(failure.code, ErrorCode::OtherServer | ErrorCode::Config)
+    }
+
     /// Drops what interrupted runs have left of tracks that no run will continue.
     pub(crate) async fn drop_unfinished(&self) -> Result<(), Failure> {
         match &self.bucket {
@@ -164,11 +203,6 @@ impl Medium {
             None => Ok(()),
         }
     }
-}
-
-/// Whether the store has failed, so that the next video would fail too.
-pub(crate) fn is_outage(failure: &Failure) -> bool {
-    matches!(failure.code, ErrorCode::OtherServer | ErrorCode::Config)
 }
 
 pub(crate) fn damaged_or_missing(path: &Path) -> Failure {

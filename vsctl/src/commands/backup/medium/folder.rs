@@ -49,8 +49,15 @@ pub(super) fn lock(root: &Path, app: &App) -> Result<File, Failure> {
     }
 }
 
+/// The name of a folder that is the same in whichever way its path is written, and whether or not it
+/// exists.
+pub(crate) fn place_of(dir: &Path) -> String {
+    let absolute = std::path::absolute(dir).unwrap_or_else(|_| dir.to_owned());
+    absolute.components().collect::<PathBuf>().to_string_lossy().into_owned()
+}
+
 /// A missing parent may be a disk that is not mounted, so it is not created.
-pub(super) fn check_parent_exists(dir: &Path) -> Result<(), Failure> {
+pub(crate) fn check_parent_exists(dir: &Path) -> Result<(), Failure> {
     let Some(parent) = dir.parent() else { return Ok(()) };
     if parent.as_os_str().is_empty() || parent.is_dir() {
         return Ok(());
@@ -142,6 +149,12 @@ pub(crate) enum FileMode {
 
 /// Replaces a file atomically and durably.
 pub(super) fn write_file(path: &Path, text: &str, mode: FileMode) -> Result<(), Failure> {
+    // Backups of earlier releases do not have all subfolders.
+    if let Some(folder) = path.parent().filter(|folder| !folder.exists()) {
+        fs::create_dir(folder)
+            .and_then(|()| sync_folder(folder.parent().unwrap_or(folder)))
+            .map_err(|error| file_error(folder, "create", &error))?;
+    }
     write_and_rename(path, text, mode).map_err(|error| file_error(path, "write", &error))
 }
 

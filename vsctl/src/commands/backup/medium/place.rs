@@ -3,7 +3,7 @@
 use std::{fs::File, path::PathBuf};
 
 use clap::Args;
-use vs_client::s3::{backup_marker::BACKUP_HEADER_KEY, bucket::Bucket};
+use vs_client::s3::{backup_marker::BACKUP_HEADER_KEY, bucket::Bucket, options::StoreOptions};
 use vs_core::{
     bucket::Place,
     cipher::StorageKey,
@@ -12,10 +12,7 @@ use vs_core::{
 };
 
 use super::{bucket::BucketFiles, bucket_lock::BucketLock, files::Medium, folder};
-use crate::{
-    app::App,
-    commands::s3::{key_file::KeyFile, options::StoreOptions},
-};
+use crate::{app::App, commands::s3::key_file::KeyFile};
 
 #[derive(Args, Debug)]
 pub(crate) struct BackupPlace {
@@ -50,6 +47,11 @@ impl BackupPlace {
             Some(_) => Ok(()),
             None => folder::check_parent_exists(&self.dir),
         }
+    }
+
+    /// The backup, if it is in a folder. Nothing is read or written for this.
+    pub(crate) fn as_folder(&self) -> Option<Medium> {
+        (!is_in_bucket(&self.dir.to_string_lossy())).then(|| self.in_folder())
     }
 
     pub(crate) async fn open(&self) -> Result<Medium, Failure> {
@@ -118,7 +120,7 @@ impl BackupPlace {
     /// `None` for a folder.
     fn bucket(&self, sse: bool) -> Result<Option<Bucket>, Failure> {
         let text = self.dir.to_string_lossy();
-        if text.to_ascii_lowercase().starts_with("s3:/") {
+        if is_in_bucket(&text) {
             return self.store.open(text.parse::<Place>()?, sse).map(Some);
         }
         if sse || self.key_file.is_some() || self.store != StoreOptions::default() {
@@ -135,7 +137,13 @@ impl BackupPlace {
         let key =
             self.key_file.as_deref().map(|file| format!("--key-file {}", shell_quote_path(file)));
         let mut arguments = vec![shell_quote_path(&self.dir)];
-        arguments.extend(self.store.arguments().chain(key));
+
+        // The files of a nightly run exist only in its own memory.
+        let for_people = |argument: String| match argument.split_once(" /proc/self/fd/") {
+            Some((flag, _)) => format!("{flag} FILE"),
+            None => argument,
+        };
+        arguments.extend(self.store.arguments().chain(key).map(for_people));
         arguments.join(" ")
     }
 
@@ -144,16 +152,27 @@ impl BackupPlace {
     }
 
     fn in_folder(&self) -> Medium {
-        Medium { root: self.dir.clone(), arguments: self.arguments(), bucket: None }
+        Medium {
+            root: self.dir.clone(),
+            arguments: self.arguments(),
+            place: folder::place_of(&self.dir),
+            bucket: None,
+        }
     }
 
     async fn in_bucket(&self, bucket: Bucket, key: Option<StorageKey>) -> Result<Medium, Failure> {
         Ok(Medium {
             root: self.dir.clone(),
             arguments: self.arguments(),
+            place: self.dir.to_string_lossy().parse::<Place>()?.to_string(),
             bucket: Some(BucketFiles::open(&self.dir, bucket, key).await?),
         })
     }
+}
+
+/// Whether a place is meant as one in a bucket, even if it is mistyped.
+pub(crate) fn is_in_bucket(place: &str) -> bool {
+    place.to_ascii_lowercase().starts_with("s3:/")
 }
 
 fn id_of(key: Option<&StorageKey>) -> Option<String> {

@@ -46,6 +46,7 @@ impl ApplyContext<'_, '_> {
             incarnation: 0,
             created_ms,
             moves_stopped_until: Epoch::default(),
+            recovered_ms: None,
         };
         self.txn.put::<Cluster>(&(), &record);
         self.event(EventKind::ClusterCreated)?;
@@ -80,6 +81,7 @@ impl ApplyContext<'_, '_> {
     /// Makes a layout the current one, and removes the layouts of epochs that are no longer in use.
     pub(crate) fn commit_layout(&mut self, layout: &Layout) -> Result<(), ApplyError> {
         self.check_layout(layout)?;
+        self.note_layout_width()?;
         layouts::set_current(self.txn, layout)?;
         self.event(EventKind::LayoutSet { epoch: layout.epoch })?;
         Ok(layouts::prune_unused(self.txn)?)

@@ -10,11 +10,11 @@ use vs_core::{
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::table::{
-    assets::{AssetRecord, AssetState},
+    assets::AssetRecord,
     events::EventKind,
     rejection::{Reason, Rejection},
     response::Response,
-    uploads::{OnDuplicate, UploadEnd, UploadRecord},
+    uploads::{OnDuplicate, RepairOutcome, UploadEnd, UploadRecord},
     videos::{self, FIRST_REVISION, UploadedAgain, VideoRecord},
 };
 
@@ -36,13 +36,12 @@ impl ApplyContext<'_, '_> {
         content: &Hash,
         upload: &UploadRecord,
     ) -> Result<Option<DuplicateAsset>, ApplyError> {
-        let Some(asset) = self
-            .view()
-            .asset_with_content(content, &upload.options)?
-            .filter(AssetRecord::is_reusable)
-        else {
+        let Some(asset) = self.view().asset_with_content(content, &upload.options)? else {
             return Ok(None);
         };
+        if upload.repair.target.is_some() || !self.view().is_reusable(&asset)? {
+            return Ok(None);
+        }
         Ok(Some(DuplicateAsset {
             asset: asset.id,
             video: self.video_of_asset(asset.id, upload)?.map(|video| video.id),
@@ -99,20 +98,30 @@ impl ApplyContext<'_, '_> {
     /// video. Returns that video.
     pub(crate) fn show_or_replace(
         &mut self,
-        upload: &UploadRecord,
-        asset: &AssetRecord,
+        upload: &mut UploadRecord,
+        asset: &mut AssetRecord,
         content: &Hash,
     ) -> Result<VideoId, ApplyError> {
-        let replaced = self.view().asset_with_content(content, &asset.options)?;
-        let Some(replaced) =
-            replaced.filter(|old| old.state == AssetState::Live && old.id != asset.id)
-        else {
+        let Some(replaced) = self.view().asset_replaced_by(upload, content)? else {
+            if upload.repair.target.is_some() {
+                return reject(Reason::NothingToRepair);
+            }
             return self.list_video(upload, asset.id);
         };
 
         // The video to answer with is chosen first, while the old asset still has its videos.
         let video = self.video_of_asset(replaced.id, upload)?;
-        self.move_videos(replaced.id, asset.id)?;
+        if self.view().upgrade()?.has_recovery() {
+            if self.would_lose_tracks(upload, &replaced, asset, content)?
+                || self.is_in_doubt_for_others(upload, &replaced)?
+            {
+                return self.list_beside(upload, asset.id, video);
+            }
+            self.inherit(upload, &replaced, asset);
+            upload.repair.outcome = video.as_ref().map(|_| RepairOutcome::Replaced);
+        }
+
+        self.move_videos(&replaced, asset)?;
         self.fail_open_upload(&replaced, Reason::ReplacedByUpload)?;
         self.delete_asset(replaced)?;
 
@@ -123,6 +132,39 @@ impl ApplyContext<'_, '_> {
             }
             _ => self.list_video(upload, asset.id),
         }
+    }
+
+    /// Whether a limited account would replace the bytes of another's video, although they may be
+    /// intact.
+    fn is_in_doubt_for_others(
+        &self,
+        upload: &UploadRecord,
+        old: &AssetRecord,
+    ) -> Result<bool, ApplyError> {
+        let videos = self.view().videos_of(old.id, VIDEOS_PER_ASSET_MAX)?;
+        let is_shared = videos.iter().any(|video| video.access.owner != upload.access.owner);
+        Ok(upload.access.is_confined && is_shared && old.is_served())
+    }
+
+    /// Lists an upload as a second video of its file. Nobody sees it who does not see the `first`.
+    fn list_beside(
+        &mut self,
+        upload: &mut UploadRecord,
+        asset: AssetId,
+        first: Option<VideoRecord>,
+    ) -> Result<VideoId, ApplyError> {
+        if let Some(mut first) = first {
+            upload.repair.outcome = Some(RepairOutcome::KeptBeside(first.id));
+            upload.access.viewers = upload.access.viewers.take().or(first.access.viewers);
+
+            if let Some(folder) = first.tags.remove(FOLDER_TAG) {
+                upload.tags.remove(FOLDER_TAG);
+                upload.tags =
+                    std::mem::take(&mut upload.tags).into_iter().take(TAGS_MAX - 1).collect();
+                upload.tags.insert(FOLDER_TAG.to_owned(), folder);
+            }
+        }
+        self.list_video(upload, asset)
     }
 
     /// Applies an upload to the existing video that it is answered with. A video in the trash is
@@ -181,12 +223,24 @@ impl ApplyContext<'_, '_> {
     }
 
     /// Points all videos of one asset to another.
-    fn move_videos(&mut self, from: AssetId, to: AssetId) -> Result<(), ApplyError> {
-        for mut video in self.view().videos_of(from, VIDEOS_PER_ASSET_MAX)? {
-            video.asset = to;
-            video.revision += 1;
+    fn move_videos(&mut self, old: &AssetRecord, new: &AssetRecord) -> Result<(), ApplyError> {
+        // A repair is no edit. A restore tells by the revision whether a backup has newer details.
+        let counts_as_edit = !self.view().upgrade()?.has_recovery();
+
+        for mut video in self.view().videos_of(old.id, VIDEOS_PER_ASSET_MAX)? {
+            video.asset = new.id;
+            video.revision += u64::from(counts_as_edit);
             videos::put(self.txn, &video)?;
-            self.event(EventKind::VideoMoved { video: video.id, from, to })?;
+            self.event(EventKind::VideoMoved { video: video.id, from: old.id, to: new.id })?;
+
+            // A video without an original is repaired from another file than it was made of.
+            if old.sha256 != new.sha256 {
+                self.forget_stream(video.id)?;
+                self.update_usage(&video.access, |owner| {
+                    let others = owner.video_bytes.saturating_sub(old.bytes);
+                    owner.video_bytes = others.saturating_add(new.bytes);
+                })?;
+            }
         }
         Ok(())
     }

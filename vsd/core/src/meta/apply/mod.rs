@@ -27,12 +27,14 @@ mod nightly_backup;
 pub(crate) mod node_goals;
 pub(crate) mod nodes;
 mod notes;
+mod objects;
 pub(crate) mod parts;
 mod pieces;
 pub(crate) mod placed;
 pub(crate) mod publish;
 mod recording;
 pub(crate) mod rejoin;
+mod replacement;
 mod reprocess;
 mod restore;
 mod sinks;
@@ -177,6 +179,9 @@ impl ApplyContext<'_, '_> {
             PartPut { asset, version, ballot, part } => {
                 self.part_put(*asset, *version, *ballot, part)
             }
+            UploadGiveUpTracks { upload, ballot, tracks } => {
+                self.upload_give_up_tracks(*upload, *ballot, tracks)
+            }
             OriginalStored { upload, ballot, source, track, sidecars } => {
                 self.original_stored(*upload, *ballot, source, track, sidecars)
             }
@@ -206,6 +211,9 @@ impl ApplyContext<'_, '_> {
             }
             AssetDamaged { asset, version, damaged, term } => {
                 self.asset_damaged(*asset, *version, *damaged, *term)
+            }
+            AssetsUnreadable { assets, is_unreadable } => {
+                self.assets_unreadable(assets, *is_unreadable)
             }
             VersionBegin { asset, scheme, epoch, term } => {
                 self.version_begin(*asset, *scheme, None, *epoch, *term)
@@ -251,6 +259,8 @@ impl ApplyContext<'_, '_> {
             Chat { video, command } => self.chat_command(*video, command),
             NodeHide { node } => self.node_hide(*node),
             BackupDone => self.backup_done(),
+            BackupNote(backup) => self.backup_note(backup),
+            BackupForget { place } => self.backup_forget(place),
             SnapshotSaved { shrunk_ms } => self.snapshot_saved(*shrunk_ms),
             Housekeep { limit } => self.housekeep(*limit),
         }

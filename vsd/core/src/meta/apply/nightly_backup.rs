@@ -2,8 +2,10 @@
 
 use vs_core::event_type::EventType;
 
-use super::context::{ApplyContext, ApplyError};
+use super::context::{ApplyContext, ApplyError, check_text};
 use crate::meta::table::{
+    Subject,
+    notes::PLACE_CHARS_MAX,
     sinks::DETAIL_CHARS_MAX,
     tiers::{BackupSchedule, NightlyBackup, ScheduledRun},
 };
@@ -15,7 +17,13 @@ impl ApplyContext<'_, '_> {
     ) -> Result<(), ApplyError> {
         self.txn.delete::<NightlyBackup>(&());
         if let Some(schedule) = schedule {
-            self.check_new_bucket(&schedule.access.spec)?;
+            match &schedule.folder {
+                Some(folder) => {
+                    self.require_registered_node(folder.node)?;
+                    check_text(Subject::BackupPlace, &folder.path, PLACE_CHARS_MAX)?;
+                }
+                None => self.check_new_bucket(&schedule.access.spec)?,
+            }
             self.txn.put::<NightlyBackup>(&(), schedule);
         }
         Ok(())

@@ -2,10 +2,10 @@
 
 use vs_core::id::NodeId;
 
-use super::context::{ApplyContext, ApplyResult, reject};
+use super::context::{ApplyContext, ApplyError, ApplyResult, check_text, reject};
 use crate::meta::table::{
-    notes::{Notes, OperatorNotes},
-    rejection::Reason,
+    notes::{KNOWN_BACKUPS_MAX, KnownBackup, Notes, OperatorNotes, PLACE_CHARS_MAX},
+    rejection::{Reason, Subject},
     response::Response,
 };
 
@@ -32,6 +32,40 @@ impl ApplyContext<'_, '_> {
         let notes = OperatorNotes { backup_listed_ms: Some(listed_ms), ..self.view().notes()? };
         self.txn.put::<Notes>(&(), &notes);
         Ok(Response::Done)
+    }
+
+    pub(super) fn backup_note(&mut self, backup: &KnownBackup) -> ApplyResult {
+        check_text(Subject::BackupPlace, &backup.place, PLACE_CHARS_MAX)?;
+
+        let mut notes = self.view().notes()?;
+        notes.backups.retain(|known| known.place != backup.place);
+        if notes.backups.len() >= KNOWN_BACKUPS_MAX {
+            notes.backups.remove(0);
+        }
+        notes.backups.push(backup.clone());
+        self.txn.put::<Notes>(&(), &notes);
+        Ok(Response::Done)
+    }
+
+    pub(super) fn backup_forget(&mut self, place: &str) -> ApplyResult {
+        let mut notes = self.view().notes()?;
+        notes.backups.retain(|known| known.place != place);
+        self.txn.put::<Notes>(&(), &notes);
+        Ok(Response::Done)
+    }
+
+    /// Remembers how wide the current layout is, before another takes its place.
+    pub(super) fn note_layout_width(&mut self) -> Result<(), ApplyError> {
+        if !self.view().upgrade()?.has_recovery() {
+            return Ok(());
+        }
+
+        let notes = self.view().notes()?;
+        let width = self.view().current_layout()?.map_or(0, |layout| layout.width()) as u64;
+        if width > notes.widest_layout {
+            self.txn.put::<Notes>(&(), &OperatorNotes { widest_layout: width, ..notes });
+        }
+        Ok(())
     }
 
     pub(crate) fn snapshot_saved(&mut self, shrunk_ms: u64) -> ApplyResult {

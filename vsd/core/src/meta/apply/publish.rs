@@ -63,7 +63,7 @@ impl ApplyContext<'_, '_> {
 
         asset.status = IngestStatus::Processing;
         asset.tracks = std::iter::once(track).chain(sidecars).cloned().collect();
-        upload.video = self.go_live(&upload, &mut asset, source.clone(), sha256, bytes)?;
+        upload.video = self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
         upload.phase = UploadPhase::Stored { sha256, bytes };
         upload.last_active = self.now;
         self.txn.put::<Uploads>(&id, &upload);
@@ -110,12 +110,13 @@ impl ApplyContext<'_, '_> {
                 if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
                     return self.end_as_duplicate(upload, duplicate);
                 }
-                upload.video = self.go_live(&upload, &mut asset, source.clone(), sha256, bytes)?;
+                upload.video =
+                    self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
             }
             _ => return reject(Reason::NotCommittable),
         }
 
-        self.finish_upload(upload, &asset, failure)
+        self.finish_upload(upload, asset, failure)
     }
 
     /// Makes the asset live with all its tracks and a derived original, and ends the upload.
@@ -154,8 +155,8 @@ impl ApplyContext<'_, '_> {
             return self.end_as_duplicate(upload, duplicate);
         }
         asset.status = IngestStatus::Ready;
-        upload.video = self.go_live(&upload, &mut asset, source.clone(), sha256, bytes)?;
-        self.finish_upload(upload, &asset, None)
+        upload.video = self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
+        self.finish_upload(upload, asset, None)
     }
 
     /// Refuses a track that is not the received file, or does not match its parts.
@@ -178,7 +179,7 @@ impl ApplyContext<'_, '_> {
     /// Makes an asset live and lists its video.
     fn go_live(
         &mut self,
-        upload: &UploadRecord,
+        upload: &mut UploadRecord,
         asset: &mut AssetRecord,
         source: SourceInfo,
         sha256: Hash,
@@ -200,10 +201,11 @@ impl ApplyContext<'_, '_> {
     fn finish_upload(
         &mut self,
         upload: UploadRecord,
-        asset: &AssetRecord,
+        mut asset: AssetRecord,
         failure: Option<&str>,
     ) -> ApplyResult {
-        self.txn.put::<Assets>(&asset.id, asset);
+        asset.forget_found_tracks();
+        self.txn.put::<Assets>(&asset.id, &asset);
         self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());
 
         for shown in self.view().videos_of(asset.id, u32::MAX)? {
@@ -213,6 +215,10 @@ impl ApplyContext<'_, '_> {
                 }
                 None => EventKind::VideoReady { video: shown.id },
             })?;
+        }
+
+        if failure.is_none() {
+            self.remake_renditions(&upload, asset.id)?;
         }
 
         let video = upload.video;

@@ -5,9 +5,8 @@
 use vs_core::{
     bucket::BucketSpec,
     event_type::EventType,
-    id::{AssetId, TierId, Version},
+    id::{AssetId, TierId},
     layout::Scheme,
-    manifest::ObjectId,
 };
 
 use super::{
@@ -16,12 +15,15 @@ use super::{
 };
 use crate::meta::{
     table::{
-        AssetRecord, EventKind, Reason, Redundancy, Response, Subject,
+        AssetRecord, Reason, Redundancy, Response, Subject,
         accounts::NAME_CHARS_MAX,
         assets::Assets,
         counters::{self, Counter},
-        sinks::AUTHORITIES_CHARS_MAX,
-        tiers::{BucketAccess, TIERS_MAX, TierAssignment, TierRecord, TierScrub, Tiers, Trouble},
+        sinks::{AUTHORITIES_CHARS_MAX, DETAIL_CHARS_MAX},
+        tiers::{
+            BucketAccess, SealedKey, TIERS_MAX, TierAssignment, TierRecord, TierScrub,
+            TierSnapshots, Tiers, Trouble,
+        },
     },
     tier_command::TierCommand,
 };
@@ -51,15 +53,37 @@ impl ApplyContext<'_, '_> {
                 return self.version_begin(*asset, Scheme::REPLICATED, Some(*tier), *epoch, *term);
             }
             ObjectsChecked { asset, version, lost } => {
-                self.objects_checked(*asset, *version, *lost)?
+                self.objects_checked(*asset, *version, *lost, None)?
+            }
+            ObjectLost { asset, version, object, cause } => {
+                self.objects_checked(*asset, *version, Some(*object), Some(cause.clone()))?
+            }
+            ReadFailed { asset, version, object } => self.read_failed(*asset, *version, *object)?,
+            ObjectsVerified { asset, version } => self.objects_verified(*asset, *version)?,
+            KeepsVersions { tier, keeps_versions } => {
+                self.change_tier(*tier, |tier| tier.keeps_versions = *keeps_versions)?
             }
             ScrubBegin { tier } => self.scrub_begin(*tier)?,
-            ScrubStop { tier } => self.change_tier(*tier, |tier| tier.scrub.done_until = None)?,
+            ScrubStop { tier } => self.change_tier(*tier, |tier| {
+                tier.scrub.done_until = None;
+                tier.scrub_failure = None;
+            })?,
             ScrubPause { tier, is_paused } => {
                 self.change_tier(*tier, |tier| tier.scrub.is_paused = *is_paused)?
             }
             ScrubProgressed { tier, pass, done_until } => {
                 self.scrub_progressed(*tier, *pass, *done_until)?
+            }
+            ScrubFailed { tier, failure } => self.change_tier(*tier, |tier| {
+                tier.scrub_failure = tier.scrub.done_until.map(|_| shortened(failure));
+            })?,
+            SnapshotRequest { tier, key } => self.snapshot_request(*tier, key.as_ref())?,
+            SnapshotWritten { tier, snapshot } => self.change_tier(*tier, |tier| {
+                tier.snapshots.last = Some(*snapshot);
+                tier.snapshots.failure = None;
+            })?,
+            SnapshotFailed { tier, failure } => {
+                self.change_tier(*tier, |tier| tier.snapshots.failure = Some(shortened(failure)))?
             }
             BackupSchedule { schedule } => self.backup_schedule(schedule.as_ref())?,
             BackupEnded { failure, .. } => self.backup_ended(failure.as_deref())?,
@@ -96,6 +120,9 @@ impl ApplyContext<'_, '_> {
             trouble: None,
             moves_begun: 0,
             scrub: TierScrub { began_at: self.now, ..TierScrub::default() },
+            scrub_failure: None,
+            keeps_versions: false,
+            snapshots: TierSnapshots::default(),
         };
         self.txn.put::<Tiers>(&id.0, &tier);
         if is_default { self.make_default(id) } else { Ok(()) }
@@ -186,23 +213,6 @@ impl ApplyContext<'_, '_> {
         Ok(())
     }
 
-    /// Only repair clears the mark of damage, since chunks on nodes may be lost too.
-    fn objects_checked(
-        &mut self,
-        id: AssetId,
-        version: Version,
-        lost: Option<ObjectId>,
-    ) -> Result<(), ApplyError> {
-        let mut asset = self.require_current_version(id, version)?;
-        if lost.is_some() && !asset.damaged {
-            asset.damaged = true;
-            self.event(EventKind::AssetDamaged { asset: id, damaged: true })?;
-        }
-        asset.lost_object = lost;
-        self.txn.put::<Assets>(&id, &asset);
-        Ok(())
-    }
-
     fn scrub_begin(&mut self, id: TierId) -> Result<(), ApplyError> {
         let now = self.now;
         self.change_tier(id, |TierRecord { scrub, .. }| {
@@ -219,11 +229,21 @@ impl ApplyContext<'_, '_> {
         done_until: Option<AssetId>,
     ) -> Result<(), ApplyError> {
         let ended_ms = done_until.is_none().then_some(self.wall_ms);
-        self.change_tier(id, |TierRecord { scrub, .. }| {
+        self.change_tier(id, |TierRecord { scrub, scrub_failure, .. }| {
             if scrub.pass == pass && scrub.done_until.is_some() {
                 scrub.done_until = done_until;
                 scrub.ended_ms = ended_ms.or(scrub.ended_ms);
+                *scrub_failure = None;
             }
+        })
+    }
+
+    fn snapshot_request(&mut self, id: TierId, key: Option<&SealedKey>) -> Result<(), ApplyError> {
+        let index = self.index;
+        self.change_tier(id, |TierRecord { snapshots, .. }| {
+            snapshots.key = key.cloned().or(snapshots.key.take());
+            snapshots.requested_index = index;
+            snapshots.failure = None;
         })
     }
 
@@ -241,4 +261,8 @@ impl ApplyContext<'_, '_> {
     pub(super) fn require_tier(&self, id: TierId) -> Result<TierRecord, ApplyError> {
         self.view().tier(id)?.map_or_else(|| reject(Reason::TierRemoved), Ok)
     }
+}
+
+fn shortened(failure: &str) -> String {
+    failure.chars().take(DETAIL_CHARS_MAX).collect()
 }

@@ -202,6 +202,7 @@ impl ApplyContext<'_, '_> {
         self.raise_version(&mut asset, version)?;
         self.check_new_tracks(&asset, std::slice::from_ref(track))?;
         asset.tracks.push(track.clone());
+        asset.forget_found_tracks();
 
         // A job with more renditions to make waits for a worker again.
         if let Some(job) = lease.job {

@@ -30,7 +30,7 @@ use crate::meta::{
         uploads::{
             FILE_NAME_CHARS_MAX, OnDuplicate, REASON_CHARS_MAX, RENDITION_CHARS_MAX,
             RENDITIONS_MAX, Redundancy, TUS_METADATA_CHARS_MAX, TrackOptions, UploadEnd,
-            UploadPhase, UploadRecord, Uploads,
+            UploadPhase, UploadRecord, UploadRepair, Uploads,
         },
     },
 };
@@ -114,6 +114,7 @@ impl ApplyContext<'_, '_> {
             access: begin.access.clone(),
             tus_metadata: begin.tus_metadata.clone(),
             facts: begin.facts.clone(),
+            repair: UploadRepair { target: begin.repairs, ..UploadRepair::default() },
         })
     }
 
@@ -168,6 +169,9 @@ impl ApplyContext<'_, '_> {
             renditions: BTreeMap::new(),
             pieces_added: 0,
             wants_transcript: self.view().setting(SettingName::TranscriptsAuto)? == 1,
+            is_unreadable: false,
+            objects: Default::default(),
+            lost_tracks: Vec::new(),
         })
     }
 

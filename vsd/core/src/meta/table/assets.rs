@@ -24,7 +24,7 @@ use super::{
     clock::ClusterTime,
     jobs::is_zero,
     renditions::{RenditionRecord, rendition_of_draft},
-    tiers::TierAssignment,
+    tiers::{ObjectHistory, TierAssignment},
     uploads::{Redundancy, TrackOptions},
 };
 use crate::meta::table_def::TableDef;
@@ -216,6 +216,15 @@ pub struct AssetRecord {
     /// How many pieces its drafts have ever got. They come without a new version.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub pieces_added: u64,
+    /// The nodes that answer do not have all its chunks. One that is silent may still bring them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unreadable: bool,
+    #[serde(default, skip_serializing_if = "ObjectHistory::is_default")]
+    pub objects: ObjectHistory,
+    /// The SHA-256 of added tracks that could not be read when this asset replaced a damaged one.
+    /// A restore brings them back.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost_tracks: Vec<Hash>,
 }
 
 impl AssetRecord {
@@ -369,6 +378,7 @@ impl AssetRecord {
     pub(crate) fn forget_loss_outside_tiers(&mut self) {
         if self.tier().is_none() {
             self.lost_object = None;
+            self.objects = ObjectHistory::default();
         }
     }
 
@@ -456,11 +466,26 @@ impl AssetRecord {
             && matches!(self.status, IngestStatus::Ready | IngestStatus::Failed { .. })
     }
 
-    /// Whether an upload of the same file can use this asset.
-    #[must_use]
-    pub fn is_reusable(&self) -> bool {
-        let is_served = matches!(self.status, IngestStatus::Processing | IngestStatus::Ready);
-        self.state == AssetState::Live && !self.damaged && is_served
+    /// Whether it has tracks or is getting them, and is not known to be damaged.
+    pub(crate) fn is_served(&self) -> bool {
+        let has_tracks = matches!(self.status, IngestStatus::Processing | IngestStatus::Ready);
+        self.state == AssetState::Live && !self.damaged && has_tracks
+    }
+
+    /// The subtitles and the poster that an upload of the file with this hash may not make. Cover
+    /// art and WebVTT of the file count too, because they cannot be told from what has replaced them.
+    pub(crate) fn tracks_not_in(&self, file: &Hash) -> Vec<&Track> {
+        let is_other_file = self.sha256 != Some(*file);
+        let is_missing = |track: &&Track| {
+            track.may_be_added() || (is_other_file && track.kind == TrackKind::Subtitle)
+        };
+        self.tracks.iter().filter(is_missing).collect()
+    }
+
+    /// Takes the tracks that it has now off the list of those that were lost.
+    pub(crate) fn forget_found_tracks(&mut self) {
+        let tracks = &self.tracks;
+        self.lost_tracks.retain(|lost| tracks.iter().all(|track| track.sha256 != *lost));
     }
 }
 
@@ -588,6 +613,9 @@ mod tests {
             renditions: BTreeMap::new(),
             pieces_added: number,
             wants_transcript: false,
+            is_unreadable: false,
+            objects: ObjectHistory { written_index: number, ..ObjectHistory::default() },
+            lost_tracks: vec![Hash::of(text.as_bytes())],
         }
     }
 

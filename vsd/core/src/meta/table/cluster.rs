@@ -19,6 +19,9 @@ pub struct ClusterRecord {
     #[serde(default)]
     #[serde(rename = "moves_stopped")]
     pub moves_stopped_until: Epoch,
+    /// Wall time at which this incarnation began. It tells two recoveries from one snapshot apart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovered_ms: Option<u64>,
 }
 
 impl ClusterRecord {
@@ -63,7 +66,8 @@ mod tests {
         #[test]
         fn the_cluster_round_trips(id: [u8; 16], incarnation: u16, created_ms: u64, epoch: u64) {
             let moves_stopped_until = Epoch(epoch);
-            let record = ClusterRecord { id: ClusterId::from_random(id), incarnation, created_ms, moves_stopped_until };
+            let id = ClusterId::from_random(id);
+            let record = ClusterRecord { id, incarnation, created_ms, moves_stopped_until, recovered_ms: Some(epoch) };
             round_trip::<Cluster>(((), record), ((), record));
         }
 

@@ -6,7 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use vs_core::id::{ClusterId, NodeId};
 
+use super::jobs::is_zero;
 use crate::meta::table_def::TableDef;
+
+/// The most backups that a library remembers. The one that was noted longest ago makes room.
+pub const KNOWN_BACKUPS_MAX: usize = 32;
+pub const PLACE_CHARS_MAX: usize = 4_096;
 
 /// The one record that holds all notes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,6 +35,28 @@ pub struct OperatorNotes {
     /// The highest id of a removed node whose record was deleted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forgotten_node: Option<NodeId>,
+    /// The places that this library was backed up to, the most recently noted last.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub backups: Vec<KnownBackup>,
+    /// The most nodes that a slot of a replaced layout had. It tells a cluster that has lost nodes
+    /// from one that never had more.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub widest_layout: u64,
+}
+
+/// A backup, as `vsctl` has last reported it. The times are wall times of that machine.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KnownBackup {
+    /// The absolute path of a folder, or `s3://BUCKET/PREFIX`.
+    pub place: String,
+    /// When the last run that has ended began.
+    pub run_ms: Option<u64>,
+    /// All its files were read since then.
+    pub all_read_ms: Option<u64>,
+    /// Videos with a file that was found damaged, and is not repaired.
+    pub damaged_videos: u64,
+    /// Its bucket keeps deleted objects for ever, as old versions.
+    pub keeps_versions: bool,
 }
 
 pub(crate) struct Notes;

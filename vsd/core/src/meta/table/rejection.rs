@@ -104,6 +104,10 @@ reasons! {
     AuthorMuted = Denied, "the owner of this video has muted you";
     NoMessage { number: u64 } = NotFound, "the video has no message {number}";
 
+    // repairs by upload
+    TrackNotRescued { track: String } = Integrity, "the repair would lose the track {track}";
+    NothingToRepair = Integrity, "the video was purged or repaired meanwhile";
+
     // tiers
     NoTier { name: String } = NotFound, "no tier `{name}`";
     TierRemoved = NotFound, "the tier was removed";
@@ -410,6 +414,7 @@ macro_rules! subjects {
 
 subjects! {
     Authorities = "file of certificates";
+    BackupPlace = "place of the backup";
     Sinks = "sinks";
     Tiers = "tiers";
     Encodings = "renditions that are watched or being made";

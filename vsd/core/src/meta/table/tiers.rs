@@ -4,10 +4,11 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     bucket::BucketSpec,
     error::Failure,
-    id::{AssetId, TierId},
+    id::{AssetId, NodeId, TierId},
+    manifest::ObjectId,
 };
 
-use super::{clock::ClusterTime, sealed::Sealed, sinks::DETAIL_CHARS_MAX};
+use super::{clock::ClusterTime, jobs::is_zero, sealed::Sealed, sinks::DETAIL_CHARS_MAX};
 use crate::meta::table_def::TableDef;
 
 pub const TIERS_MAX: usize = 16;
@@ -54,6 +55,89 @@ pub struct TierRecord {
     /// Each move may have left objects that no asset tells of any more.
     pub moves_begun: u64,
     pub scrub: TierScrub,
+    /// Why the scrub does not get on, until it does again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scrub_failure: Option<String>,
+    /// Its bucket keeps deleted objects for ever, as old versions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_versions: bool,
+    #[serde(default, skip_serializing_if = "TierSnapshots::is_default")]
+    pub snapshots: TierSnapshots,
+}
+
+/// The snapshots of the metadata that the leader keeps in a tier.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TierSnapshots {
+    /// Their key, if the tier has none for its objects.
+    pub key: Option<SealedKey>,
+    pub last: Option<TierSnapshot>,
+    /// The log index at which an operator has last asked for one.
+    pub requested_index: u64,
+    /// Why the last attempt has failed, if it has.
+    pub failure: Option<String>,
+}
+
+/// A snapshot that was written and read back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TierSnapshot {
+    /// It has the log up to this index at least.
+    pub index: u64,
+    /// The number of the last event by then. A higher one tells that the library has changed.
+    pub last_event: u64,
+    /// The claim that it was written under.
+    pub claim: u64,
+    /// Wall time.
+    pub taken_ms: u64,
+}
+
+impl TierSnapshots {
+    fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Whether the last one has the log entry with this index.
+    #[must_use]
+    pub fn covers(&self, index: u64) -> bool {
+        self.last.is_some_and(|last| last.index >= index)
+    }
+
+    #[must_use]
+    pub fn is_requested(&self) -> bool {
+        self.requested_index > 0 && !self.covers(self.requested_index)
+    }
+}
+
+/// What is known of the objects that one asset has in a tier.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ObjectHistory {
+    /// The log index at which it last got new objects. Earlier snapshots do not name them.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub written_index: u64,
+    /// The wall time at which all of them were last read intact.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verified_ms: Option<u64>,
+    /// An object that somebody could not read, and that no check has looked at since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed_read: Option<ObjectId>,
+    /// Why its lost object counts as lost, unless that is missing or changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loss_cause: Option<LossCause>,
+}
+
+impl ObjectHistory {
+    pub(crate) fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// Why an object that may still exist counts as lost.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LossCause {
+    /// The store returns other objects, but answers like this for that one.
+    Unreadable(String),
+    /// An operator has given the tier up.
+    GivenUp,
 }
 
 /// Why the leader cannot write to a tier.
@@ -98,6 +182,12 @@ impl TierRecord {
         self.access.key.is_some()
     }
 
+    /// The key of its snapshots, which are always encrypted.
+    #[must_use]
+    pub fn snapshot_key(&self) -> Option<&SealedKey> {
+        self.access.key.as_ref().or(self.snapshots.key.as_ref())
+    }
+
     #[must_use]
     pub fn is_readable(&self) -> bool {
         self.trouble.as_ref().is_none_or(|trouble| trouble.allows_reads)
@@ -127,12 +217,23 @@ impl TableDef for Tiers {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupSchedule {
+    /// Empty if there is a `folder`.
     pub access: BucketAccess,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folder: Option<NodeFolder>,
     /// In UTC.
     pub minute_of_day: u32,
     /// The wall time at which an admin has set it.
     pub set_ms: u64,
     pub last_run: Option<ScheduledRun>,
+}
+
+/// A folder that only one node can reach, such as a USB disk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeFolder {
+    pub node: NodeId,
+    /// It is absolute.
+    pub path: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -145,6 +246,15 @@ pub struct ScheduledRun {
 }
 
 impl BackupSchedule {
+    /// The path of its folder, or `s3://BUCKET/PREFIX`.
+    #[must_use]
+    pub fn place(&self) -> String {
+        match &self.folder {
+            Some(folder) => folder.path.clone(),
+            None => self.access.spec.place.to_string(),
+        }
+    }
+
     /// When the next run is due, in wall time. The first is due at once, and a failed one is repeated
     /// after an hour, then after two, and so on.
     #[must_use]
@@ -190,6 +300,7 @@ mod tests {
             };
             let schedule = BackupSchedule {
                 access: BucketAccess::default(),
+                folder: None,
                 minute_of_day: 180,
                 set_ms: 0,
                 last_run: Some(last),

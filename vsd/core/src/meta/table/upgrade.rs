@@ -5,7 +5,7 @@ use vs_core::{
     id::VideoId,
     limit::{
         EVENTS_VERSION, FIRST_HELD_VERSION, LIBRARY_VERSION, LIVE_VERSION, PIECES_VERSION,
-        TIERS_VERSION, TRACKS_MAX,
+        RECOVERY_VERSION, TIERS_VERSION, TRACKS_MAX,
     },
 };
 
@@ -13,7 +13,7 @@ use super::rejection::{Reason, Rejection};
 use crate::meta::table_def::TableDef;
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 14;
+pub const COMMAND_VERSION: u32 = 15;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -45,6 +45,18 @@ impl UpgradeRecord {
     fn require(&self, needed: u32) -> Result<(), Rejection> {
         let too_early = Reason::VersionNotRaised { has: self.version, needed };
         if self.version >= needed { Ok(()) } else { Err(too_early.into()) }
+    }
+
+    /// Whether the state has what [`RECOVERY_VERSION`] adds.
+    #[must_use]
+    pub fn has_recovery(&self) -> bool {
+        self.version >= RECOVERY_VERSION
+    }
+
+    /// # Errors
+    /// Unless it [has that](Self::has_recovery).
+    pub fn require_recovery(&self) -> Result<(), Rejection> {
+        self.require(RECOVERY_VERSION)
     }
 
     /// Whether renditions are made piece by piece.

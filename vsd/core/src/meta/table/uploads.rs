@@ -156,6 +156,37 @@ pub struct UploadRecord {
     pub tus_metadata: String,
     #[serde(default, skip_serializing_if = "VideoFacts::is_empty")]
     pub facts: VideoFacts,
+    #[serde(default, skip_serializing_if = "UploadRepair::is_default")]
+    pub repair: UploadRepair,
+}
+
+/// How an upload takes the place of an asset that cannot be read.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UploadRepair {
+    /// The asset that a restore has named. Any other upload finds it by the hash of its file.
+    pub target: Option<AssetId>,
+    /// The SHA-256 of that asset's added tracks that are lost for good.
+    pub lost_tracks: Vec<Hash>,
+    /// The renditions that it had. They are made again when the upload is finished.
+    pub renditions: Vec<String>,
+    /// Absent if there was nothing to repair, or the uploader may not know of the video.
+    pub outcome: Option<RepairOutcome>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RepairOutcome {
+    /// The videos of the old asset have the new one.
+    Replaced,
+    /// This video stays as it is, because added tracks of it may still come back. The upload has
+    /// made another.
+    KeptBeside(VideoId),
+}
+
+impl UploadRepair {
+    fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 impl UploadRecord {
@@ -201,6 +232,7 @@ mod tests {
         UploadRecord {
             facts: Default::default(),
             tus_metadata: text.to_owned(),
+            repair: UploadRepair { renditions: vec![text.to_owned()], ..UploadRepair::default() },
             access: Default::default(),
             id: UploadId::from_random(id),
             video: VideoId::from_random(id),

@@ -410,6 +410,14 @@ fn commands_of_all_releases_still_decode() {
         "it is what this build writes"
     );
     assert_eq!(unframed(renditions), pieces::entries());
+
+    let recoveries = include_bytes!("../golden/commands-v19.bin");
+    assert_eq!(
+        recovery::entries().iter().flat_map(framed).collect::<Vec<_>>(),
+        recoveries,
+        "it is what this build writes"
+    );
+    assert_eq!(unframed(recoveries), recovery::entries());
 }
 
 #[test]

@@ -124,7 +124,7 @@ fn the_content_index_names_live_assets(
         .filter(|asset| asset.state == AssetState::Live)
         .filter_map(|asset| Some((dedup_key(&asset.sha256?, &asset.options), asset.id)))
         .collect();
-    assert_eq!(named, live, "each content has one live asset, and the index finds it");
+    assert_eq!(named, live, "the index finds the newest live asset of each content");
 }
 
 fn uses_of_epochs_are_counted(tables: &MemKvStore, assets: &BTreeMap<AssetId, AssetRecord>) {

@@ -15,6 +15,7 @@ mod organisation;
 pub(crate) mod pieces;
 pub(crate) mod placement;
 pub(crate) mod random;
+mod recovery;
 pub(crate) mod restore;
 mod rules;
 mod tiers;
@@ -210,6 +211,7 @@ pub(crate) fn begin(n: u8) -> UploadBegin {
         offered_sha256: None,
         file_modified_ms: None,
         tus_metadata: String::new(),
+        repairs: None,
     }
 }
 

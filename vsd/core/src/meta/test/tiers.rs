@@ -13,10 +13,10 @@ use crate::meta::table::{
     tiers::{BackupSchedule, BucketAccess, ScheduledRun, SealedKey, Trouble},
 };
 
-const TIER: TierId = TierId(1);
-const OBJECT: ObjectId = ObjectId { claim: 2, version: Version(3), no: 4 };
+pub(super) const TIER: TierId = TierId(1);
+pub(super) const OBJECT: ObjectId = ObjectId { claim: 2, version: Version(3), no: 4 };
 
-fn access() -> BucketAccess {
+pub(super) fn access() -> BucketAccess {
     let secret = Sealed { key_id: [1; 8], salt: [2; 16], ciphertext: vec![3], tag: [4; 16] };
     let spec = BucketSpec {
         place: "s3://films/tier".parse().expect("it is valid"),
@@ -65,6 +65,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
             schedule: Some(BackupSchedule {
                 access: access(),
                 minute_of_day: 180,
+                folder: None,
                 set_ms: 4,
                 last_run,
             }),

@@ -1,0 +1,49 @@
+//! What `vsd` and the `vsctl` that it starts for the nightly backup agree on.
+//!
+//! The daemon sets [`SUPERVISOR_VARIABLE`], and keeps the child's standard input open. The child
+//! ends when that is closed, as it is when the daemon dies. If it fails, the last line of its
+//! standard output is the failure as JSON.
+
+use serde::{Deserialize, Serialize};
+use vs_core::error::{ErrorCode, Failure};
+
+/// Its value is the id of the cluster. It is no flag, because an earlier `vsctl` would refuse one.
+pub const SUPERVISOR_VARIABLE: &str = "VSCTL_SUPERVISOR";
+
+#[derive(Serialize, Deserialize)]
+struct Report {
+    code: String,
+    what: String,
+    why: Vec<String>,
+    hint: Option<String>,
+}
+
+/// The line with which the child reports a failure.
+#[must_use]
+pub fn encode_failure(failure: &Failure) -> String {
+    let Failure { code, what, why, hint } = failure.clone();
+    format!("{}\n", serde_json::json!(Report { code: code.name().to_owned(), what, why, hint }))
+}
+
+/// The failure at the end of the child's output, if it has reported one.
+#[must_use]
+pub fn decode_failure(output: &[u8]) -> Option<Failure> {
+    let last = output.trim_ascii_end().rsplit(|byte| *byte == b'\n').next()?;
+    let Report { code, what, why, hint } = serde_json::from_slice(last).ok()?;
+    Some(Failure { code: code.parse().unwrap_or(ErrorCode::Internal), what, why, hint })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failure_arrives_whole_behind_other_output() {
+        let failure = Failure::new(ErrorCode::Conflict, "error: a\nb").because("c").hint("d");
+        let output = format!("8f3c2a1e\n{}", encode_failure(&failure));
+
+        assert_eq!(decode_failure(output.as_bytes()), Some(failure));
+        assert_eq!(decode_failure(b"8f3c2a1e\n"), None);
+        assert_eq!(decode_failure(b""), None);
+    }
+}

@@ -1,0 +1,94 @@
+//! How a command is told to reach a store.
+
+use std::{env, path::PathBuf};
+
+use clap::Args;
+use vs_core::{
+    bucket::{BucketSpec, DEFAULT_REGION, Place},
+    error::Failure,
+    text::{shell_quote, shell_quote_path},
+};
+use vs_wire::v1;
+
+use super::{bucket::Bucket, credentials::Credentials};
+use crate::cli::secret_file::read_short_text;
+
+// The options that say how a store is reached. A doc comment would replace the help of commands.
+#[derive(Args, Debug, Default, PartialEq)]
+pub struct StoreOptions {
+    /// The server, as http[s]://HOST[:PORT] [default: AWS]
+    #[arg(long)]
+    url: Option<String>,
+    /// The bucket's region [default: us-east-1]
+    #[arg(long, value_name = "NAME")]
+    region: Option<String>,
+    /// Keys in AWS's form [default: AWS_* variables]
+    #[arg(long, value_name = "FILE")]
+    credentials_file: Option<PathBuf>,
+    /// Trust the authorities in this PEM file for TLS
+    #[arg(long, value_name = "FILE")]
+    ca_file: Option<PathBuf>,
+}
+
+impl StoreOptions {
+    /// As they are typed. A hint without them would send the next command to AWS.
+    pub fn arguments(&self) -> impl Iterator<Item = String> {
+        let options = [
+            ("--url", self.url.as_deref().map(shell_quote)),
+            ("--region", self.region.as_deref().map(shell_quote)),
+            ("--credentials-file", self.credentials_file.as_deref().map(shell_quote_path)),
+            ("--ca-file", self.ca_file.as_deref().map(shell_quote_path)),
+        ];
+        options.into_iter().filter_map(|(flag, value)| Some(format!("{flag} {}", value?)))
+    }
+
+    /// For the nodes.
+    ///
+    /// # Errors
+    /// When a file cannot be read.
+    pub fn to_wire(&self) -> Result<v1::BucketSettings, Failure> {
+        let credentials =
+            self.credentials_file.as_deref().map(Credentials::from_file).transpose()?;
+        Ok(v1::BucketSettings {
+            url: self.url.clone(),
+            region: self.region.clone(),
+            authorities_pem: self.ca_file.as_deref().map(read_short_text).transpose()?,
+            credentials: credentials.map(|Credentials { key_id, secret, token }| {
+                v1::BucketCredentials { key_id, secret, token }
+            }),
+            ..Default::default()
+        })
+    }
+
+    /// For this program, which also follows AWS's variables for the address and the region.
+    ///
+    /// # Errors
+    /// When a file cannot be read, or there are no credentials.
+    pub fn open(&self, place: Place, asks_server_to_encrypt: bool) -> Result<Bucket, Failure> {
+        let given = |option: &Option<String>, variables: [&str; 2]| {
+            option.clone().or_else(|| {
+                variables
+                    .iter()
+                    .find_map(|name| env::var(name).ok().filter(|value| !value.is_empty()))
+            })
+        };
+        let spec = BucketSpec {
+            place,
+            url: given(&self.url, ["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"]).unwrap_or_default(),
+            region: given(&self.region, ["AWS_REGION", "AWS_DEFAULT_REGION"])
+                .unwrap_or(DEFAULT_REGION.to_owned()),
+            authorities_pem: self
+                .ca_file
+                .as_deref()
+                .map(read_short_text)
+                .transpose()?
+                .unwrap_or_default(),
+            asks_server_to_encrypt,
+        };
+        let credentials = match &self.credentials_file {
+            Some(path) => Credentials::from_file(path)?,
+            None => Credentials::from_environment("this command")?,
+        };
+        Bucket::new(&spec, credentials)
+    }
+}

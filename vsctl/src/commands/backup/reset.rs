@@ -1,0 +1,207 @@
+//! Gives a video that the library has the details of a record: of an earlier run after a mistake, or
+//! of the last one after the metadata was recovered from an older state.
+//!
+//! Invariants:
+//! - More people see the video afterwards only if the user has agreed, and at no moment do more see
+//!   it than before or afterwards.
+//! - Tracks and messages are only added. A poster is replaced only if the backup has the present one.
+
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::folder::FOLDER_TAG,
+    manifest::{POSTER_TRACK, TrackKind},
+    text::sanitize,
+};
+use vs_wire::v1;
+
+use super::{
+    contents::{Backup, Record},
+    sidecars,
+};
+use crate::{app::App, commands::access::viewers::set_viewers};
+
+/// One video on its way to a record.
+pub(super) struct Reset<'a> {
+    pub(super) backup: &'a Backup,
+    pub(super) record: &'a Record,
+    pub(super) video: &'a v1::Video,
+    /// The viewers of the record that have an account here.
+    pub(super) viewers: Option<Vec<String>>,
+    pub(super) app: &'a App,
+}
+
+/// Whether somebody is among `wanted` who is not among `present`. `None` stands for every account.
+pub(super) fn is_wider(wanted: Option<&[String]>, present: Option<&[String]>) -> bool {
+    present.is_some_and(|present| {
+        wanted.is_none_or(|wanted| wanted.iter().any(|name| !present.contains(name)))
+    })
+}
+
+/// Asks before these accounts see a video again.
+pub(super) async fn confirm_viewers(
+    title: &str,
+    viewers: Option<&[String]>,
+    app: &App,
+) -> Result<(), Failure> {
+    let who = viewers.map_or("every account".to_owned(), |names| names.join(", "));
+    if app.dry_run {
+        app.print_plan(&sanitize(&format!("plan: let {who} see \"{title}\" again")));
+        return Ok(());
+    }
+    app.confirm(&sanitize(&format!("let {who} see \"{title}\" again?"))).await
+}
+
+impl Reset<'_> {
+    /// Whether the title, the description, the tags or the viewers differ.
+    pub(super) fn has_other_details(&self) -> bool {
+        self.edit().is_some() || self.has_other_viewers()
+    }
+
+    /// Sets the details, and adds what is missing. Returns whether anything has changed.
+    pub(super) async fn reset_all(&self) -> Result<bool, Failure> {
+        let wanted = self.viewers.as_deref();
+        let may_widen = is_wider(wanted, self.present_viewers());
+        if may_widen {
+            confirm_viewers(&self.video.title, wanted, self.app).await?;
+        }
+
+        let has_other_poster = self.make_room_for_poster().await?;
+        if !self.app.dry_run {
+            self.set_details(may_widen).await?;
+        }
+        Ok(self.add_missing().await? || has_other_poster || self.has_other_details())
+    }
+
+    /// Hides the video from those who did not see it in the record. Returns whether there are any.
+    pub(super) async fn narrow_viewers(&self) -> Result<bool, Failure> {
+        let present = self.present_viewers();
+        let Some(mut viewers) = self.viewers.clone().filter(|it| is_wider(present, Some(it)))
+        else {
+            return Ok(false);
+        };
+
+        viewers.retain(|name| present.is_none_or(|present| present.contains(name)));
+        if !self.app.dry_run {
+            set_viewers(self.record.id.to_string(), Some(viewers), self.app).await?;
+        }
+        Ok(true)
+    }
+
+    /// Adds the subtitles, the poster and the messages that the video does not have. Returns whether
+    /// there are any.
+    pub(super) async fn add_missing(&self) -> Result<bool, Failure> {
+        let Self { backup, record, app, .. } = *self;
+        let has_tracks =
+            sidecars::add_missing(backup, record, |file| file.is_addable(), app).await?;
+        let has_messages = match &record.chat {
+            Some(chat) => chat.add_missing(record.id, app).await?,
+            None => false,
+        };
+        Ok(has_tracks || has_messages)
+    }
+
+    async fn set_details(&self, may_widen: bool) -> Result<(), Failure> {
+        let id = self.record.id.to_string();
+        let folder = self.video.tags.iter().find(|tag| tag.key == FOLDER_TAG).map(|tag| &tag.value);
+        let is_moved = folder != self.record.tags.get(FOLDER_TAG);
+
+        // Viewers of its own keep a private video private in whichever folder it ends.
+        if self.viewers.is_some() && (self.has_other_viewers() || is_moved) {
+            set_viewers(id.clone(), self.viewers.clone(), self.app).await?;
+        }
+        if let Some(edit) = self.edit() {
+            self.send(v1::EditVideoRequest { may_widen, ..edit }).await?;
+        }
+        if self.viewers.is_none() && self.has_other_viewers() {
+            set_viewers(id, None, self.app).await?;
+        }
+        Ok(())
+    }
+
+    /// The library refuses a move by which more people see the video, as through a folder's link.
+    async fn send(&self, edit: v1::EditVideoRequest) -> Result<(), Failure> {
+        let app = self.app;
+        let refusal = match app.mutate("EditVideo", edit.clone(), rpc!(meta.edit_video)).await {
+            Err(failure) if failure.code == ErrorCode::NotConfirmed => failure,
+            edited => return edited.map(drop),
+        };
+
+        app.confirm(&sanitize(&format!("{refusal}; go on?"))).await?;
+        let confirmed = v1::EditVideoRequest { may_widen: true, ..edit };
+        app.mutate("EditVideo", confirmed, rpc!(meta.edit_video)).await.map(drop)
+    }
+
+    /// `None` if the video has the record's title, description and tags.
+    fn edit(&self) -> Option<v1::EditVideoRequest> {
+        let Self { record, video, .. } = *self;
+        let mut set_tags = record.tags_to_wire();
+        set_tags.retain(|tag| !video.tags.contains(tag));
+        let keys = video.tags.iter().map(|tag| tag.key.clone());
+
+        let edit = v1::EditVideoRequest {
+            title: Some(record.title.clone()).filter(|title| *title != video.title),
+            description: Some(record.description.clone()).filter(|text| *text != video.description),
+            set_tags,
+            unset_tags: keys.filter(|key| !record.tags.contains_key(key)).collect(),
+            ..Default::default()
+        };
+        let is_needed = edit != v1::EditVideoRequest::default();
+        is_needed.then(|| v1::EditVideoRequest { video: record.id.to_string(), ..edit })
+    }
+
+    fn present_viewers(&self) -> Option<&[String]> {
+        self.video.private.then_some(&self.video.viewers)
+    }
+
+    fn has_other_viewers(&self) -> bool {
+        let wanted = self.viewers.as_deref();
+        is_wider(wanted, self.present_viewers()) || is_wider(self.present_viewers(), wanted)
+    }
+
+    /// Removes the video's poster if the record has another. Returns whether it does.
+    async fn make_room_for_poster(&self) -> Result<bool, Failure> {
+        let Self { backup, record, app, .. } = *self;
+        let video = record.id.to_string();
+        let mut posters = app.load_manifest(&video).await?.tracks;
+        posters.retain(|track| track.kind == TrackKind::Poster);
+
+        let wanted = record.files.iter().find(|file| file.track == POSTER_TRACK);
+        let Some(wanted) =
+            wanted.filter(|file| !posters.is_empty() && !sidecars::is_among(file, &posters))
+        else {
+            return Ok(false);
+        };
+        if !backup.records[&record.id].files.iter().any(|file| sidecars::is_among(file, &posters)) {
+            let title = sanitize(&self.video.title);
+            app.print_message(&format!(
+                "! {title} keeps its poster, which the backup does not have"
+            ));
+            return Ok(false);
+        }
+
+        // The present one goes only if the other can be read.
+        sidecars::read(backup, wanted).await?;
+        let request =
+            v1::RemoveTrackRequest { video, track: POSTER_TRACK.to_owned(), dry_run: app.dry_run };
+        app.mutate("RemoveTrack", request, rpc!(meta.remove_track)).await?;
+        Ok(true)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn viewers_are_wider_if_anybody_is_new() {
+        let ann = ["ann".to_owned()];
+        let ben = ["ben".to_owned()];
+
+        assert!(is_wider(None, Some(&ann)));
+        assert!(is_wider(Some(&ben), Some(&ann)));
+        assert!(!is_wider(Some(&[]), Some(&ann)));
+        assert!(!is_wider(Some(&ann), None));
+        assert!(!is_wider(None, None));
+    }
+}

@@ -1,0 +1,75 @@
+//! Brings the subtitles and the poster of a record back to its video.
+
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep};
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    manifest::{Track, TrackKind},
+};
+use vs_wire::v1;
+
+use super::{
+    contents::{Backup, Record, TrackFile},
+    medium::files::damaged_or_missing,
+};
+use crate::app::App;
+
+/// A video takes no track while a worker writes another, as one may right after an upload.
+const WORKER_PATIENCE: Duration = Duration::from_secs(120);
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Reads a file into memory, and verifies it.
+pub(super) async fn read(backup: &Backup, file: &TrackFile) -> Result<v1::Sidecar, Failure> {
+    let path = backup.root.join(&file.path);
+    let content = file.content()?;
+    let data = backup.medium.read_track(&path, content).await?;
+    if Hash::of(&data) != content.sha256 {
+        return Err(damaged_or_missing(&path));
+    }
+    Ok(v1::Sidecar { data, language: file.language.clone(), details: Some((&file.details).into()) })
+}
+
+/// Whether one of the tracks has the bytes of this file.
+pub(super) fn is_among(file: &TrackFile, tracks: &[Track]) -> bool {
+    tracks.iter().any(|track| track.sha256.to_string() == file.sha256)
+}
+
+/// Adds the wanted files that the video does not have. A poster that it has stays. Returns whether
+/// there are any.
+pub(super) async fn add_missing(
+    backup: &Backup,
+    record: &Record,
+    is_wanted: impl Fn(&TrackFile) -> bool,
+    app: &App,
+) -> Result<bool, Failure> {
+    let video = record.id.to_string();
+    let tracks = app.load_manifest(&video).await?.tracks;
+    let has_poster = tracks.iter().any(|track| track.kind == TrackKind::Poster);
+    let has_room = |file: &TrackFile| file.kind != TrackKind::Poster.as_str() || !has_poster;
+
+    let mut missing: Vec<_> = record.files.iter().collect();
+    missing.retain(|file| is_wanted(file) && has_room(file) && !is_among(file, &tracks));
+    for file in missing.iter().filter(|_| !app.dry_run) {
+        let sidecar = Some(read(backup, file).await?);
+        add(v1::AddTrackRequest { video: video.clone(), sidecar, ..Default::default() }, app)
+            .await?;
+    }
+    Ok(!missing.is_empty())
+}
+
+async fn add(request: v1::AddTrackRequest, app: &App) -> Result<(), Failure> {
+    let began = Instant::now();
+    loop {
+        match app.mutate("AddTrack", request.clone(), rpc!(meta.add_track)).await {
+            Err(failure)
+                if failure.code == ErrorCode::Conflict && began.elapsed() < WORKER_PATIENCE =>
+            {
+                sleep(RETRY_INTERVAL).await;
+            }
+            added => return added.map(drop),
+        }
+    }
+}
