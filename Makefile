@@ -7,7 +7,7 @@
 #   make test ONLY=moves::      the tests that have these words in their names
 #   make check                  format, lints, and the tests that start no process of vsd
 #   make lint / make fix        style and lints; fix also writes generated files
-#   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 200 seeds
+#   make long                   the slow suites: 2 GiB upload, 50 kills, all real media, long histories, storms, moves that are struck at every step, a long lab, 50 lives of a library, 200 seeds
 #   make browsers               Chromium, Firefox, WebKit, ffplay and mpv against the gateway: all real media, a 5 GB upload
 #   make deployment             the samples for nginx and Prometheus with those servers, which it installs
 #   make brokers                sinks against RabbitMQ and a mock of Kafka, which it installs
@@ -23,7 +23,7 @@
 #   make mutants                whether the simulator catches each mistake that is made on purpose, and after how many seeds
 #   make coverage [SEEDS=0..200] lines of the cores that the simulator goes through
 #   make fuzz [MINUTES=10]      so many minutes of hostile bytes for each decoder
-#   make nightly [MINUTES=60]   simulator, model, histories and fuzzers for so long each, and one summary of it
+#   make nightly [MINUTES=60]   simulator, model, histories, lives and fuzzers for so long each, and one summary of it
 #   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway, player, streams and encoding are, beside peers measured in the same run
 #   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one benchmark, some of its parts, or only whether it runs
 
@@ -131,7 +131,8 @@ long: test-build
 
 mixed: test-build
 	@VS_OLD_PROGRAMS=$$(.dev/old-build.sh cf8cab9) && VS_PREVIOUS_PROGRAMS=$$(.dev/old-build.sh e94d0a2) && \
-	  export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS && $(CARGO) $(BLACK_BOX) --ignored compatibility::mixed_builds::
+	  VS_VERSION_14_PROGRAMS=$$(.dev/old-build.sh 8bb9823) && export VS_OLD_PROGRAMS VS_PREVIOUS_PROGRAMS VS_VERSION_14_PROGRAMS && \
+	  $(CARGO) $(BLACK_BOX) --ignored compatibility::mixed_builds::
 
 deployment: need-tests test-build
 	@.dev/servers.sh install nginx && .dev/servers.sh install prometheus

@@ -15,6 +15,7 @@ mod media;
 mod moves;
 mod operations;
 mod playback;
+mod recovery;
 mod redundancy;
 mod repository;
 mod s3;

@@ -10,6 +10,8 @@ use std::{
 
 use vs_core::sync::lock;
 
+use crate::wait::POLL;
+
 const TOKEN: &str = "continuation-token=proxy";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -26,6 +28,15 @@ pub enum Mode {
     TakesAtMost(usize),
     /// Answers as a store does whose clock is years off.
     WrongClock,
+    /// Breaks off its answers for the objects with this in their keys, as MinIO does when a bit has
+    /// flipped on its disk.
+    CutsOff(&'static str),
+    /// Answers for those as a store does that has moved them to an archive.
+    Archives(&'static str),
+    /// Does not answer when such an object is put, until the mode changes.
+    HoldsPutsOf(&'static str),
+    /// Says that the bucket has versions.
+    KeepsVersions,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,6 +56,7 @@ struct State {
     attempts: BTreeMap<String, usize>,
     /// What is left of listings, by the numbers in their tokens.
     pages: Vec<Vec<String>>,
+    held_count: usize,
 }
 
 #[derive(Debug)]
@@ -85,6 +97,12 @@ impl S3Proxy {
         lock(&self.state).mode
     }
 
+    /// How many requests it has held back.
+    #[must_use]
+    pub fn held_count(&self) -> usize {
+        lock(&self.state).held_count
+    }
+
     /// How many requests with all these texts it has passed on.
     #[must_use]
     pub fn count(&self, texts: &[&str]) -> usize {
@@ -101,6 +119,20 @@ fn serve(mut client: TcpStream, server_port: u16, state: &Mutex<State>) -> io::R
     let (mode, fault) = lock(state).admit(&request.head);
     let canned = match (mode, fault) {
         (Mode::Away, _) => return Ok(()),
+        (Mode::HoldsPutsOf(key), _) if request.is("PUT", key) => {
+            lock(state).held_count += 1;
+            while lock(state).mode == mode {
+                thread::sleep(POLL);
+            }
+            return Ok(());
+        }
+        (Mode::Archives(key), _) if request.is("GET", key) => {
+            Some(Message::error("403 Forbidden", "InvalidObjectState"))
+        }
+        (Mode::KeepsVersions, _) if request.is("GET", "?versioning") => Some(Message::answer(
+            "200 OK",
+            "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
+        )),
         (Mode::WrongClock, _) => Some(Message::error(
             "403 Forbidden\r\ndate: Sat, 01 Jan 2000 00:00:00 GMT",
             "RequestTimeTooSkewed",
@@ -133,7 +165,9 @@ fn serve(mut client: TcpStream, server_port: u16, state: &Mutex<State>) -> io::R
         answer.flip_byte();
     }
     let bytes = answer.encode();
-    let cut = if fault == Some(Fault::CutBody) { answer.body.len() / 2 + 3 } else { 0 };
+    let is_cut = fault == Some(Fault::CutBody)
+        || matches!(mode, Mode::CutsOff(key) if request.is("GET", key));
+    let cut = if is_cut { answer.body.len() / 2 + 3 } else { 0 };
     client.write_all(&bytes[..bytes.len() - cut])
 }
 
@@ -219,6 +253,11 @@ impl Message {
             read_line(&mut from)?;
         }
         Ok(Self { head, body })
+    }
+
+    /// Whether it is a request with this method, and with this text in its target.
+    fn is(&self, method: &str, text: &str) -> bool {
+        self.head.lines().next().is_some_and(|line| line.starts_with(method) && line.contains(text))
     }
 
     fn flip_byte(&mut self) {

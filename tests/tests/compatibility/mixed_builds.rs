@@ -11,7 +11,7 @@ use std::{
 use serde_json::{Value, json};
 use vs_tests::{
     Cluster, Node, Output, Timing, Tools,
-    line::must,
+    line::{must, vsctl},
     load::{StopOnDrop, await_progress, repeat},
     media::{Clip, numbered},
     program,
@@ -21,7 +21,10 @@ use vs_tests::{
     wait::poll_slowly,
 };
 
-use crate::media::encoding::{Gate, assert_follows_source, await_done, await_job, source_video};
+use crate::{
+    media::encoding::{Gate, assert_follows_source, await_done, await_job, source_video},
+    recovery::support::{add_subtitles, subtitle_words, words},
+};
 
 #[test]
 #[ignore = "needs earlier builds; run by `make mixed`"]
@@ -218,7 +221,7 @@ fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
 #[track_caller]
 fn try_to_go_back(cluster: &mut Cluster, at: usize, old: &Path) -> Output {
     poll_slowly("the node to know the version", || {
-        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&14.0)).then_some(())
+        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&15.0)).then_some(())
     });
     cluster.terminate(at);
     cluster.node_mut(at).set_program(old.to_owned());
@@ -254,7 +257,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         }))];
         switch(&mut cluster, 0, &new);
         let upgraded = cluster.tools(0).clone();
-        assert_eq!(await_versions(&upgraded, 8, &[14, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[15, 8, 8])["raised_at"], Value::Null);
         upgraded
             .vsctl(&["cluster", "upgrade", "status"])
             .ok()
@@ -267,7 +270,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         videos.push(store(1));
 
         [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        let status = await_versions(&upgraded, 8, &[14, 14, 14]);
+        let status = await_versions(&upgraded, 8, &[15, 15, 15]);
         assert!(status["can_go_back"] == true && status["raised_at"].is_string(), "{status}");
         videos.push(store(2));
         // all that the new release writes, the old one must read
@@ -278,16 +281,16 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         await_progress(&[&reads], &reader);
 
         [2, 1].into_iter().for_each(|at| switch(&mut cluster, at, &old));
-        assert_eq!(await_versions(&upgraded, 8, &[14, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[15, 8, 8])["raised_at"], Value::Null);
         switch(&mut cluster, 0, &old);
         videos.push(store(3));
         assert_eq!(tools.show(&videos[2].id)["title"], "Renamed");
         cluster.assert_replicas_agree();
 
         [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        await_versions(&upgraded, 8, &[14, 14, 14]);
+        await_versions(&upgraded, 8, &[15, 15, 15]);
         let _ = tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
-        assert_eq!(await_versions(&upgraded, 14, &[14, 14, 14])["can_go_back"], false);
+        assert_eq!(await_versions(&upgraded, 15, &[15, 15, 15])["can_go_back"], false);
 
         // Once the log has a new command, the release before takes that for damage.
         poll_slowly("a probe", || jobs(cluster.tools(1), "probe")?.pop());
@@ -323,8 +326,8 @@ fn the_way_back_ends_after_the_delay() {
     .ok();
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
-    assert_eq!(await_versions(cluster.tools(0), 14, &[14])["can_go_back"], false);
-    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 14"]);
+    assert_eq!(await_versions(cluster.tools(0), 15, &[15])["can_go_back"], false);
+    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 15"]);
     video.assert_reads(cluster.tools(0));
 }
 
@@ -361,4 +364,71 @@ fn open_jobs_make_their_renditions_before_and_after_the_upgrade_is_finished() {
     for id in [paused, running] {
         assert_follows_source(cluster.node(0), &id, "360p");
     }
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn version_14_shares_a_cluster_and_can_come_back_until_the_upgrade_is_finished() {
+    let Some(s3) = S3::start() else { return };
+    let old = programs_named_by("VS_VERSION_14_PROGRAMS").join("vsd");
+    let new = program::path("vsd");
+    let mut cluster = Cluster::start_timed_with(3, Timing::StandardElections, &[], |_, node| {
+        node.set_program(old.clone())
+    });
+    let tools = &cluster.any_node();
+    let video = Video::store(tools, &numbered(Clip::Short, 1, &cluster.work_dir()), &[]);
+
+    // All that a new leader writes, the old nodes must read, and compute the same state from.
+    switch(&mut cluster, 0, &new);
+    await_versions(cluster.tools(0), 14, &[15, 14, 14]);
+    poll_slowly("n1 to lead", || (vsctl(tools, "cluster transfer n1").code == 0).then_some(()));
+    s3.add_tier(tools);
+    move_to(tools, &video, "cold");
+    for line in ["tier check --deep", "backup create b", "backup verify b"] {
+        must(cluster.tools(0), line);
+    }
+    let _ = cluster.tools(0).upload(&video.path, &["--verify"]);
+    vsctl(cluster.tools(0), "tier snapshot cold").fails(6, "VS-E0601").says(&["version 15"]);
+
+    // Only nodes of one build can be compared.
+    switch(&mut cluster, 0, &old);
+    cluster.assert_replicas_agree();
+    video.assert_downloads(tools, &[]);
+    [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
+    await_versions(tools, 14, &[15, 15, 15]);
+    must(tools, "cluster upgrade finish --yes");
+    await_versions(tools, 15, &[15, 15, 15]);
+
+    must(tools, "tier snapshot cold");
+    assert_ne!(try_to_go_back(&mut cluster, 1, &old).code, 0);
+    video.assert_downloads(tools, &[]);
+    cluster.assert_replicas_agree();
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn the_vsctl_of_version_14_restores_and_continues_a_backup_with_earlier_runs() {
+    let old = programs_named_by("VS_VERSION_14_PROGRAMS").join("vsctl");
+    let [node, other] = [(); 2].map(|()| Node::start(&[]));
+    let tools = node.tools();
+    let old_vsctl = |node: &Node, line: &str| {
+        let _ = tools.shell(&format!("{} -e {} {line}", old.display(), node.addr())).ok();
+    };
+    let video = Video::store(tools, &numbered(Clip::Short, 1, &node.work_dir()), &[]);
+    add_subtitles(tools, &video.id, "First");
+    must(tools, "backup create b");
+    must(tools, "track rm @last s0 --yes");
+    add_subtitles(tools, &video.id, "Second");
+    must(tools, "backup create b");
+
+    old_vsctl(&node, "backup verify b");
+    old_vsctl(&other, "backup restore b");
+    video.assert_downloads(other.tools(), &[]);
+    assert_eq!(subtitle_words(other.tools(), &video.id), words(["Second"]));
+
+    must(tools, "rename @last Renamed");
+    old_vsctl(&node, "backup create b");
+    must(tools, "backup create b");
+    must(tools, "backup verify b");
+    assert_eq!(tools.items(&["backup", "ls", "b"]).len(), 3);
 }

@@ -4,5 +4,6 @@ mod buckets;
 mod drafts;
 mod live;
 mod mixed_builds;
+mod recovery;
 mod saved_node;
 mod stored_data;

@@ -5,4 +5,5 @@ mod losses;
 mod repair;
 mod schemes;
 mod storms;
+mod survival;
 mod unstored;

@@ -2,7 +2,10 @@
 
 mod backups;
 mod faults;
+mod fire;
 mod ownership;
 mod policy;
 mod support;
 mod tiers;
+mod unreadable;
+mod versions;
