@@ -3,8 +3,8 @@
 #
 #   .dev/nightly.sh [--minutes M] [--dir DIR]     M minutes per timed suite (default 60); default DIR: target/nightly
 #
-# Runs the simulator, its mutants, property tests, the chunk store model, cluster histories under faults and the fuzzers. A failed suite
-# does not stop the others. Writes DIR/summary.txt, DIR/summary.json and DIR/NAME.log. Exits with 1 on any failure.
+# Runs the simulator, its mutants, property tests, the chunk store model, cluster histories under faults, lives of libraries and the
+# fuzzers. A failed suite does not stop the others. Writes DIR/summary.txt, DIR/summary.json and DIR/NAME.log. Exits with 1 on any failure.
 set -euo pipefail
 usage() { sed -n '2,8s/^# \{0,1\}//p' "$0"; exit 2; }
 minutes=60 dir=
@@ -42,6 +42,8 @@ part properties env PROPTEST_RNG_SEED="$(date -u +%Y%m%d)" cargo test --quiet --
 part mutants .dev/mutants.sh sim --mutant all --seeds 0..3000
 part model cargo model -- --minutes "$minutes"
 part histories env VS_HISTORY_MINUTES="$minutes" "${black_box[@]}" --ignored --nocapture one_history_after
+first_life=$(date -u +%Y%m%d)0000
+part lives env VS_LIFE_MINUTES="$minutes" VS_LIFE_SEEDS="$first_life..$((first_life + 10000))" "${black_box[@]}" --ignored --nocapture life::
 part fuzzers env VS_FUZZ_MINUTES="$(share)" "${black_box[@]}" --nocapture formats::fuzz::
 
 failed=0

@@ -10,6 +10,7 @@ mod gateway;
 mod guide;
 mod labs;
 mod library;
+mod life;
 mod live;
 mod media;
 mod moves;

@@ -1,0 +1,154 @@
+//! Draws a life from a seed, and lives it.
+
+use std::{
+    ops::Range,
+    panic::catch_unwind,
+    sync::Mutex,
+    thread,
+    time::{Duration, Instant},
+};
+
+use vs_core::sync::lock;
+use vs_tests::random::Rng;
+
+use super::{
+    acts::Act::{self, *},
+    disasters::Disaster::{self, *},
+    files::ClipKind,
+    owner::Owner,
+};
+
+const NEW_VIDEOS: [Act; 5] = [
+    Upload(ClipKind::Plain),
+    Upload(ClipKind::Plain),
+    Upload(ClipKind::Hevc),
+    Upload(ClipKind::Ac3),
+    Record,
+];
+/// What is listed twice is drawn twice as often.
+const OTHER_ACTS: [Act; 19] = [
+    Duplicate,
+    AddTrack,
+    AddTrack,
+    AddTrack,
+    RemoveTrack,
+    Reprocess,
+    Edit,
+    Edit,
+    Share,
+    Share,
+    Comment,
+    Watch,
+    ChangeScheme,
+    ChangeScheme,
+    MoveToTier,
+    Trash,
+    TakeOutOfTrash,
+    BackUp,
+    Snapshot,
+];
+const DISASTERS: [Disaster; 4] = [LostMachines, FlippedBits, LostMetadata, Fire];
+
+#[derive(Clone, Copy, Debug)]
+enum Step {
+    Act(Act),
+    Disaster(Disaster),
+}
+
+/// Each disaster comes after some ordinary days, in which a backup and a snapshot are made.
+fn draw_steps(rng: &mut Rng, disasters: usize) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for _ in 0..disasters {
+        let mut acts = vec![BackUp, Snapshot];
+        for _ in 0..4 {
+            acts.insert(rng.index(acts.len() + 1), OTHER_ACTS[rng.index(OTHER_ACTS.len())]);
+        }
+        acts.insert(rng.index(acts.len()), NEW_VIDEOS[rng.index(NEW_VIDEOS.len())]);
+        if steps.is_empty() {
+            acts.insert(0, NEW_VIDEOS[rng.index(NEW_VIDEOS.len())]);
+        }
+
+        // Half of the time the backup is the newer of the two.
+        let position = |wanted| acts.iter().position(|act| *act == wanted).expect("it is there");
+        let (backup, snapshot) = (position(BackUp), position(Snapshot));
+        if rng.below(2) == 0 {
+            acts.swap(backup, snapshot);
+        }
+
+        steps.extend(acts.into_iter().map(Step::Act));
+        steps.push(Step::Disaster(DISASTERS[rng.index(DISASTERS.len())]));
+    }
+    steps
+}
+
+fn live(seed: u64, disasters: usize) {
+    // Neighbouring seeds would begin with nearly the same numbers.
+    let mut rng = Rng::seeded(seed.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15));
+    let machines = [1, 1, 5][rng.index(3)];
+    let has_cold_videos = rng.below(2) == 0;
+    let steps = draw_steps(&mut rng, disasters);
+    eprintln!("seed {seed}: {machines} machines, {steps:?}");
+
+    let mut owner = Owner::new(rng, machines);
+    if has_cold_videos {
+        owner.command("settings set policy.min_age 0s");
+    }
+
+    for step in steps {
+        owner.step += 1;
+        eprintln!("seed {seed}, step {}: {step:?}", owner.step);
+        match step {
+            Step::Act(act) => {
+                owner.act(act);
+                owner.await_moves();
+                owner.check_videos();
+            }
+            Step::Disaster(disaster) => {
+                owner.suffer(disaster);
+                owner.check_videos();
+                owner.check_survival();
+            }
+        }
+    }
+}
+
+/// In this life, one machine loses its metadata while the backup is newer than the snapshot.
+#[test]
+fn a_short_life_loses_nothing() {
+    live(20, 1);
+}
+
+/// `VS_LIFE_SEEDS=7..8` chooses the seeds, and `VS_LIFE_MINUTES` ends the run earlier.
+#[test]
+#[ignore = "takes half an hour; run by `make long`"]
+fn many_lives_lose_nothing() {
+    let variable = |name| std::env::var(name).ok();
+    let seeds = Mutex::new(variable("VS_LIFE_SEEDS").map_or(0..50, |text| parse_range(&text)));
+    let minutes =
+        variable("VS_LIFE_MINUTES").map(|text| text.parse::<f64>().expect("it is a number"));
+    let deadline = minutes.map(|minutes| Instant::now() + Duration::from_secs_f64(minutes * 60.0));
+
+    let next_seed =
+        || lock(&seeds).next().filter(|_| deadline.is_none_or(|at| Instant::now() < at));
+    let failed_seeds = || {
+        Vec::from_iter(
+            std::iter::from_fn(next_seed).filter(|seed| catch_unwind(|| live(*seed, 2)).is_err()),
+        )
+    };
+
+    // A life waits for much of its time, so each core has one of its own.
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    let failed: Vec<_> = thread::scope(|scope| {
+        let threads: Vec<_> = (0..cores).map(|_| scope.spawn(failed_seeds)).collect();
+        threads.into_iter().flat_map(|thread| thread.join().expect("panics are caught")).collect()
+    });
+
+    let again: Vec<_> =
+        failed.iter().map(|seed| format!("VS_LIFE_SEEDS={seed}..{}", seed + 1)).collect();
+    assert!(again.is_empty(), "run again: {}", again.join(", "));
+}
+
+fn parse_range(text: &str) -> Range<u64> {
+    let (first, end) = text.split_once("..").expect("seeds are written like 0..50");
+    first.parse().expect("it is a number")..end.parse().expect("it is a number")
+}
