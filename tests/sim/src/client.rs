@@ -284,6 +284,7 @@ impl Client {
             offered_sha256,
             file_modified_ms: None,
             tus_metadata: String::new(),
+            repairs: None,
             access: Default::default(),
         };
 

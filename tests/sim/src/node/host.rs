@@ -22,7 +22,7 @@ use vsd_core::{
     },
     tier::{
         client::{SHORT_PATIENCE, TierClient},
-        inventory::objects_of,
+        objects::objects_of,
     },
 };
 
