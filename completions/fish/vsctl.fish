@@ -127,11 +127,11 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l include -d 'Only 
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l exclude -d 'No such files in folders; may be repeated' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l files-from -d 'Upload the paths in this list; - for stdin' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s j -l jobs -d 'Files to upload at the same time' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l on-duplicate -d 'If the library has the same bytes' -r -f -a "skip\t'Return the existing video'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l on-duplicate -d 'Known bytes: skip, new or error' -r -f -a "skip\t'Return the existing video'
 new\t'Create another video'
 error\t'Refuse'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l wait -d 'The state to wait for' -r -f -a "stored\t'The uploaded file is stored on a quorum'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l wait -d 'Until stored, ready or none' -r -f -a "stored\t'The uploaded file is stored on a quorum'
 ready\t'The video can be played'
 none\t'All bytes are sent'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r
@@ -159,7 +159,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l private -d 'Other
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s r -l recursive -d 'Upload the videos in folders'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l watch -d 'Keep uploading what is added to them'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l no-resume -d 'Start over instead of resuming an earlier upload'
-complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l verify -d 'Read such bytes now, and replace them if that fails'
+complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l verify -d 'Read known bytes now; replace them if that fails'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l continue-on-error -d 'Go on with other files when one fails'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -l stale -d 'Allow stale reads from the answering node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand upload" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
@@ -2230,21 +2230,21 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "create" -d 'Copy what is new of videos, details, settings and accounts; resumes'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "ls" -d 'List the runs that a backup keeps, the newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "extract" -d 'Write the files of a backup into a folder, named by title'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "claim" -d 'Let a recovered library write to its backup; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "schedule" -d 'Have the cluster back itself up each night'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "schedule" -d 'Have the cluster back itself up now, and each night'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l key-file -d 'The key of an encrypted backup in a bucket' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-days -d 'Keep a run of so many days; it is remembered [default: 31]' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-months -d 'The same for months [default: 12]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-days -d 'Days that keep a run, 31 at first; --keep-months N, 12 at first' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-months -d 'Months that keep a run; the help names it with `--keep-days`' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -2467,7 +2467,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l node -d 'The node that has the folder [default: the only one]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l node -d 'The node that has the folder; add --new if its backup is gone' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l at -d 'The time of day, in UTC' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l region -d 'The bucket\'s region [default: us-east-1]' -r
@@ -2510,13 +2510,13 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "create" -d 'Copy what is new of videos, details, settings and accounts; resumes'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "ls" -d 'List the runs that a backup keeps, the newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "extract" -d 'Write the files of a backup into a folder, named by title'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "claim" -d 'Let a recovered library write to its backup; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "schedule" -d 'Have the cluster back itself up each night'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "schedule" -d 'Have the cluster back itself up now, and each night'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l user -d 'Log in with the password of this account' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand login" -l authority -d 'Trust this authority without asking' -r
@@ -3736,7 +3736,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_sub
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l bwlimit -d 'Send at most this fast, as in 5MiB/s' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l wait -d 'The state to wait for' -r -f -a "stored\t'The uploaded file is stored on a quorum'
+complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l wait -d 'Until stored, ready or none' -r -f -a "stored\t'The uploaded file is stored on a quorum'
 ready\t'The video can be played'
 none\t'All bytes are sent'"
 complete -c vsctl -n "__fish_vsctl_using_subcommand session; and __fish_seen_subcommand_from resume" -l encoding -d 'Of subtitles not in Unicode [default: detected]' -r
@@ -7317,13 +7317,13 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "claim" -d 'Let a recovered library write and delete there; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "give-up" -d 'Mark the videos of a store that is gone as damaged; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from tier" -f -a "rm" -d 'Remove a tier that has no videos'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "create" -d 'Copy all videos with their details, the settings and the accounts'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "create" -d 'Copy what is new of videos, details, settings and accounts; resumes'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "verify" -d 'Check every file of a backup against its SHA-256'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "ls" -d 'List the runs that a backup keeps, the newest first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "restore" -d 'Upload the videos of a backup that the library does not have'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "extract" -d 'Write the files of a backup into a folder, named by title'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "claim" -d 'Let a recovered library write to its backup; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "schedule" -d 'Have the cluster back itself up each night'
+complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from backup" -f -a "schedule" -d 'Have the cluster back itself up now, and each night'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "ls" -d 'List links'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from share" -f -a "revoke" -d 'End a link at once'
 complete -c vsctl -n "__fish_vsctl_using_subcommand help; and __fish_seen_subcommand_from user" -f -a "ls" -d 'List the accounts'

@@ -8,7 +8,7 @@ use vs_tests::{
     line::{must, text, vsctl},
     media::{Clip, ffmpeg::ffmpeg, numbered},
     storage::{Video, flip_bit},
-    wait::poll_slowly,
+    wait::{poll_slowly, wait_for_none},
 };
 
 pub(super) fn store(tools: &Tools, number: u64) -> Video {
@@ -50,12 +50,16 @@ pub(crate) fn words<const N: usize>(words: [&str; N]) -> BTreeSet<String> {
 /// Damages these tracks of a video on a single node, and waits until it is marked.
 pub(super) fn damage(node: &Node, id: &str, tracks: &[&str]) {
     let tools = node.tools();
-    for chunk in tools.items(&["chunk", "ls", id]) {
-        if tracks.contains(&text(&chunk["track"])) {
-            flip_bit(node, &chunk).expect("the bit is flipped");
-        }
-    }
-    vsctl(tools, "chunk verify --all").fails(8, "VS-E0801");
+
+    // Compaction may move a chunk just before its bit is flipped.
+    wait_for_none(|| {
+        let mut intact = tools.items(&["chunk", "ls", id]);
+        intact
+            .retain(|chunk| tracks.contains(&text(&chunk["track"])) && chunk["state"] == "stored");
+        intact.iter().for_each(|chunk| drop(flip_bit(node, chunk)));
+        vsctl(tools, "chunk verify --all");
+        intact
+    });
     poll_slowly("the mark of damage", || (tools.show(id)["status"] == "damaged").then_some(()));
 }
 

@@ -147,7 +147,8 @@ j8   repair  done                  –           –      –  3m ago  n3 is dow
         let work = "job chunks_total chunks_done bytes_total bytes_done rate_bytes_per_s \
                     rate_max_bytes_per_s eta_ms waiting";
         let repair = format!(
-            "state leader chunks_healthy chunks_degraded chunks_missing last_pass_at {work}"
+            "state leader chunks_healthy chunks_degraded chunks_missing survivable_losses videos_at_risk \
+             last_pass_at {work}"
         );
         assert_keys(&REPAIR, &RepairRow::new(&v1::RepairStatusResponse::default()), &repair);
         let rebalance = format!("state leader epoch oldest_epoch assets_behind {work}");

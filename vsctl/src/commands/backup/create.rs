@@ -39,13 +39,9 @@ use crate::{
 const AFTER_HELP: &str = "\
 Examples:
   vsctl backup create /media/usb/films
-  vsctl backup create s3://films/backup --key-file backup.key
+  vsctl backup create s3://films/backup --key-file backup.key";
 
-The same command copies only what is new, and resumes. Videos that have left
-the library stay in the backup until --prune. An admin also saves accounts,
-links and the audit log. A new backup makes its --key-file if that is missing.";
-
-/// Copy all videos with their details, the settings and the accounts
+/// Copy what is new of videos, details, settings and accounts; resumes
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct CreateArgs {
@@ -66,11 +62,11 @@ pub(crate) struct CreateArgs {
     /// Begin a backup although the one in this folder is gone
     #[arg(long)]
     new: bool,
-    /// Keep a run of so many days; it is remembered [default: 31]
+    /// Days that keep a run, 31 at first; --keep-months N, 12 at first
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=3_660))]
     keep_days: Option<u16>,
-    /// The same for months [default: 12]
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=1_200))]
+    /// Months that keep a run; the help names it with `--keep-days`
+    #[arg(long, hide = true, value_name = "N", value_parser = clap::value_parser!(u16).range(..=1_200))]
     keep_months: Option<u16>,
 }
 

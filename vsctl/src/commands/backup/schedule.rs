@@ -23,22 +23,19 @@ use crate::{
 const AFTER_HELP: &str = "\
 Examples:
   vsctl backup schedule s3://films/backup --credentials-file keys --encrypt
-  vsctl backup schedule /media/usb/films --node n1
+  vsctl backup schedule /media/usb/films --node n1";
 
-The first run begins at once. Without --credentials-file, the leader uses its
-own AWS_* variables. A new key is written to backup.key, or to --key-file.";
-
-/// Have the cluster back itself up each night
+/// Have the cluster back itself up now, and each night
 #[derive(Args, Debug)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct ScheduleArgs {
     /// s3://BUCKET/PREFIX, or a folder [default: show the schedule]
     place: Option<String>,
-    /// The node that has the folder [default: the only one]
+    /// The node that has the folder; add --new if its backup is gone
     #[arg(long, value_name = "N", requires = "place")]
     node: Option<NodeId>,
     /// Begin a backup although the one in the folder is gone
-    #[arg(long, requires = "place")]
+    #[arg(long, hide = true, requires = "place")]
     new: bool,
     /// The time of day, in UTC
     #[arg(long, value_name = "HH:MM", default_value = "03:00", value_parser = parse_minute_of_day, requires = "place")]

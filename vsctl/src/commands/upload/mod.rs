@@ -115,10 +115,11 @@ pub(crate) struct UploadArgs {
     /// Start over instead of resuming an earlier upload
     #[arg(long)]
     no_resume: bool,
-    /// If the library has the same bytes
+    /// Known bytes: skip, new or error
     #[arg(long, value_name = "WHAT", value_enum, default_value_t = OnDuplicate::Skip)]
+    #[arg(hide_possible_values = true)]
     on_duplicate: OnDuplicate,
-    /// Read such bytes now, and replace them if that fails
+    /// Read known bytes now; replace them if that fails
     #[arg(long, conflicts_with_all = ["on_duplicate", "watch"])]
     verify: bool,
     /// Go on with other files when one fails

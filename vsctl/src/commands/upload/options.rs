@@ -103,8 +103,9 @@ pub(crate) struct TransferArgs {
     /// Send at most this fast, as in 5MiB/s
     #[arg(long, value_name = "RATE", value_parser = parse_limit)]
     pub(crate) bwlimit: Option<u64>,
-    /// The state to wait for
+    /// Until stored, ready or none
     #[arg(long, value_name = "UNTIL", value_enum, default_value_t = WaitUntil::Ready)]
+    #[arg(hide_possible_values = true)]
     pub(crate) wait: WaitUntil,
     /// Of subtitles not in Unicode [default: detected]
     #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
