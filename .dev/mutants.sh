@@ -14,8 +14,7 @@ make_copy() {
   # tar keeps the times of the files, so cargo compiles only what has changed.
   rm -rf "$copy"
   mkdir -p "$copy"
-  tar --create --exclude=node_modules --exclude=fixtures Cargo.toml Cargo.lock man/guide/performance.md \
-    proto tests vsctl vsd vsplay |
+  tar --create --exclude=node_modules --exclude=fixtures Cargo.toml Cargo.lock proto tests vsctl vsd vsplay |
     tar --extract --directory "$copy"
 
   # Without the ceiling, git would find this repository above the copy, and patch nothing.

@@ -88,24 +88,24 @@ fn nothing_that_was_promised_is_broken() {
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }
 
-/// The seed that the guide names is tried first, which saves all those before it. A change of the
+/// The seed that the table names is tried first, which saves all those before it. A change of the
 /// cores can outdate it, and the test is then slower until the table is renewed.
 #[cfg(feature = "mutants")]
 #[test]
 fn every_common_mutant_is_caught() {
     use crate::{args::mutants, run::caught_by};
 
-    let guide = table_of_mutants();
+    let table = table_of_mutants();
     let mut missed = Vec::new();
 
     for mutant in mutants("common").expect("this build has mutants") {
-        let row = guide.lines().find(|line| line.starts_with(&format!("| `{mutant:?}` |")));
+        let row = table.lines().find(|line| line.starts_with(&format!("| `{mutant:?}` |")));
         let known = row.and_then(seed_of_row).filter(|seed| *seed < SEEDS);
         if known.is_some_and(|seed| caught_by(mutant, seed..seed + 1, 1).is_some()) {
             continue;
         }
         match caught_by(mutant, 0..SEEDS, 1) {
-            Some((seeds, id)) => eprintln!("renew the guide: {mutant:?}: {id} after {seeds} seeds"),
+            Some((seeds, id)) => eprintln!("renew the table: {mutant:?}: {id} after {seeds} seeds"),
             None => missed.push(mutant),
         }
     }
@@ -113,8 +113,8 @@ fn every_common_mutant_is_caught() {
 }
 
 fn table_of_mutants() -> String {
-    let guide = std::fs::read_to_string("../../man/guide/performance.md").expect("it is copied");
-    guide.split_once("| injected bug |").expect("it has the table").1.to_owned()
+    let readme = std::fs::read_to_string("../mutants/README.md").expect("it is copied");
+    readme.split_once("| injected bug |").expect("it has the table").1.to_owned()
 }
 
 /// The last column of a mutant's row counts the seeds from 0 to the one that catches it.
