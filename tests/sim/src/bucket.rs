@@ -1,5 +1,6 @@
 //! The store of a tier. Until the faults end, it goes away, refuses requests, carries out others long
-//! after they have timed out, and changes bytes on their way. It never loses an object.
+//! after they have timed out, sends objects slowly, and changes bytes on their way. It never loses an
+//! object.
 
 use std::{collections::BTreeMap, ops::Range, sync::Arc, time::Duration};
 
@@ -10,7 +11,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::TierId,
     sync::lock,
-    tier::MARKER_KEY,
+    tier::{MARKER_KEY, ObjectKey},
 };
 use vsd_core::{
     cluster::{MetaState, io::OpenTier},
@@ -33,9 +34,11 @@ const REFUSED_PERMILLE: u64 = 100;
 const LATE_PERMILLE: u64 = 50;
 const FLIPPED_PERMILLE: u64 = 50;
 const OUTAGE_PERMILLE: u64 = 3;
+const SLOW_PERMILLE: u64 = 200;
 const LATENCY_MAX: Duration = Duration::from_millis(400);
 const LATE_MAX: Duration = Duration::from_secs(60);
 const OUTAGE_MAX: Duration = Duration::from_secs(40);
+const SLOW_MAX: Duration = Duration::from_secs(20);
 
 #[derive(Debug)]
 pub(crate) struct Bucket {
@@ -119,6 +122,14 @@ impl SimStore {
         if is_away || self.happens(REFUSED_PERMILLE) { Err(no_answer()) } else { Ok(()) }
     }
 
+    /// Reading a whole object can outlast several rounds of garbage collection, as it does on a slow
+    /// line. A move reads back what it has written, so those rounds meet the objects of a pending version.
+    async fn transfer(&self, key: &str) {
+        if ObjectKey::parse(key).is_some() && self.happens(SLOW_PERMILLE) {
+            self.0.kernel.sleep(self.some_time(SLOW_MAX)).await;
+        }
+    }
+
     fn carried(&self, bytes: Bytes) -> Bytes {
         if bytes.is_empty() || !self.happens(FLIPPED_PERMILLE) {
             return bytes;
@@ -162,6 +173,10 @@ impl Store for SimStore {
     fn get<'a>(&'a self, key: &'a str, range: Option<Range<u64>>) -> StoreFuture<'a, Bytes> {
         Box::pin(async move {
             self.reach().await?;
+            if range.is_none() {
+                self.transfer(key).await;
+            }
+
             let all =
                 lock(&self.0.bucket).objects.get(key).ok_or(StoreError::Missing)?.bytes.clone();
             let offset = |at: u64| usize::try_from(at).unwrap_or(usize::MAX).min(all.len());
