@@ -3,7 +3,7 @@
 #   make demo [FILE=film.mp4]   a video goes in, appears in the library and plays
 #   make install [PREFIX=DIR]   the optimised programs and their man pages, into /usr/local
 #   make deb                    the Debian packages v-stack and v-stack-client, into target/debian
-#   make test                   everything CI runs
+#   make test                   all quick tests; CI runs `make lint` and then this
 #   make test ONLY=moves::      the tests that have these words in their names
 #   make check                  format, lints, and the tests that start no process of vsd
 #   make lint / make fix        style and lints; fix also writes generated files
@@ -39,6 +39,8 @@ export RUSTC_WRAPPER ?= $(CURDIR)/.dev/rustc-wrapper.sh
 PROGRAMS = --package vsd --package vsctl --package vsplay
 RUN_TESTS = $(CARGO) run --quiet --profile test --package vs-test-runner --
 BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
+# With the profile of the tests, the macros and the libraries in C are built once for both.
+CLIPPY = clippy --workspace --all-targets --profile test
 IN_ASSETS = cd vsd/src/gateway/assets && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
 IN_LAB_SITE = cd vsctl/src/lab/site && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
 BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js
@@ -96,8 +98,8 @@ install: release
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/man/man5" man/*.5
 	$(SUDO) install -D -m 644 -t "$(PREFIX)/share/systemd/user" config/vsctl-watch@.service
 
-# The lints come first, so that the last line counts the tests. tests/runner/README.md has the flags for ARGS.
-test: need-tests $(if $(ONLY),,lint)
+# tests/runner/README.md has the flags for ARGS.
+test: need-tests
 	@$(RUN_TESTS) $(ARGS) $(ONLY)
 
 check: need lint
@@ -113,14 +115,14 @@ lint: need-lint
 	@$(IN_LAB_SITE) biome check --error-on-warnings
 	@$(IN_LAB_SITE) tsc
 	@cargo fmt --all --check
-	@$(CARGO) clippy --workspace --all-targets -- -D warnings
+	@$(CARGO) $(CLIPPY) -- -D warnings
 
 fix: need-lint
 	@$(IN_ASSETS) biome check --write
 	@$(IN_LAB_SITE) biome check --write
 	@cargo fmt --all
-	@$(CARGO) clippy --workspace --all-targets --fix --allow-dirty --allow-staged
-	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd::gateway::routes:: vs-tests::repository::drift:: vs-tests::formats:: \
+	@$(CARGO) $(CLIPPY) --fix --allow-dirty --allow-staged
+	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd::gateway::routes:: vs-drift::generated:: vs-tests::formats:: \
 	  the_guide_lists_every_type
 
 long: test-build
@@ -183,9 +185,9 @@ fuzz: need
 # libraries twice, with different features.
 BENCHES = $(or $(BENCH),store cluster redundancy gateway player live encoding)
 bench: need $(if $(filter live encoding,$(BENCHES)),need-tests)
-	@$(RELEASE_CARGO) build --release $(PROGRAMS) --bins $(addprefix --bench ,$(BENCHES))
+	@$(RELEASE_CARGO) build --release $(PROGRAMS) --package vs-bench --bins $(addprefix --bench ,$(BENCHES))
 	@for bench in $(BENCHES); do \
-	  $(RELEASE_CARGO) bench $(PROGRAMS) --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
+	  $(RELEASE_CARGO) bench $(PROGRAMS) --package vs-bench --bench $$bench -- $(if $(QUICK),--quick) $(PARTS) \
 	    $(if $(JSON),--json "$(abspath $(basename $(JSON)))-$$bench$(suffix $(JSON))") || exit 1; \
 	done
 

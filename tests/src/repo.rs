@@ -12,7 +12,8 @@ pub fn root() -> PathBuf {
     // choice.
     let own_folder =
         std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
-    Path::new(&own_folder).parent().expect("the crate is a folder of the workspace").to_owned()
+    let root = Path::new(&own_folder).ancestors().find(|folder| folder.join("Cargo.lock").exists());
+    root.expect("the crate is in the workspace").to_owned()
 }
 
 /// Every file that is committed or would be, from the root; in the order of their names.

@@ -7,7 +7,6 @@ mod consensus;
 mod events;
 mod formats;
 mod gateway;
-mod guide;
 mod labs;
 mod library;
 mod life;

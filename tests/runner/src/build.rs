@@ -1,7 +1,6 @@
 //! Has cargo build the programs and their tests, and learns from it where they are.
 
 use std::{
-    env,
     path::{Path, PathBuf},
     process::{Command, Stdio},
 };
@@ -9,15 +8,16 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 
-/// The package that is built with a profile and a feature of its own.
-pub(crate) const SIMULATOR: &str = "vs-sim";
+use crate::{
+    selection::{Needs, SIMULATOR},
+    workspace::{Workspace, cargo},
+};
 
-/// What was built.
-#[derive(Debug)]
-pub(crate) struct Built {
-    pub(crate) programs: Vec<TestProgram>,
-    pub(crate) target_dir: PathBuf,
-}
+/// Cargo gives each library the features that the selected packages ask for, so another selection
+/// would build the libraries again. Every command here selects the workspace, or these packages.
+const WHOLE_WORKSPACE: [&str; 3] = ["--workspace", "--exclude", SIMULATOR];
+/// They ask for the same features as the workspace, and have no library that `--lib` would add.
+const WITH_ALL_FEATURES: [&str; 2] = ["--package=vs-drift", "--package=vs-bench"];
 
 /// A program with Rust's usual test harness.
 #[derive(Debug)]
@@ -43,35 +43,44 @@ struct Profile {
     test: bool,
 }
 
-/// The output of `cargo metadata`.
-#[derive(Debug, Deserialize)]
-struct Workspace {
-    packages: Vec<Package>,
-    target_directory: PathBuf,
-}
+pub(crate) fn build(root: &Path, workspace: &Workspace, needs: &Needs) -> Result<Vec<TestProgram>> {
+    let mut programs = if needs.whole_workspace {
+        build_with_programs(root, workspace, &["--tests"])?
+    } else {
+        build_selected(root, workspace, needs)?
+    };
 
-#[derive(Debug, Deserialize)]
-struct Package {
-    id: String,
-    name: String,
-    manifest_path: PathBuf,
-}
-
-pub(crate) fn build(root: &Path, with_simulator: bool) -> Result<Built> {
-    let workspace = describe_workspace(root, &[])?;
-    let selection = ["--workspace", "--exclude", SIMULATOR, "--profile=test", "--bins"];
-    let mut programs = build_tests(root, &workspace, &selection)?;
-
-    if with_simulator {
+    if needs.simulator {
         programs.extend(build_simulator(root, &workspace.target_directory)?);
     }
-    Ok(Built { programs, target_dir: workspace.target_directory })
+    Ok(programs)
 }
 
-fn describe_workspace(root: &Path, flags: &[&str]) -> Result<Workspace> {
-    let metadata =
-        cargo(root, &[&["metadata", "--no-deps", "--format-version=1"], flags].concat())?;
-    serde_json::from_str(&metadata).context("cannot read the output of cargo metadata")
+fn build_selected(root: &Path, workspace: &Workspace, needs: &Needs) -> Result<Vec<TestProgram>> {
+    let mut programs = Vec::new();
+
+    if !needs.libraries.is_empty() {
+        let mut args = vec!["test", "--no-run", "--lib"];
+        args.extend(WITH_ALL_FEATURES);
+        args.extend(needs.libraries.iter().flat_map(|package| ["--package", package]));
+        programs.extend(build_tests(root, workspace, &args)?);
+    }
+
+    if !needs.test_targets.is_empty() {
+        let targets = needs.test_targets.iter().flat_map(|target| ["--test", target]);
+        programs.extend(build_with_programs(root, workspace, &Vec::from_iter(targets))?);
+    }
+    Ok(programs)
+}
+
+/// Builds tests, and the three programs that they start.
+fn build_with_programs(
+    root: &Path,
+    workspace: &Workspace,
+    targets: &[&str],
+) -> Result<Vec<TestProgram>> {
+    let command = ["build", "--profile=test", "--bins"];
+    build_tests(root, workspace, &[&command, &WHOLE_WORKSPACE, targets].concat())
 }
 
 /// The simulator is built from a copy of the sources that has the injected bugs. They are all off
@@ -84,17 +93,15 @@ fn build_simulator(root: &Path, target_dir: &Path) -> Result<Vec<TestProgram>> {
 
     let manifest = format!("--manifest-path={}", String::from_utf8(copied.stdout)?.trim_end());
     let target = format!("--target-dir={}", target_dir.display());
-    let copy = describe_workspace(root, &[&manifest])?;
-    let selection =
-        [&*manifest, &target, "--package", SIMULATOR, "--profile=sim", "--features=mutants"];
-    build_tests(root, &copy, &selection)
+    let copy = Workspace::describe(root, &[&manifest])?;
+    let command = ["build", "--tests", "--profile=sim", "--features=mutants"];
+    let selection = [&*manifest, &target, "--package", SIMULATOR];
+    build_tests(root, &copy, &[command, selection].concat())
 }
 
-fn build_tests(root: &Path, workspace: &Workspace, selection: &[&str]) -> Result<Vec<TestProgram>> {
-    let messages = cargo(
-        root,
-        &[&["build", "--tests", "--message-format=json-render-diagnostics"], selection].concat(),
-    )?;
+/// Runs a command of cargo that builds, and returns the test programs among its results.
+fn build_tests(root: &Path, workspace: &Workspace, args: &[&str]) -> Result<Vec<TestProgram>> {
+    let messages = cargo(root, &[args, &["--message-format=json-render-diagnostics"]].concat())?;
 
     let mut programs = Vec::new();
     for line in messages.lines() {
@@ -121,22 +128,28 @@ fn build_tests(root: &Path, workspace: &Workspace, selection: &[&str]) -> Result
     Ok(programs)
 }
 
-/// Runs cargo and returns its standard output. Progress and compiler errors go to the terminal.
-fn cargo(root: &Path, args: &[&str]) -> Result<String> {
-    let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    command.args(args).current_dir(root).stderr(Stdio::inherit());
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
 
-    // `cargo run` has described this crate in variables. Some build scripts watch them, and would
-    // run again.
-    for (name, _) in env::vars_os() {
-        if name.to_str().is_some_and(|name| {
-            name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_")
-        }) {
-            command.env_remove(name);
-        }
+    use super::*;
+
+    /// Each library of others that these packages need, with its features.
+    fn libraries_for(selection: &[&str]) -> BTreeSet<String> {
+        let command = ["tree", "--offline", "--prefix=none", "--format={p} {f}"];
+        let root = crate::repository_root().expect("cargo runs the tests");
+        let tree = cargo(&root, &[&command, selection].concat()).expect("cargo lists them");
+
+        let lines = tree.lines().map(|line| line.trim_end_matches(" (*)").trim_end());
+        lines.filter(|line| !line.starts_with("vs-test-runner ")).map(str::to_owned).collect()
     }
 
-    let output = command.output().context("cannot start cargo")?;
-    ensure!(output.status.success(), "`cargo {}` failed", args.join(" "));
-    Ok(String::from_utf8(output.stdout)?)
+    #[test]
+    fn unit_tests_use_the_libraries_that_the_workspace_has_built() {
+        let wanted = libraries_for(&WHOLE_WORKSPACE);
+        let found = libraries_for(&WITH_ALL_FEATURES);
+
+        let others: Vec<_> = found.difference(&wanted).collect();
+        assert!(others.is_empty(), "add their missing features to tests/drift: {others:#?}");
+    }
 }

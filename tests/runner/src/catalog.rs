@@ -9,7 +9,7 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 
-use crate::build::{Built, TestProgram};
+use crate::build::TestProgram;
 
 const BROWSER_FOLDER: &str = "tests/browser";
 
@@ -39,10 +39,10 @@ pub(crate) struct Catalog {
     pub(crate) ignored: usize,
 }
 
-pub(crate) fn list(root: &Path, built: &Built) -> Result<Catalog> {
+pub(crate) fn list(root: &Path, programs: &[TestProgram]) -> Result<Catalog> {
     let mut catalog = Catalog { tests: browser_tests(root)?, ignored: 0 };
 
-    for program in &built.programs {
+    for program in programs {
         let all = functions(program, &[])?;
         let ignored = functions(program, &["--ignored"])?;
         catalog.tests.extend(all.difference(&ignored).map(|function| rust_test(program, function)));

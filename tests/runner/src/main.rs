@@ -9,28 +9,40 @@ mod process;
 mod report;
 mod schedule;
 mod search_path;
+mod selection;
+mod workspace;
 
 use std::{
-    env,
+    collections::BTreeSet,
+    env, fs,
     num::NonZero,
     path::{Path, PathBuf},
     process::ExitCode,
     thread,
 };
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use clap::Parser;
 
-use crate::{catalog::Test, pool::Slots, report::Report, schedule::Schedule};
+use crate::{
+    catalog::Test,
+    pool::Slots,
+    report::Report,
+    schedule::Schedule,
+    selection::{Needs, Word},
+    workspace::Workspace,
+};
 
 /// Tests with real processes mostly wait, so several of them share a core.
 const TESTS_PER_TWO_CORES: usize = 5;
+/// Each folder in it is a subject of the black-box tests.
+const SUBJECTS_FOLDER: &str = "tests/tests";
 
-/// Runs the tests whose names contain one of the words, or all tests.
+/// Runs the tests that the words select, or all tests.
 #[derive(Debug, Parser)]
 #[command(name = "make test")]
 struct Args {
-    /// Parts of names, such as `moves::` or `vsd-core::storage`
+    /// A subject such as `moves::`, a crate such as `vsd-search::`, or any part of a name
     words: Vec<String>,
     /// Run only the tests that start no cluster
     #[arg(long)]
@@ -59,16 +71,22 @@ fn run(args: &Args) -> Result<bool> {
     let root = repository_root()?;
     let schedule = Schedule::load(&root)?;
 
-    // The simulator takes minutes to compile, so it is built only when it is wanted.
-    let is_whole_run = args.words.is_empty() && !args.quick;
-    let names_simulator = args.words.iter().any(|word| word.contains(build::SIMULATOR));
-    let built = build::build(&root, is_whole_run || names_simulator)?;
+    let workspace = Workspace::describe(&root, &[])?;
+    let subjects = subjects(&root)?;
+    let parse = |word: &String| Word::parse(word, &workspace.packages, &subjects);
+    let words: Vec<_> = args.words.iter().map(parse).collect();
 
-    let catalog = catalog::list(&root, &built)?;
+    // The simulator takes minutes to compile, so it is built only when it is wanted.
+    let is_whole_run = words.is_empty() && !args.quick;
+    let mut needs = Needs::of(&words, &workspace.packages);
+    needs.simulator |= is_whole_run;
+    let programs = build::build(&root, &workspace, &needs)?;
+
+    let catalog = catalog::list(&root, &programs)?;
     if is_whole_run {
         schedule.check_names(&catalog.tests)?;
     }
-    let tests = select(catalog.tests, args, &schedule)?;
+    let tests = select(catalog.tests, &words, args, &schedule)?;
 
     let scripts = tempfile::tempdir().context("cannot create a temporary folder")?;
     let search_path = search_path::with_quick_ffmpeg(&root, scripts.path())?;
@@ -81,7 +99,7 @@ fn run(args: &Args) -> Result<bool> {
     let mut report = Report::begin(tests.len());
     pool::run(schedule.order(tests), slots, &search_path, &mut report)?;
 
-    report.write_times(&built.target_dir.join("test-times.tsv"))?;
+    report.write_times(&workspace.target_directory.join("test-times.tsv"))?;
     if args.save_times {
         schedule::save_times(&root, report.times())?;
     }
@@ -89,17 +107,28 @@ fn run(args: &Args) -> Result<bool> {
     Ok(report.is_success())
 }
 
-fn select(mut tests: Vec<Test>, args: &Args, schedule: &Schedule) -> Result<Vec<Test>> {
-    if let Some(word) =
-        args.words.iter().find(|word| !tests.iter().any(|test| test.name.contains(*word)))
-    {
-        bail!("no test has `{word}` in its name; tests/README.md lists the subjects");
+fn subjects(root: &Path) -> Result<BTreeSet<String>> {
+    let entries = fs::read_dir(root.join(SUBJECTS_FOLDER))
+        .with_context(|| format!("cannot list {SUBJECTS_FOLDER}"))?;
+    entries.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned())).collect()
+}
+
+fn select(
+    mut tests: Vec<Test>,
+    words: &[Word],
+    args: &Args,
+    schedule: &Schedule,
+) -> Result<Vec<Test>> {
+    for (word, text) in words.iter().zip(&args.words) {
+        ensure!(
+            tests.iter().any(|test| word.selects(&test.name)),
+            "`{text}` selects no test; tests/README.md lists the subjects"
+        );
     }
 
-    let is_named = |test: &Test| {
-        args.words.is_empty() || args.words.iter().any(|word| test.name.contains(word))
-    };
-    tests.retain(is_named);
+    if !words.is_empty() {
+        tests.retain(|test| words.iter().any(|word| word.selects(&test.name)));
+    }
     if args.quick {
         tests.retain(|test| schedule.is_quick(&test.name));
     }

@@ -82,6 +82,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "poll",
             "steps",
             "at_once",
+            "boxed",
         ],
     ),
     (

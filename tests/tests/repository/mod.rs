@@ -2,7 +2,6 @@
 
 mod backed_up;
 mod citations;
-mod drift;
 mod imports;
 mod mutants;
 mod rocksdb_build;

@@ -16,10 +16,9 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("vsd", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsd-core"]),
     ("vsctl", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsplay-core"]),
     ("vsplay", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsplay-core"]),
-    (
-        "vs-tests",
-        &["vs-core", "vs-wire", "vs-json", "vs-client", "vsd-core", "vsd", "vsctl", "vsplay"],
-    ),
+    ("vs-tests", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsd-core"]),
+    ("vs-drift", &["vs-client", "vs-tests", "vsd", "vsctl", "vsplay"]),
+    ("vs-bench", &["vs-core", "vs-wire", "vs-client", "vsd-core", "vsd"]),
     ("vs-sim", &["vs-core", "vsd-core", "vsplay-core"]),
     ("vs-test-runner", &[]),
 ];

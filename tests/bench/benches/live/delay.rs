@@ -70,7 +70,7 @@ fn delay_ms(
     watched_over: Protocol,
 ) -> BenchResult<f64> {
     let mut command = Command::new("node");
-    command.arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/browser/delay.js"));
+    command.arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("../browser/delay.js"));
     command.args([&stream.watch_url, watched_over.name()]).arg(installed("ffmpeg")?);
     command.arg(format!("{video_args} {} {}", sent_for.output_args(), stream.ingest_url(sent_for)));
 

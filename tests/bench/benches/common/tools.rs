@@ -103,15 +103,7 @@ impl Tools {
     }
 
     pub(crate) fn command(&self, name: &str) -> BenchResult<Command> {
-        let program = Path::new(env!("CARGO_BIN_EXE_vsd")).with_file_name(name);
-        if !program.is_file() {
-            return Err(format!(
-                "{} is missing; build it first, as `make bench` does",
-                program.display()
-            )
-            .into());
-        }
-        let mut command = Command::new(program);
+        let mut command = Command::new(super::program(name)?);
         command.env("HOME", &self.home).env("XDG_CONFIG_HOME", self.home.join("config"));
         command
             .env("XDG_STATE_HOME", self.home.join("state"))

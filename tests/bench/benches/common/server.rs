@@ -51,7 +51,7 @@ impl Server {
     pub(crate) fn vsd(dir: &Path, args: &[&str]) -> BenchResult<Self> {
         fs::create_dir_all(dir)?;
         let addr = free_addr()?;
-        let mut command = Command::new(env!("CARGO_BIN_EXE_vsd"));
+        let mut command = Command::new(super::program("vsd")?);
         command
             .args(["serve", "--listen", &addr.to_string(), "--set", "log.level=error"])
             .args(args);

@@ -11,7 +11,7 @@ pub(crate) mod table;
 pub(crate) mod terminal;
 pub(crate) mod tools;
 
-use std::{path::PathBuf, process::ExitCode};
+use std::{env, path::PathBuf, process::ExitCode};
 
 pub(crate) type BenchResult<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
@@ -59,7 +59,7 @@ impl Options {
 
 /// The arguments of the bench, without what cargo adds.
 pub(crate) fn args() -> Vec<String> {
-    std::env::args().skip(1).filter(|arg| arg != "--bench").collect()
+    env::args().skip(1).filter(|arg| arg != "--bench").collect()
 }
 
 /// A temporary folder in the build directory, because the system's may be a tmpfs.
@@ -75,4 +75,17 @@ pub(crate) fn exit(done: BenchResult<()>) -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+/// One of our programs. Cargo puts them into the folder above that of the benchmarks.
+pub(crate) fn program(name: &str) -> BenchResult<PathBuf> {
+    let benchmark = env::current_exe()?;
+    let folder = benchmark.ancestors().nth(2).ok_or("the benchmark is not in a folder of cargo")?;
+
+    let program = folder.join(name);
+    if !program.is_file() {
+        let path = program.display();
+        return Err(format!("{path} is missing; build it first, as `make bench` does").into());
+    }
+    Ok(program)
 }

@@ -23,7 +23,10 @@ const KILLS_PER_ROUND: usize = 3;
 pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     let video = tools::make_video(lab.root, LARGE_MBIT_S, lab.effort.large_video_s)?;
     let key = lab.root.join("key");
-    output_of("vsd", Command::new(env!("CARGO_BIN_EXE_vsd")).arg("new-key").arg(&key).output()?)?;
+    output_of(
+        "vsd",
+        Command::new(crate::common::program("vsd")?).arg("new-key").arg(&key).output()?,
+    )?;
 
     let plain = BenchCluster::start(lab, "plain", 1)?;
     let with_key = ["--set", &format!("storage.key_file={}", key.display())];

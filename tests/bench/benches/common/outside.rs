@@ -35,7 +35,7 @@ pub(crate) fn install(package: &str) -> BenchResult<PathBuf> {
 }
 
 fn script(args: &[&str]) -> Command {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let mut command = Command::new(root.join(".dev/servers.sh"));
     command.args(args).current_dir(root);
     command

@@ -38,7 +38,7 @@ pub(crate) fn measure_waits(table: &mut Table, clip: &Path, is_quick: bool) -> B
     let places =
         (1..).zip(PLACES_IN_GOP).map(|(no, in_gop)| f64::from(no * (seconds / 6 + 10)) + in_gop);
     let mut command = Command::new("node");
-    command.arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/browser/waits.js"));
+    command.arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("../browser/waits.js"));
     command.arg(format!("http://{}/watch/{id}", library.node.addr));
     command.arg(if is_quick { "8" } else { "30" }).args(places.map(|place| place.to_string()));
     let played: Vec<Played> = serde_json::from_slice(&output_of("waits.js", command.output()?)?)?;

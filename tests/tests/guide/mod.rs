@@ -1,3 +1,0 @@
-//! The commands of the README and the guide work as they are printed.
-
-mod commands;
