@@ -9,6 +9,7 @@
 mod access;
 mod admin;
 mod at_once;
+mod boxed;
 mod call;
 pub mod cli;
 mod cluster;

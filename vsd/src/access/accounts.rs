@@ -16,6 +16,7 @@ use super::{
     tokens::{link_plays, open_links_of, token_in_use},
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     library::find::{asset_of, find_own_video},
     meta::handle::Meta,
@@ -37,6 +38,7 @@ pub(super) fn to_wire(account: &AccountRecord) -> v1::Account {
 }
 
 /// All accounts, by name.
+#[boxed]
 pub(crate) async fn list(meta: &Meta) -> Result<Vec<v1::Account>, Failure> {
     let mut accounts = meta.read().await?.view().accounts()?;
     accounts.sort_by(|a, b| a.name.cmp(&b.name));
@@ -52,6 +54,7 @@ pub(crate) enum AccountAction {
 }
 
 /// Adds, changes or removes an account, and returns it as it is afterwards.
+#[boxed]
 pub(crate) async fn change_account(
     meta: &Meta,
     call: &Call,
@@ -115,6 +118,7 @@ pub(crate) async fn change_account(
 }
 
 /// Gives a video to another account.
+#[boxed]
 pub(crate) async fn set_owner(
     meta: &Meta,
     call: &Call,
@@ -171,6 +175,7 @@ fn warnings_of_new_owner(
 }
 
 /// Makes a video private to some accounts, or visible to all.
+#[boxed]
 pub(crate) async fn set_viewers(
     meta: &Meta,
     call: &Call,

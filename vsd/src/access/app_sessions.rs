@@ -22,6 +22,7 @@ use super::{
     ticket::Ticket,
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     meta::handle::Meta,
     system::{as_millis, wall_ms},
@@ -55,6 +56,7 @@ impl Ticket for RefreshToken {
 }
 
 /// Opens a session for somebody who has shown that they know the password in `account`.
+#[boxed]
 pub(crate) async fn open(meta: &Meta, account: &AccountRecord) -> Result<SessionTokens, Failure> {
     // No secret has this hash, so only a signed token leads to the session.
     let session = Hash(rand::random());
@@ -69,6 +71,7 @@ pub(crate) async fn open(meta: &Meta, account: &AccountRecord) -> Result<Session
 }
 
 /// Exchanges a refresh token for new tokens.
+#[boxed]
 pub(crate) async fn refresh(
     meta: &Meta,
     call: &Call,

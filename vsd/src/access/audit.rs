@@ -8,11 +8,13 @@ use vsd_core::meta::{
 };
 
 use crate::{
+    boxed::boxed,
     meta::handle::Meta,
     rpc::{check_limit, page_start},
 };
 
 /// A page of the entries that the request asks for.
+#[boxed]
 pub(crate) async fn list(
     meta: &Meta,
     request: &v1::ListAuditRequest,

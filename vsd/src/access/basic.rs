@@ -8,7 +8,7 @@ use moka::future::Cache;
 use vs_core::{error::Failure, hash::Hash, token::Token};
 
 use super::{credential::Credential, passwords::Passwords};
-use crate::{call::Call, meta::handle::Meta};
+use crate::{boxed::boxed, call::Call, meta::handle::Meta};
 
 /// Clients send the password with every request, and checking it is slow on purpose.
 const REMEMBER: Duration = Duration::from_secs(600);
@@ -30,6 +30,7 @@ impl BasicLogins {
     }
 
     /// `None` if the request has no such header. With a token, the name does not matter.
+    #[boxed]
     pub(crate) async fn credential(
         &self,
         meta: &Meta,

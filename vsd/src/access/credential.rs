@@ -20,6 +20,7 @@ use super::{
     jwt::{check::expired, cluster_key::AccessToken},
 };
 use crate::{
+    boxed::boxed,
     http::request::header_text,
     meta::{handle::Meta, memo::Memo},
     system::wall_ms,
@@ -118,6 +119,7 @@ impl Credential {
 
     /// Finds the caller in this node's state, so that videos play without a quorum. The leader is
     /// asked only about an unknown token, which may have been made a moment ago.
+    #[boxed]
     pub(crate) async fn authenticate(
         self,
         meta: &Meta,

@@ -11,7 +11,7 @@ use vsd_core::meta::{
 };
 
 use super::passwords::hash_password;
-use crate::{call::Call, meta::handle::Meta, system::wall_ms};
+use crate::{boxed::boxed, call::Call, meta::handle::Meta, system::wall_ms};
 
 /// An invitation that was open a moment ago.
 #[derive(Debug)]
@@ -22,6 +22,7 @@ pub(crate) struct Invitation {
 
 impl Invitation {
     /// The error does not tell a wrong secret from one that has ended.
+    #[boxed]
     pub(crate) async fn find(meta: &Meta, secret: &str) -> Result<Self, Failure> {
         let ended = || {
             Failure::new(ErrorCode::Conflict, "this invitation no longer works")

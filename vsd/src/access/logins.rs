@@ -20,6 +20,7 @@ use super::{
     registration::Registrations,
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     config::Config,
     meta::handle::Meta,
@@ -56,6 +57,7 @@ impl Logins {
     }
 
     /// What a JWT of the cluster or of the provider stands for.
+    #[boxed]
     pub(crate) async fn credential_of_jwt(
         &self,
         meta: &Meta,
@@ -97,6 +99,7 @@ impl Logins {
     }
 
     /// Opens a session for a browser that has come back from the provider.
+    #[boxed]
     pub(crate) async fn sign_on(
         &self,
         meta: &Meta,

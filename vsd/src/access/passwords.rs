@@ -29,6 +29,7 @@ use vsd_core::{
 };
 
 use crate::{
+    boxed::boxed,
     call::Call,
     meta::handle::Meta,
     metrics::Metrics,
@@ -79,6 +80,7 @@ impl Passwords {
     }
 
     /// Opens a session for the secret with this hash.
+    #[boxed]
     pub(crate) async fn login(
         &self,
         meta: &Meta,
@@ -93,6 +95,7 @@ impl Passwords {
     }
 
     /// Takes as long, and says the same, whether or not the account exists.
+    #[boxed]
     pub(crate) async fn verify(
         &self,
         meta: &Meta,
@@ -164,6 +167,7 @@ async fn open_session(
 }
 
 /// The same for a browser, whose secret is drawn here.
+#[boxed]
 pub(crate) async fn open_browser_session(
     meta: &Meta,
     account: &AccountRecord,

@@ -31,7 +31,7 @@ use super::{
     accounts::{AccountAction, change_account},
     invitations::Invitation,
 };
-use crate::{call::Call, meta::handle::Meta, metrics::Metrics, rpc::find_account};
+use crate::{boxed::boxed, call::Call, meta::handle::Meta, metrics::Metrics, rpc::find_account};
 
 /// Failed attempts count too, since each takes a hash and tells whether a name is taken.
 const ATTEMPTS_PER_HOUR: u64 = 20;
@@ -79,6 +79,7 @@ impl Registrations {
     }
 
     /// Adds an account with the role `viewer`, if registration is open.
+    #[boxed]
     pub(crate) async fn register(
         &self,
         meta: &Meta,
@@ -105,6 +106,7 @@ impl Registrations {
     }
 
     /// Sets the password of the account that the invitation is for.
+    #[boxed]
     pub(crate) async fn accept(
         &self,
         meta: &Meta,

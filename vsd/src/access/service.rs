@@ -18,6 +18,7 @@ use super::{
     web_address::{LinkBase, WebAddress},
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     library::service::Library,
     meta::{CommandOrigin, handle::Meta},
@@ -40,6 +41,7 @@ impl AccessService {
     }
 
     /// Makes a link or an invitation for a page, which cannot draw a secret itself.
+    #[boxed]
     pub(crate) async fn issue(
         &self,
         call: &Call,
@@ -93,6 +95,7 @@ impl AccessService {
 
     /// Begins the move to TLS and accounts. A caller without a token becomes the admin, with the
     /// secret whose hash it sends.
+    #[boxed]
     pub(crate) async fn secure_cluster(
         &self,
         call: &Call,
@@ -112,6 +115,7 @@ impl AccessService {
     }
 
     /// Opens a session of `vsctl`, for the secret whose hash it sends.
+    #[boxed]
     pub(crate) async fn log_in(
         &self,
         call: &Call,
@@ -126,6 +130,7 @@ impl AccessService {
     }
 
     /// Gives the caller's account a new password, if the caller knows the current one.
+    #[boxed]
     pub(crate) async fn change_own_password(
         &self,
         call: &Call,

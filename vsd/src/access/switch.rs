@@ -17,6 +17,7 @@ use vsd_core::meta::{
 
 use super::first_login;
 use crate::{
+    boxed::boxed,
     config::Config,
     join::request::source_ip,
     meta::{admission::JOIN_HINT, handle::Meta},
@@ -72,6 +73,7 @@ fn is_key_lost(known: &SecurityRecord, nodes: &[v1::NodeInfo]) -> bool {
 
 /// Runs when the node starts. Refuses to go on without the TLS that the node needs, and replaces a
 /// certificate authority that is lost.
+#[boxed]
 pub(crate) async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure> {
     let tls = meta.tls();
     let node = meta.node();
@@ -122,6 +124,7 @@ pub(crate) async fn prepare(config: &Config, meta: &Meta) -> Result<(), Failure>
 
 /// Turns on TLS and accounts for a library of one node that listens on a network. Runs after the
 /// node has announced its version, and before it serves.
+#[boxed]
 pub(crate) async fn secure_if_exposed(config: &Config, meta: &Meta) -> Result<(), Failure> {
     if config.node.needs_tls() && security(meta)?.is_none() && is_only_voter(meta) {
         first_start(config, meta).await?;
@@ -145,6 +148,7 @@ async fn first_start(config: &Config, meta: &Meta) -> Result<(), Failure> {
 }
 
 /// Keeps this node at the cluster's TLS stage, and renews its certificate.
+#[boxed]
 pub(crate) async fn keep_following(config: Arc<Config>, meta: Meta) {
     let secret = Secret(rand::random());
     loop {

@@ -26,6 +26,7 @@ use vsd_core::{
 
 use super::change::change;
 use crate::{
+    boxed::boxed,
     call::Call,
     library::{browse::no_folder, find::find_own_video, service::Library},
     meta::handle::Meta,
@@ -135,6 +136,7 @@ fn check_not_from_provider(caller: &Caller, action: &str) -> Result<(), Failure>
 }
 
 /// Makes a token, a link or an invitation. The client has chosen the secret and sends its hash.
+#[boxed]
 pub(crate) async fn create(
     meta: &Meta,
     library: &Library,
@@ -204,6 +206,7 @@ pub(crate) async fn create(
 }
 
 /// Makes a join token together with its secret, for a client that cannot make one.
+#[boxed]
 pub(crate) async fn create_for_node(
     meta: &Meta,
     library: &Library,
@@ -289,6 +292,7 @@ fn subject(info: &v1::TokenInfo) -> String {
 }
 
 /// The tokens and links that the caller may see and revoke, newest first.
+#[boxed]
 pub(crate) async fn list(meta: &Meta, caller: &Caller) -> Result<Vec<v1::TokenInfo>, Failure> {
     let state = meta.read().await?;
     let mut tokens = state.view().tokens()?;
@@ -322,6 +326,7 @@ pub(super) fn open_links_of(
 }
 
 /// Revokes a token or a link. Unless it is a log-out, the links that the token has made end too.
+#[boxed]
 pub(crate) async fn revoke(
     meta: &Meta,
     call: &Call,
@@ -350,6 +355,7 @@ pub(crate) async fn revoke(
 }
 
 /// Ends the token that the caller has shown, if any. Its links stay.
+#[boxed]
 pub(crate) async fn log_out(meta: &Meta, call: &Call) -> Result<(), Failure> {
     check_not_from_provider(&call.caller, "log out here")?;
     let Some(hash) = token_in_use(&call.caller) else { return Ok(()) };

@@ -25,7 +25,10 @@ use vsd_core::{
 };
 
 use super::services::Services;
-use crate::rpc::{check_limit, page_start};
+use crate::{
+    boxed::boxed,
+    rpc::{check_limit, page_start},
+};
 
 /// Most chunks in one call.
 const HASHES_MAX: usize = 4_096;
@@ -35,6 +38,7 @@ const PARALLEL_READS: usize = 2;
 
 impl Services {
     /// The state of some chunks of one asset on this node. With `deep`, they are read and checked.
+    #[boxed]
     pub(crate) async fn find_chunks(
         &self,
         request: v1::CheckChunksRequest,

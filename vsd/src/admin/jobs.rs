@@ -18,6 +18,7 @@ use vsd_core::{
 
 use super::services::Services;
 use crate::{
+    boxed::boxed,
     call::Call,
     library::find::may_read_asset,
     repair::holdups::{describe_holdups, uploads_keeping_node},
@@ -26,6 +27,7 @@ use crate::{
 
 impl Services {
     /// A page of the jobs, without their logs.
+    #[boxed]
     pub(crate) async fn jobs(
         &self,
         request: v1::ListJobsRequest,
@@ -55,6 +57,7 @@ impl Services {
 
     /// One job, with its log and what it waits for. Callers who may not read its asset need the
     /// scope `operate`.
+    #[boxed]
     pub(crate) async fn job(
         &self,
         caller: &Caller,
@@ -111,6 +114,7 @@ impl Services {
     }
 
     /// Pauses, resumes, cancels or retries a job. If that opens a new job, the new one is returned.
+    #[boxed]
     pub(crate) async fn job_control(
         &self,
         call: &Call,

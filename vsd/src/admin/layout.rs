@@ -25,10 +25,14 @@ use vsd_core::{
 };
 
 use super::services::Services;
-use crate::meta::{StateRead, cluster_view::disk_usage};
+use crate::{
+    boxed::boxed,
+    meta::{StateRead, cluster_view::disk_usage},
+};
 
 impl Services {
     /// The layout of one epoch, by default the current one, and the epochs that are in use.
+    #[boxed]
     pub(crate) async fn layout(
         &self,
         request: v1::GetLayoutRequest,
@@ -77,6 +81,7 @@ pub(crate) struct LayoutPlan {
 
 impl Services {
     /// What would move if these changes were made, and whether it would fit. Changes nothing.
+    #[boxed]
     pub(crate) async fn describe_plan(
         &self,
         request: v1::PlanLayoutRequest,

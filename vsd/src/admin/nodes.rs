@@ -20,7 +20,7 @@ use vsd_core::{
 };
 
 use super::services::Services;
-use crate::{call::Call, meta::PeerError, rpc::previous_response, system::as_millis};
+use crate::{boxed::boxed, call::Call, meta::PeerError, rpc::previous_response, system::as_millis};
 
 impl Services {
     fn node_in(&self, view: &View<'_>, id: u64) -> Result<v1::NodeInfo, Failure> {
@@ -32,6 +32,7 @@ impl Services {
     }
 
     /// Changes the zone or the weight of a node.
+    #[boxed]
     pub(crate) async fn node_set(
         &self,
         call: &Call,
@@ -70,6 +71,7 @@ impl Services {
     }
 
     /// Drains a node, or ends its draining.
+    #[boxed]
     pub(crate) async fn node_drain(
         &self,
         call: &Call,
@@ -118,6 +120,7 @@ impl Services {
 
     /// Removes a node: at once if nothing depends on it, or else by a job that first moves its
     /// chunks away. With `lost`, its chunks are given up.
+    #[boxed]
     pub(crate) async fn node_rm(
         &self,
         call: &Call,
@@ -220,6 +223,7 @@ impl Services {
     }
 
     /// Hands leadership to the voter named, or to the one whose log is furthest.
+    #[boxed]
     pub(crate) async fn transfer(
         &self,
         call: &Call,
@@ -269,6 +273,7 @@ impl Services {
     }
 
     /// Makes one member, or all of them, take a snapshot. A failure is reported for each member.
+    #[boxed]
     pub(crate) async fn snapshot_members(
         &self,
         call: &Call,
@@ -302,6 +307,7 @@ impl Services {
     }
 
     /// Compares the digests of all members' metadata at one index of the log.
+    #[boxed]
     pub(crate) async fn compare_replicas(&self) -> Result<v1::VerifyReplicasResponse, Failure> {
         let index = self.meta.append_mark().await?;
         let state = self.meta.read().await?;

@@ -6,10 +6,11 @@ use vs_core::error::Failure;
 use vs_wire::v1;
 
 use super::services::Services;
-use crate::call::Call;
+use crate::{boxed::boxed, call::Call};
 
 impl Services {
     /// Gives an order to the leader's repair, and returns what that does now.
+    #[boxed]
     pub(crate) async fn command_repair(
         &self,
         call: &Call,
@@ -22,6 +23,7 @@ impl Services {
     }
 
     /// The same for rebalancing.
+    #[boxed]
     pub(crate) async fn command_rebalance(
         &self,
         call: &Call,
@@ -34,6 +36,7 @@ impl Services {
     }
 
     /// The same for the scrub or the compaction of this node.
+    #[boxed]
     pub(crate) async fn command_maintenance(
         &self,
         call: &Call,

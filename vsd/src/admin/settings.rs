@@ -11,10 +11,11 @@ use vsd_core::{
 };
 
 use super::services::Services;
-use crate::call::Call;
+use crate::{boxed::boxed, call::Call};
 
 impl Services {
     /// Every setting with its value, its default and its range.
+    #[boxed]
     pub(crate) async fn settings(
         &self,
         consistency: Consistency,
@@ -24,6 +25,7 @@ impl Services {
     }
 
     /// Sets a setting, or without a value gives it its default again.
+    #[boxed]
     pub(crate) async fn change_setting(
         &self,
         call: &Call,

@@ -24,7 +24,7 @@ use super::{
     services::Services,
     survival,
 };
-use crate::{library::describe::video_status, rpc::to_wall_ms, tier};
+use crate::{boxed::boxed, library::describe::video_status, rpc::to_wall_ms, tier};
 
 /// How long the leader may take to report missing replicas.
 const REPAIR_TIMEOUT: Duration = Duration::from_secs(1);
@@ -42,6 +42,7 @@ pub(crate) struct Survey {
 
 impl Services {
     /// What `vsctl status` shows. It names only videos that the caller may see.
+    #[boxed]
     pub(crate) async fn build_status(
         &self,
         caller: &Caller,
@@ -52,6 +53,7 @@ impl Services {
     }
 
     /// The cluster as this node sees it, with what the leader adds if it answers.
+    #[boxed]
     pub(crate) async fn survey(&self, caller: &Caller) -> Result<Survey, Failure> {
         let cluster = self.meta.cluster_state();
         let work = if cluster.leader.is_some() { self.repair_and_rebalance().await } else { None };

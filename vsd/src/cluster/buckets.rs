@@ -29,7 +29,7 @@ use vsd_core::{
     },
 };
 
-use crate::{meta::handle::Meta, metrics::Metrics};
+use crate::{boxed::boxed, meta::handle::Meta, metrics::Metrics};
 
 #[derive(Debug)]
 pub(crate) struct Buckets {
@@ -79,6 +79,7 @@ impl Buckets {
         Ok(open)
     }
 
+    #[boxed]
     pub(crate) async fn credentials(&self, access: &BucketAccess) -> Result<Credentials, Failure> {
         match &access.credentials {
             Some(sealed) => {
@@ -88,6 +89,7 @@ impl Buckets {
         }
     }
 
+    #[boxed]
     pub(crate) async fn key(&self, access: &BucketAccess) -> Result<Option<Hash>, Failure> {
         let Some(key) = &access.key else { return Ok(None) };
         self.unseal_key(key).await.map(Some)

@@ -24,7 +24,7 @@ use vs_core::{
 use vs_wire::{ChunkCheckResult, v1};
 use vsd_core::cluster::{ChunkQuery, PutTerms};
 
-use crate::{meta::handle::Meta, metrics::Metrics, steps};
+use crate::{boxed::boxed, meta::handle::Meta, metrics::Metrics, steps};
 
 /// How long a node may take to accept a connection, and to look into its index for background work.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -64,6 +64,7 @@ impl ChunkQueryClient {
     }
 
     /// Which of these chunks the node at `addr` has; [`ReplicaState::Unknown`] without an answer.
+    #[boxed]
     pub(crate) async fn query_chunks(
         &self,
         query: ChunkQuery,
@@ -182,6 +183,7 @@ impl ChunkSender {
     }
 
     /// Writes a chunk to a node; durable when this returns.
+    #[boxed]
     pub(crate) async fn put(
         &self,
         node: NodeId,

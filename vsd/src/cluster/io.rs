@@ -224,7 +224,7 @@ impl NodeHost for DaemonHost {
     }
 
     async fn open_tier(&self, tier: &TierRecord) -> Result<OpenTier, Failure> {
-        Box::pin(self.buckets.open_tier(tier)).await
+        self.buckets.open_tier(tier).await
     }
 
     fn report_full_nodes(&self, found: FullNodeReport) {

@@ -189,7 +189,7 @@ async fn run_node(
         }
         ended => {
             let _ = closing.send(true);
-            Box::pin(ephemeral::leave(&meta)).await;
+            ephemeral::leave(&meta).await;
             meta.shutdown().await;
             return match ended {
                 None => Ok(Exit::Terminated),
@@ -428,7 +428,7 @@ impl RunningNode {
         // The last report includes syncs that failed while this node stopped.
         let _ = self.send_last_report.send(true);
         let _ = tokio::time::timeout(LAST_REPORT_TIMEOUT, self.fault_reporter).await;
-        Box::pin(ephemeral::leave(meta)).await;
+        ephemeral::leave(meta).await;
         if tokio::time::timeout(CLOSE_TIMEOUT, meta.shutdown()).await.is_err() {
             tracing::warn!("the metadata did not close in time; acknowledged changes are safe");
         }

@@ -23,7 +23,7 @@ use vsd_core::{
     upload::index::keep_indexing,
 };
 
-use crate::{cluster::io::DaemonHost, config::Config};
+use crate::{boxed::boxed, cluster::io::DaemonHost, config::Config};
 use original::WorkerTools;
 use whisper::Whisper;
 use workshop::NodeWorkshop;
@@ -54,6 +54,7 @@ impl EncodeTasks {
     }
 
     /// Ends the tasks. Another worker takes over an unfinished job when its lease expires.
+    #[boxed]
     pub(crate) async fn stop(&self) {
         self.stop.cancel();
         self.tasks.close();

@@ -23,6 +23,7 @@ use vsd_core::{
 
 use super::trials::{self, Trial};
 use crate::{
+    boxed::boxed,
     config::{Config, MediaConfig, WorkerConfig},
     ffmpeg::runner::FfmpegRunner,
     meta::{cluster_view::ids_with_role, handle::Meta},
@@ -94,6 +95,7 @@ impl NodeWorkshop {
     }
 
     /// The results of the latest trials, the preferred encoder first.
+    #[boxed]
     pub(crate) async fn trials(&self) -> Vec<Trial> {
         let mut known = self.trials.lock().await;
         if let Some((at, trials)) = &*known

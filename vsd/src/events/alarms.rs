@@ -12,7 +12,7 @@ use vsd_core::{
     repair::RepairStatus,
 };
 
-use crate::{meta::handle::Meta, poll::next_poll, repair::executor::RepairerHandle};
+use crate::{boxed::boxed, meta::handle::Meta, poll::next_poll, repair::executor::RepairerHandle};
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -20,6 +20,7 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 type Observation = (Alarm, Option<String>);
 
 /// Runs for ever, and does nothing unless this node leads.
+#[boxed]
 pub(crate) async fn keep_watching(meta: Meta, repairer: RepairerHandle) {
     loop {
         next_poll(CHECK_INTERVAL).await;

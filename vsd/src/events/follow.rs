@@ -15,7 +15,7 @@ use vsd_core::{
 };
 
 use super::{cloud_event::Message, service::EventService};
-use crate::{meta::handle::Meta, system::wall_ms};
+use crate::{boxed::boxed, meta::handle::Meta, system::wall_ms};
 
 /// Events that are looked at for one page.
 const PAGE_EVENTS: u32 = 500;
@@ -41,6 +41,7 @@ pub(crate) struct Page {
 
 impl EventService {
     /// Begins after an id, with the oldest event for 0, or with the next one for `None`.
+    #[boxed]
     pub(crate) async fn follow(
         &self,
         caller: &Caller,
@@ -68,6 +69,7 @@ impl EventService {
     }
 
     /// One page, for a client that keeps its place itself.
+    #[boxed]
     pub(crate) async fn read(
         &self,
         caller: &Caller,

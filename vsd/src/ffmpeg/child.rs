@@ -36,7 +36,7 @@ use vsd_core::{
 };
 
 use super::recorded;
-use crate::config::MediaConfig;
+use crate::{boxed::boxed, config::MediaConfig};
 
 /// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other
 /// files are not among them.
@@ -146,6 +146,7 @@ impl ChildProcess {
 
     /// To be called once its output has ended: waits for the child to end, or stops it. Returns
     /// whether it logged errors.
+    #[boxed]
     pub(crate) async fn finish(
         &mut self,
         program: &Path,
@@ -188,6 +189,7 @@ impl ChildProcess {
     }
 
     /// Stops the child and everything it started.
+    #[boxed]
     pub(crate) async fn stop(mut self) {
         if let Err(error) = self.end().await {
             tracing::warn!(%error, "cannot stop a child process");
@@ -334,6 +336,7 @@ pub(crate) fn summarize_stderr(messages: &str, input: &str) -> String {
 const ANSWER_BYTES_MAX: usize = 4 << 20;
 
 /// Probes the file at this URL and plans its tracks.
+#[boxed]
 pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan, ProcessError> {
     let args = [&common_args(input)[..], &PROBE_ARGS, &[input]].concat();
     let report = output_of(media, &media.ffprobe, &args, input).await.map_err(in_plain_words)?;
@@ -368,6 +371,7 @@ pub(crate) async fn ffmpeg_version(media: &MediaConfig) -> Result<FfmpegVersion,
 }
 
 /// Runs a program to its end, and returns its standard output.
+#[boxed]
 pub(crate) async fn output_of(
     media: &MediaConfig,
     program: &Path,

@@ -21,6 +21,8 @@ use tokio::net::TcpListener;
 use tokio_util::task::AbortOnDropHandle;
 use vs_core::error::Failure;
 
+use crate::boxed::boxed;
+
 const READ_BYTES: u32 = 1 << 20;
 const SOCKETS: &str = "/proc/net/tcp";
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
@@ -37,6 +39,7 @@ pub(crate) struct LoopbackFile {
 }
 
 impl LoopbackFile {
+    #[boxed]
     pub(crate) async fn serve(length: u64, read_at: ReadAt) -> io::Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
         let own = listener.local_addr()?;

@@ -26,7 +26,7 @@ use vsd_core::{
 use super::child::{
     ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, probe, program_missing,
 };
-use crate::config::MediaConfig;
+use crate::{boxed::boxed, config::MediaConfig};
 
 /// Read from ffmpeg at a time.
 const READ_BYTES: usize = 256 << 10;
@@ -51,6 +51,7 @@ impl FfmpegRunner {
     }
 
     /// Probes the file at this URL and plans its tracks.
+    #[boxed]
     pub(crate) async fn probe(&self, input: &str) -> Result<MediaPlan, ProcessError> {
         probe(&self.media, input).await
     }

@@ -113,7 +113,7 @@ pub(super) async fn add(
     for sidecar in form.sidecars {
         let request =
             v1::AddTrackRequest { video: id.clone(), sidecar: Some(sidecar), ..Default::default() };
-        Box::pin(library.add_track(&call, request)).await?;
+        library.add_track(&call, request).await?;
     }
     if wants_page(&headers) {
         return Ok(Redirect::to(&format!("/edit/{id}#files")).into_response());

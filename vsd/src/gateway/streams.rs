@@ -244,10 +244,7 @@ impl TrackRequest<'_> {
             (TrackFile::Strip(number), Some(stream)) => {
                 let recipe = strip(stream, number as usize).ok_or_else(|| self.no_file())?;
                 let pictures = &self.gateway.services.thumbnails.pictures;
-                typed(
-                    "image/jpeg",
-                    Box::pin(pictures.strip(media, track, number.to_string(), recipe)).await?,
-                )
+                typed("image/jpeg", pictures.strip(media, track, number.to_string(), recipe).await?)
             }
         }))
     }

@@ -23,7 +23,7 @@ impl Backup for BackupService {
         request: Request<v1::RestoreAccessRequest>,
     ) -> Reply<v1::RestoreAccessResponse> {
         let (call, request) = split(request)?;
-        reply(Box::pin(self.restore_accounts_and_links(&call, request)).await)
+        reply(self.restore_accounts_and_links(&call, request).await)
     }
 
     async fn save_watching(

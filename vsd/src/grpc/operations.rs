@@ -34,7 +34,7 @@ impl Operations for OperationsService {
 
     async fn check_cluster(&self, request: Request<v1::CheckRequest>) -> Reply<v1::Checks> {
         let (call, request) = split(request)?;
-        let items = Box::pin(self.check_whole_cluster(&call, request.fix)).await;
+        let items = self.check_whole_cluster(&call, request.fix).await;
         reply(items.map(|items| v1::Checks { items, now_ms: wall_ms() }))
     }
 

@@ -34,6 +34,7 @@ use vsd_core::{
 
 use super::{data_dir::DataDir, forgotten_dirs::check_none_forgotten};
 use crate::{
+    boxed::boxed,
     config::{Config, node_spec},
     meta::{MetaError, StateRead, handle::Meta},
     storage::{
@@ -66,6 +67,7 @@ pub(crate) struct NodeRegistration {
 impl NodeRegistration {
     /// Reports a start without a quorum, and failed syncs. Returns false if the cluster knows of a
     /// fault in a directory that is served as healthy.
+    #[boxed]
     pub(crate) async fn report_changes(
         &mut self,
         meta: &Meta,

@@ -6,6 +6,7 @@ use vs_core::{error::Failure, id::NodeId};
 use vsd_core::meta::Command;
 
 use crate::{
+    boxed::boxed,
     config::Config,
     meta::{admission::ephemeral_removed, handle::Meta},
 };
@@ -17,6 +18,7 @@ fn is_ephemeral(meta: &Meta, node: NodeId) -> bool {
 }
 
 /// Removes this node from the cluster, if it is ephemeral.
+#[boxed]
 pub(crate) async fn leave(meta: &Meta) {
     if !is_ephemeral(meta, meta.node()) {
         return;

@@ -11,7 +11,7 @@ use super::{
     data_dir::{self, DataDir, InitMode, NodeStage},
     marker::MarkerFile,
 };
-use crate::{config::Config, storage::identity::DirIdentity};
+use crate::{boxed::boxed, config::Config, storage::identity::DirIdentity};
 
 /// How a node with an empty data directory starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,6 +32,7 @@ impl StartMode {
 }
 
 /// Locks the data directory, and initializes it if it is empty and `mode` allows that.
+#[boxed]
 pub(crate) async fn open_data_dir(
     config: &Config,
     mode: &StartMode,

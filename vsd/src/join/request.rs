@@ -21,6 +21,7 @@ use vsd_core::meta::table::NodeSpec;
 
 use super::data_dir::{DataDir, NodeStage};
 use crate::{
+    boxed::boxed,
     config::Config,
     meta::admission::{JOIN_HINT, token_needed},
     raft::{
@@ -49,6 +50,7 @@ pub(crate) fn source_ip(config: &Config) -> Option<IpAddr> {
 ///
 /// # Errors
 /// When the cluster refuses the node for good.
+#[boxed]
 pub(crate) async fn join_cluster(
     data: &mut DataDir,
     config: &Config,
@@ -87,6 +89,7 @@ pub(crate) async fn join_cluster(
 
 /// Asks `members` to take back a former member without its log. It keeps its chunks, and gets a new
 /// id unless the cluster is in a later incarnation.
+#[boxed]
 pub(crate) async fn rejoin_cluster(
     data: &mut DataDir,
     config: &Config,

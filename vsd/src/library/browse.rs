@@ -27,10 +27,11 @@ use super::{
     list::PAGE_BYTES_MAX,
     service::Library,
 };
-use crate::{meta::StateRead, rpc::check_limit};
+use crate::{boxed::boxed, meta::StateRead, rpc::check_limit};
 
 impl Library {
     /// A part of one list.
+    #[boxed]
     pub(crate) async fn browse(
         &self,
         caller: &Caller,
@@ -69,6 +70,7 @@ impl Library {
     }
 
     /// The episodes around a video, by this node's state.
+    #[boxed]
     pub(crate) async fn neighbours(
         &self,
         caller: &Caller,
@@ -92,6 +94,7 @@ impl Library {
     }
 
     /// The folder that a typed path means, by this node's state.
+    #[boxed]
     pub(crate) async fn find_folder(
         &self,
         caller: &Caller,
@@ -103,6 +106,7 @@ impl Library {
 
     /// How many videos a link of the caller's to this folder would show now, and how many the
     /// caller sees there.
+    #[boxed]
     pub(crate) async fn reach_of_link(
         &self,
         caller: &Caller,
@@ -121,6 +125,7 @@ impl Library {
     }
 
     /// The folders to suggest to the caller.
+    #[boxed]
     pub(crate) async fn recent_folders(
         &self,
         caller: &Caller,

@@ -23,7 +23,7 @@ use super::{
     folders::check_move,
     service::Library,
 };
-use crate::{call::Call, rpc::previous_response};
+use crate::{boxed::boxed, call::Call, rpc::previous_response};
 
 /// What is to be done with a video.
 #[derive(Clone, Debug)]
@@ -122,6 +122,7 @@ impl Change {
 impl Library {
     /// Changes one video, and returns it as it is afterwards. A purged video is returned as it was
     /// before, and so is the video of a dry run.
+    #[boxed]
     pub(crate) async fn change(
         &self,
         call: &Call,

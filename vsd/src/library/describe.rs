@@ -35,7 +35,7 @@ use super::{
     redundancy::{DAMAGE_ADVICE, PolicyContext, describe_scheme},
     service::Library,
 };
-use crate::{meta::StateRead, rpc::to_wall_ms};
+use crate::{boxed::boxed, meta::StateRead, rpc::to_wall_ms};
 
 /// What all videos of one answer are described with.
 pub(crate) struct DescribeContext<'a> {
@@ -58,6 +58,7 @@ impl Library {
     }
 
     /// One video with its tracks and its source.
+    #[boxed]
     pub(crate) async fn detail(
         &self,
         caller: &Caller,
@@ -68,6 +69,7 @@ impl Library {
     }
 
     /// The same, after the nodes were asked which of its chunks they have.
+    #[boxed]
     pub(crate) async fn measured_detail(
         &self,
         caller: &Caller,

@@ -26,6 +26,7 @@ use vsd_core::{
 };
 
 use super::{find::asset_of, service::Library};
+use crate::boxed::boxed;
 
 /// One track of a video, as a file.
 #[derive(Debug)]
@@ -48,6 +49,7 @@ pub(crate) struct Directory {
 
 impl Library {
     /// Lists a folder by this node's state. With `only`, it lists just what has that name.
+    #[boxed]
     pub(crate) async fn directory(
         &self,
         caller: &Caller,

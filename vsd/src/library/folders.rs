@@ -28,6 +28,7 @@ use vsd_core::{
 
 use super::{browse::no_folder, describe::viewer_names, find::find_own_video, service::Library};
 use crate::{
+    boxed::boxed,
     call::Call,
     rpc::{find_account, previous_response},
     system::wall_ms,
@@ -48,6 +49,7 @@ struct RenamePlan {
 
 impl Library {
     /// Moves all the videos or none, and returns them as they are afterwards.
+    #[boxed]
     pub(crate) async fn move_videos(
         &self,
         call: &Call,
@@ -87,6 +89,7 @@ impl Library {
     }
 
     /// Renames a folder, a page of videos at a time.
+    #[boxed]
     pub(crate) async fn rename_folder(
         &self,
         call: &Call,
@@ -141,6 +144,7 @@ impl Library {
     }
 
     /// Limits a folder to some accounts, or lifts that limit.
+    #[boxed]
     pub(crate) async fn set_folder_viewers(
         &self,
         call: &Call,
@@ -173,6 +177,7 @@ impl Library {
     }
 
     /// The viewers that [`Self::set_folder_viewers`] would replace for this caller.
+    #[boxed]
     pub(crate) async fn own_viewers(
         &self,
         caller: &Caller,

@@ -20,6 +20,7 @@ use vsd_core::{
 
 use super::{describe::video_status, find::find_video, service::Library};
 use crate::{
+    boxed::boxed,
     meta::StateRead,
     rpc::{check_limit, page_start},
 };
@@ -80,6 +81,7 @@ impl Statuses {
 
 impl Library {
     /// A page of the videos that the caller may see, filtered and sorted.
+    #[boxed]
     pub(crate) async fn list(
         &self,
         caller: &Caller,
@@ -97,6 +99,7 @@ impl Library {
 
     /// A page of the videos that the caller may see, in the order of their ids or their ages. It is
     /// narrowed only by statuses and words. `vsctl` applies the rest of a [`Query`] itself.
+    #[boxed]
     pub(crate) async fn scan(
         &self,
         caller: &Caller,

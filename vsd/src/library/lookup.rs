@@ -14,7 +14,7 @@ use super::{
     reader::OpenVideo,
     service::Library,
 };
-use crate::meta::StateRead;
+use crate::{boxed::boxed, meta::StateRead};
 
 /// The library at one moment, so that several lookups agree and ask the leader at most once.
 pub(crate) struct LibraryState(StateRead);
@@ -28,6 +28,7 @@ pub(crate) struct PlayableVideo {
 
 impl Library {
     /// The newest record of a video. This needs a quorum.
+    #[boxed]
     pub(crate) async fn find(&self, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
         let state = self.meta.read().await?;
         find_video(&state.view(), caller, name)
@@ -35,6 +36,7 @@ impl Library {
 
     /// The newest state if there is a quorum, and otherwise this node's. Stale reads are as new as
     /// this afterwards.
+    #[boxed]
     pub(crate) async fn freshest(&self) -> LibraryState {
         LibraryState(self.meta.freshest().await)
     }

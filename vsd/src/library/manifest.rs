@@ -26,9 +26,11 @@ use super::{
     tracks::not_indexed,
     watching::languages_in,
 };
+use crate::boxed::boxed;
 
 impl Library {
     /// The tracks of a video, with the layouts and nodes that place their chunks.
+    #[boxed]
     pub(crate) async fn manifest(
         &self,
         caller: &Caller,
@@ -94,6 +96,7 @@ impl Library {
     }
 
     /// The bytes of one part of a track's list of chunks.
+    #[boxed]
     pub(crate) async fn part(
         &self,
         caller: &Caller,
@@ -111,6 +114,7 @@ impl Library {
     }
 
     /// One page of the index that says where the fragments of a track begin.
+    #[boxed]
     pub(crate) async fn fragments(
         &self,
         caller: &Caller,

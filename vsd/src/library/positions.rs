@@ -29,7 +29,7 @@ use vsd_core::{
     },
 };
 
-use crate::{meta::handle::Meta, metrics::Metrics};
+use crate::{boxed::boxed, meta::handle::Meta, metrics::Metrics};
 
 /// The least time between two commits.
 const GATHER: Duration = Duration::from_secs(1);
@@ -106,6 +106,7 @@ impl Positions {
     }
 
     /// Commits what is waiting, for ever.
+    #[boxed]
     pub(crate) async fn run(self: Arc<Self>) {
         loop {
             self.has_reports.notified().await;
@@ -118,6 +119,7 @@ impl Positions {
     }
 
     /// Without a quorum this gives up soon, since the node has to stop all the same.
+    #[boxed]
     pub(crate) async fn commit_before_stop(&self) {
         if !matches!(tokio::time::timeout(LAST_COMMIT_TIMEOUT, self.commit()).await, Ok(Ok(()))) {
             tracing::warn!("the latest positions of viewers could not be stored");

@@ -40,7 +40,7 @@ use vsd_core::{
 };
 
 use super::service::Library;
-use crate::{metrics::Metrics, storage::store::ChunkStore, tier::reader::TierReader};
+use crate::{boxed::boxed, metrics::Metrics, storage::store::ChunkStore, tier::reader::TierReader};
 
 /// How long a reader waits for a part of a manifest.
 const MANIFEST_TIMEOUT: Duration = Duration::from_secs(10);
@@ -151,6 +151,7 @@ impl NodeReader {
     }
 
     /// The checked bytes of a chunk of the video, stored or derived.
+    #[boxed]
     pub(crate) async fn chunk(
         &self,
         video: &OpenVideo,
@@ -169,6 +170,7 @@ impl NodeReader {
     }
 
     /// A stored chunk for work that reads the whole library once, and should displace nothing.
+    #[boxed]
     pub(crate) async fn uncached_chunk(
         &self,
         video: &OpenVideo,

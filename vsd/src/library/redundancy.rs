@@ -23,6 +23,7 @@ use super::{
     service::Library,
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     rpc::{check_limit, page_start, previous_response},
     upload::begin::find_redundancy,
@@ -230,6 +231,7 @@ impl Library {
     }
 
     /// A page of the videos that the caller may see, with their schemes.
+    #[boxed]
     pub(crate) async fn list_redundancies(
         &self,
         caller: &Caller,
@@ -269,6 +271,7 @@ impl Library {
     }
 
     /// Chooses the scheme of a video, and so of all that share its content.
+    #[boxed]
     pub(crate) async fn change_redundancy(
         &self,
         call: &Call,

@@ -32,7 +32,7 @@ use vsd_core::{
 };
 
 use super::service::Library;
-use crate::{cluster::chunks::ChunkQueryClient, meta::StateRead};
+use crate::{boxed::boxed, cluster::chunks::ChunkQueryClient, meta::StateRead};
 
 /// How long a node may take to answer, while a person waits.
 pub(crate) const NODE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -81,6 +81,7 @@ impl Library {
     }
 
     /// `asset` has to be of this state: a later one may have replaced its version.
+    #[boxed]
     pub(crate) async fn count_replicas(
         &self,
         state: Arc<StateRead>,

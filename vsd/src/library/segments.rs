@@ -19,6 +19,7 @@ use super::{
     find::{asset_of, find_video},
     service::Library,
 };
+use crate::boxed::boxed;
 
 #[derive(Debug, Default)]
 pub(crate) struct SegmentPage {
@@ -46,6 +47,7 @@ pub(crate) struct PlacedChunk {
 
 impl Library {
     /// The segments of one part of the manifest.
+    #[boxed]
     pub(crate) async fn segments(
         &self,
         caller: &Caller,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use vs_core::{error::Failure, id::VideoId};
 
 use super::{piece_waits::PieceWaits, positions::Positions, views::ViewCounter};
-use crate::{cluster::io::DaemonHost, meta::handle::Meta};
+use crate::{boxed::boxed, cluster::io::DaemonHost, meta::handle::Meta};
 
 /// The videos of the cluster, as this node serves them. It needs no storage of its own, and is
 /// cheap to clone.
@@ -33,6 +33,7 @@ impl Library {
 
     /// Counts a view, and returns once that is committed. The answer is the same for an unknown
     /// video, so it tells nothing about those of other accounts.
+    #[boxed]
     pub(crate) async fn count_view(&self, video: VideoId) -> Result<(), Failure> {
         self.views.count(video).await
     }
@@ -43,6 +44,7 @@ impl Library {
     }
 
     /// Commits the positions and views that are only in memory.
+    #[boxed]
     pub(crate) async fn commit_before_stop(&self) {
         tokio::join!(self.positions.commit_before_stop(), self.views.commit_before_stop());
     }

@@ -30,6 +30,7 @@ use super::{
     service::Library,
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     meta::cluster_view::addrs_with_role,
     rpc::{previous_response, sidecar_from_wire},
@@ -37,6 +38,7 @@ use crate::{
 
 impl Library {
     /// Adds a subtitle or a poster at once, or opens a job that makes renditions or a transcript.
+    #[boxed]
     pub(crate) async fn add_track(
         &self,
         call: &Call,
@@ -127,6 +129,7 @@ impl Library {
     }
 
     /// Makes a picture the poster of a video, in place of the one that it has.
+    #[boxed]
     pub(crate) async fn set_poster(
         &self,
         call: &Call,
@@ -158,6 +161,7 @@ impl Library {
     }
 
     /// Opens a job that makes the tracks of a video anew from its original.
+    #[boxed]
     pub(crate) async fn reprocess(
         &self,
         call: &Call,
@@ -204,6 +208,7 @@ impl Library {
     }
 
     /// Removes one track of a video, or hides it if the original is derived from it.
+    #[boxed]
     pub(crate) async fn remove_track(
         &self,
         call: &Call,

@@ -28,6 +28,7 @@ use vsd_core::{
 use super::{media::Media, piece_waits::Waiter, service::Library};
 use crate::{
     at_once::Counted,
+    boxed::boxed,
     call::Call,
     meta::{cluster_view::ids_with_role, handle::Meta},
 };
@@ -100,6 +101,7 @@ pub(crate) struct UnfinishedRendition<'a> {
 
 impl UnfinishedRendition<'_> {
     /// That of a video comes with whichever piece is made first.
+    #[boxed]
     pub(crate) async fn init(&self, call: &Call) -> Result<Bytes, Failure> {
         let began = Instant::now();
         let mut counted = None;
@@ -124,6 +126,7 @@ impl UnfinishedRendition<'_> {
     }
 
     /// The chunks of one of the stream's pieces.
+    #[boxed]
     pub(crate) async fn piece(&self, call: &Call, piece: u32) -> Result<Vec<Bytes>, Failure> {
         let missing = self.first_missing(piece)?;
         if missing == piece {

@@ -20,7 +20,7 @@ use super::{
     reader::{NodeReader, OPEN_VIDEO_TTL, OpenVideo},
     service::Library,
 };
-use crate::{meta::StateRead, storage::http::ChunkRebuilder};
+use crate::{boxed::boxed, meta::StateRead, storage::http::ChunkRebuilder};
 
 /// Memory for the manifests of the videos that were asked for lately.
 const OPEN_VIDEOS_BYTES: u32 = 16 << 20;
@@ -57,6 +57,7 @@ impl UnstoredChunks {
 
     /// Reads a chunk without the caches, to check that it can be. `None` if the asset has no such
     /// chunk.
+    #[boxed]
     pub(crate) async fn verify(
         &self,
         asset: AssetId,

@@ -15,10 +15,11 @@ use vsd_core::{
 };
 
 use super::service::Library;
-use crate::system::wall_ms;
+use crate::{boxed::boxed, system::wall_ms};
 
 impl Library {
     /// Notes a position, or marks a video as watched or not. This needs no quorum.
+    #[boxed]
     pub(crate) async fn set_position(
         &self,
         caller: &Caller,
@@ -54,6 +55,7 @@ impl Library {
     }
 
     /// Changes the languages that are given, and forgets those that are empty.
+    #[boxed]
     pub(crate) async fn set_languages(
         &self,
         caller: &Caller,

@@ -22,6 +22,7 @@ use super::{
     service::{LiveService, MESSAGE_BURST, MESSAGE_PERIOD},
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     library::find::{asset_of, find_own_video, find_playable},
     system::wall_ms,
@@ -32,6 +33,7 @@ const NAME_CHARS_MAX: usize = 40;
 const UNRECORDED_MS_MAX: u64 = 3_000;
 
 impl LiveService {
+    #[boxed]
     pub(crate) async fn read_chat(
         &self,
         caller: &Caller,
@@ -88,6 +90,7 @@ impl LiveService {
         })
     }
 
+    #[boxed]
     pub(crate) async fn post_message(
         &self,
         call: &Call,
@@ -141,6 +144,7 @@ impl LiveService {
         })
     }
 
+    #[boxed]
     pub(crate) async fn moderate(
         &self,
         call: &Call,
@@ -164,6 +168,7 @@ impl LiveService {
         self.change_chat(call, &request.video, command, request.dry_run).await
     }
 
+    #[boxed]
     pub(crate) async fn restore_messages(
         &self,
         call: &Call,

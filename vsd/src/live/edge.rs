@@ -24,7 +24,7 @@ use vsd_core::live::{
 };
 
 use super::hub::{Hub, POLL_INTERVAL, Quality};
-use crate::system::rfc3339;
+use crate::{boxed::boxed, system::rfc3339};
 
 /// A stream needs one whole segment, and so its second keyframe.
 const START_TIMEOUT: Duration = Duration::from_secs(20);
@@ -149,12 +149,14 @@ impl Edge {
             .hint("try again in a moment"))
     }
 
+    #[boxed]
     pub(crate) async fn multivariant(&self, media_url: &str) -> Result<String, Failure> {
         self.wait_until_playable().await?;
         playlist::multivariant(&self.state.borrow().window, media_url).ok_or_else(no_such_file)
     }
 
     /// While the publisher is away, it comes without the part that is `awaited`. An error would make players give up.
+    #[boxed]
     pub(crate) async fn playlist(
         &self,
         awaited: Option<Place>,
@@ -170,16 +172,19 @@ impl Edge {
         Ok(written.get_or_init(|| playlist.to_string().into()).clone())
     }
 
+    #[boxed]
     pub(crate) async fn init(&self, ballot: Ballot) -> Result<Bytes, Failure> {
         self.find(|window| window.init(ballot)).await
     }
 
+    #[boxed]
     pub(crate) async fn part(&self, place: Place) -> Result<Bytes, Failure> {
         let part = self.find(|window| window.part(place)).await?;
         self.hub.counters.hls_bytes.fetch_add(part.len() as u64, Relaxed);
         Ok(part)
     }
 
+    #[boxed]
     pub(crate) async fn segment(&self, sequence: u64) -> Result<SegmentSource, Failure> {
         self.wait(HOLD_TIMEOUT, |window| window.next_place().sequence > sequence).await;
         let source = self.state.borrow().window.segment(sequence).ok_or_else(no_such_file)?;

@@ -30,6 +30,7 @@ use super::{
     service::LiveService,
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     library::find::{find_own_video, find_video},
     meta::cluster_view::addrs_with_role,
@@ -41,6 +42,7 @@ use crate::{
 const PORT_WAIT: Duration = Duration::from_secs(4);
 
 impl LiveService {
+    #[boxed]
     pub(crate) async fn create(
         &self,
         call: &Call,
@@ -73,6 +75,7 @@ impl LiveService {
         self.get(call, &video.to_string()).await
     }
 
+    #[boxed]
     pub(crate) async fn get(&self, call: &Call, name: &str) -> Result<v1::Stream, Failure> {
         let state = self.hub.meta.freshest().await;
         let (video, stream) = find_stream(&state.view(), &call.caller, name)?;
@@ -82,6 +85,7 @@ impl LiveService {
         self.describe(&state.view(), call, &video, &stream)
     }
 
+    #[boxed]
     pub(crate) async fn list(&self, call: &Call) -> Result<Vec<v1::Stream>, Failure> {
         let state = self.hub.meta.freshest().await;
         let view = state.view();
@@ -108,6 +112,7 @@ impl LiveService {
         found.iter().map(|(video, stream)| self.describe(&view, call, video, stream)).collect()
     }
 
+    #[boxed]
     pub(crate) async fn control(
         &self,
         call: &Call,

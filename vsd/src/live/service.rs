@@ -45,6 +45,7 @@ use super::{
 use crate::{
     access::web_address::WebAddress,
     at_once::AtOnce,
+    boxed::boxed,
     call::Call,
     cluster::io::DaemonHost,
     config::Config,
@@ -117,6 +118,7 @@ impl LiveService {
     }
 
     /// Opens and closes the ports as streams come and go, for ever.
+    #[boxed]
     pub(crate) async fn run(self: Arc<Self>) {
         loop {
             self.update_ports();
@@ -143,6 +145,7 @@ impl LiveService {
     }
 
     /// Disconnects the publishers, and records what they have sent. They can go on at another node.
+    #[boxed]
     pub(crate) async fn stop(&self) {
         lock(&self.ports).close(&self.hub);
         let takes = Vec::from_iter(lock(&self.hub.receptions).keys().copied());
@@ -198,11 +201,13 @@ impl LiveService {
     }
 
     /// WHIP for whoever has the key.
+    #[boxed]
     pub(crate) async fn publish_with_key(&self, key: &str, offer: &str) -> Result<Answer, Failure> {
         self.publish(Secret::parse(key).map(|key| key.hash()), None, offer).await
     }
 
     /// WHIP for a caller who may change the stream, and so could make a new key anyway.
+    #[boxed]
     pub(crate) async fn publish_own(
         &self,
         caller: &Caller,
@@ -231,6 +236,7 @@ impl LiveService {
     }
 
     /// WHEP. A viewer of a scheduled stream stays connected until it begins.
+    #[boxed]
     pub(crate) async fn watch(
         &self,
         Call { caller, from, .. }: &Call,
@@ -297,6 +303,7 @@ impl LiveService {
     }
 
     /// For another node.
+    #[boxed]
     pub(crate) async fn release(
         &self,
         request: v1::ReleaseRequest,

@@ -15,6 +15,7 @@ use vsd_core::maintenance::{
 
 use super::worker::MaintenanceWorker;
 use crate::{
+    boxed::boxed,
     metrics::Metrics,
     storage::directory::Directory,
     system::{as_millis, wall_ms},
@@ -61,6 +62,7 @@ impl MaintenanceService {
 
     /// Starts, pauses, resumes or stops a job in every chunk directory. A dry run changes nothing,
     /// and for the start of a compaction returns its plan.
+    #[boxed]
     pub(crate) async fn control(
         &self,
         request: v1::OrderCareRequest,

@@ -19,6 +19,7 @@ use vsd_core::{
 
 use super::meta_node::MetaNode;
 use crate::{
+    boxed::boxed,
     raft::{propose::CommandOrigin, quorum::probe_node, types::MetaError},
     system::wall_ms,
     tls::node::Transport,
@@ -44,6 +45,7 @@ pub(crate) fn token_needed() -> Failure {
 
 impl MetaNode {
     /// Registers a new node, or takes back one that was a member.
+    #[boxed]
     pub(crate) async fn admit(
         &self,
         join: v1::JoinRequest,

@@ -27,6 +27,7 @@ use vsd_core::{
 };
 
 use crate::{
+    boxed::boxed,
     poll::{BEAT, next_poll},
     raft::{
         leadership::{CurrentLeader, Leadership, Metrics},
@@ -158,6 +159,7 @@ impl ClusterMonitor {
     }
 
     /// Rebuilds the state and reports to the leader, for ever.
+    #[boxed]
     pub(crate) async fn run(self) {
         tokio::join!(self.refresh_loop(), self.heartbeat_loop());
     }

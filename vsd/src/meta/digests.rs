@@ -12,7 +12,10 @@ use vs_wire::v1;
 use vsd_core::meta::{Command, table::Response, without_wording};
 
 use super::{handle::Meta, meta_node::MetaNode};
-use crate::raft::{generation::StateRead, peers::PeerError, types::MetaError};
+use crate::{
+    boxed::boxed,
+    raft::{generation::StateRead, peers::PeerError, types::MetaError},
+};
 
 /// How long a replica may take to apply the marked entry.
 const CATCH_UP: Duration = Duration::from_secs(5);
@@ -30,6 +33,7 @@ impl Meta {
     ///
     /// # Errors
     /// When there is no answer.
+    #[boxed]
     pub(crate) async fn append_mark(&self) -> Result<u64, MetaError> {
         match self.propose(Command::Mark).await? {
             Response::Marked { index } => Ok(index),
@@ -41,6 +45,7 @@ impl Meta {
     ///
     /// # Errors
     /// When the node does not answer.
+    #[boxed]
     pub(crate) async fn digest_of(
         &self,
         node: NodeId,
@@ -65,6 +70,7 @@ impl Meta {
     ///
     /// # Errors
     /// When it fails.
+    #[boxed]
     pub(crate) async fn snapshot_on(
         &self,
         node: NodeId,
@@ -83,6 +89,7 @@ impl Meta {
 
 impl MetaNode {
     /// The digest of the state right after the marked entry at `index`.
+    #[boxed]
     pub(crate) async fn digest(&self, index: u64) -> Result<v1::DigestResponse, MetaError> {
         let mut applied = self.state.watch_applied();
         let reached = tokio::time::timeout(CATCH_UP, applied.wait_for(|applied| *applied >= index))
@@ -100,6 +107,7 @@ impl MetaNode {
     }
 
     /// Makes a snapshot of the state as it is now.
+    #[boxed]
     pub(crate) async fn snapshot(&self) -> Result<v1::SnapshotResponse, MetaError> {
         let wanted = *self.state.watch_applied().borrow();
         let made = async {

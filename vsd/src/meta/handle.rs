@@ -1,14 +1,10 @@
 //! [`Meta`]: what the rest of the daemon does with the metadata.
 
-use std::{
-    ops::Deref,
-    sync::{Arc, Mutex},
-};
+use std::sync::{Arc, Mutex};
 
-use futures::future::BoxFuture;
 use tokio::{
     runtime::{Handle, Runtime},
-    sync::{OwnedMutexGuard, watch},
+    sync::{OwnedMappedMutexGuard, OwnedMutexGuard, watch},
 };
 use tokio_util::sync::CancellationToken;
 use vs_core::{
@@ -41,6 +37,7 @@ use super::{
     peer_service::PeerAcceptor,
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     metrics::{Metrics, Value},
     raft::{
@@ -61,6 +58,9 @@ pub(crate) struct StaleRead {
     /// How old it may be.
     pub(crate) age_ms: u64,
 }
+
+/// The catalog, which others wait for until this is dropped.
+pub(crate) type LockedCatalog = OwnedMappedMutexGuard<Option<Catalog>, Catalog>;
 
 /// The metadata of this node. Clones share it.
 #[derive(Clone)]
@@ -99,6 +99,7 @@ impl Meta {
     ///
     /// # Errors
     /// When the folder is damaged, or does not hold what `options` expect.
+    #[boxed]
     pub(crate) async fn open(options: MetaOptions) -> Result<Self, OpenError> {
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .worker_threads(THREADS)
@@ -135,14 +136,16 @@ impl Meta {
     ///
     /// # Errors
     /// When there is no answer.
+    #[boxed]
     pub(crate) async fn propose(&self, command: Command) -> Result<Response, MetaError> {
-        self.propose_as(CommandOrigin::Node, command).await
+        self.inner.proposals.propose(CommandOrigin::Node, command).await
     }
 
     /// Applies a command on behalf of a call, and notes it for the audit log.
     ///
     /// # Errors
     /// When there is no answer.
+    #[boxed]
     pub(crate) async fn propose_for(
         &self,
         call: &Call,
@@ -151,16 +154,7 @@ impl Meta {
         if let Some(subject) = subject_of(&command) {
             call.audit(subject);
         }
-        self.propose_as(call.origin, command).await
-    }
-
-    async fn propose_as(
-        &self,
-        origin: CommandOrigin,
-        command: Command,
-    ) -> Result<Response, MetaError> {
-        let proposed: BoxFuture<'_, _> = Box::pin(self.inner.proposals.propose(origin, command));
-        proposed.await
+        self.inner.proposals.propose(call.origin, command).await
     }
 
     /// Applies a command, or with `dry_run` only checks it. Returns this node's state once it has
@@ -191,6 +185,7 @@ impl Meta {
 
     /// Takes the next step towards this build's command version, if this node's state calls for
     /// one. The leader does that by itself, but a moment later.
+    #[boxed]
     pub(crate) async fn take_upgrade_step(&self) -> Result<(), Failure> {
         let step = next_upgrade_step(self.local().tables())?;
         if let Some(step) = step {
@@ -203,6 +198,7 @@ impl Meta {
     ///
     /// # Errors
     /// When no quorum confirms that there is nothing newer.
+    #[boxed]
     pub(crate) async fn read(&self) -> Result<StateRead, MetaError> {
         Ok(self.read_with_index().await?.0)
     }
@@ -212,9 +208,10 @@ impl Meta {
     ///
     /// # Errors
     /// When no quorum confirms that there is nothing newer.
+    #[boxed]
     pub(crate) async fn read_with_index(&self) -> Result<(StateRead, u64), MetaError> {
-        let joined: BoxFuture<'_, _> = Box::pin(self.inner.read_barrier.wait());
-        let index = global_log_index(self.incarnation(), joined.await?);
+        let confirmed = self.inner.read_barrier.wait().await?;
+        let index = global_log_index(self.incarnation(), confirmed);
         Ok((self.inner.state.read(), index))
     }
 
@@ -234,9 +231,8 @@ impl Meta {
     ///
     /// # Errors
     /// When the state cannot be read.
-    pub(crate) async fn catalog(
-        &self,
-    ) -> Result<(StateRead, impl Deref<Target = Catalog> + use<>), MetaError> {
+    #[boxed]
+    pub(crate) async fn catalog(&self) -> Result<(StateRead, LockedCatalog), MetaError> {
         let node = self.inner.clone();
         let mut kept = self.catalog.clone().lock_owned().await;
 
@@ -338,6 +334,7 @@ impl Meta {
     ///
     /// # Errors
     /// When no other voter can take over.
+    #[boxed]
     pub(crate) async fn transfer_leadership(
         &self,
         to: Option<NodeId>,
@@ -349,6 +346,7 @@ impl Meta {
     ///
     /// # Errors
     /// When the state cannot be read.
+    #[boxed]
     pub(crate) async fn dry_run(&self, command: Command) -> Result<Response, MetaError> {
         let state = self.read().await?;
         let entry = CommandEntry { wall_ms: 0, client: None, command };
@@ -359,6 +357,7 @@ impl Meta {
     ///
     /// # Errors
     /// When the state cannot be read.
+    #[boxed]
     pub(crate) async fn layout_without(&self, node: NodeId) -> Result<Option<Layout>, MetaError> {
         let current = self.read().await?.view().current_layout()?;
         let Some(current) = current else { return Ok(None) };
@@ -371,6 +370,7 @@ impl Meta {
     ///
     /// # Errors
     /// When the state cannot be read.
+    #[boxed]
     pub(crate) async fn layout_with(
         &self,
         current: &Layout,
@@ -403,6 +403,7 @@ impl Meta {
     }
 
     /// If this node leads, transfers leadership, so that nobody waits for an election.
+    #[boxed]
     pub(crate) async fn step_down(&self) {
         if self.inner.leadership.current_leader() != CurrentLeader::ThisNode {
             return;
@@ -418,6 +419,7 @@ impl Meta {
     }
 
     /// Stops Raft. What was acknowledged is durable with or without this.
+    #[boxed]
     pub(crate) async fn shutdown(&self) {
         self.inner.stop.cancel();
         if let Err(error) = self.inner.raft.shutdown().await {

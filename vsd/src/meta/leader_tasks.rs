@@ -32,6 +32,7 @@ use vsd_core::{
 
 use super::cluster_view::{ClusterMonitor, disk_usage};
 use crate::{
+    boxed::boxed,
     poll::{BEAT, next_poll},
     raft::{
         leadership::{CurrentLeader, Leadership},
@@ -69,6 +70,7 @@ pub(crate) struct LeaderTasks {
 
 impl LeaderTasks {
     /// Runs for ever. Every node updates its peers' addresses here; only the leader does the rest.
+    #[boxed]
     pub(crate) async fn run(self) {
         let began = Instant::now();
         let mut planner = next_layout::LayoutPlanner::new(self.timing);
@@ -333,6 +335,7 @@ struct TermClock {
 }
 
 impl Housekeeping {
+    #[boxed]
     pub(crate) async fn run(self) {
         let mut lead = None;
         let mut snapshot_at_bytes = self.log.written_bytes();

@@ -29,6 +29,7 @@ use super::{
     leader_tasks::{Housekeeping, LeaderTasks},
 };
 use crate::{
+    boxed::boxed,
     raft::{
         database::{OpenError, check_log_matches_state},
         elections::Elections,
@@ -311,6 +312,7 @@ impl MetaNode {
     }
 
     /// Transfers leadership, or asks the leader to. Returns the old leader and the new one.
+    #[boxed]
     pub(crate) async fn transfer_leadership(
         &self,
         to: Option<NodeId>,

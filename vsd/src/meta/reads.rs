@@ -7,10 +7,11 @@ use vs_wire::v1::{self, Consistency};
 use vsd_core::meta::{View, table::NodeRecord};
 
 use super::{cluster_view::node_info, handle::Meta};
-use crate::raft::generation::StateRead;
+use crate::{boxed::boxed, raft::generation::StateRead};
 
 impl Meta {
     /// Takes a snapshot of the state as it is now, and opens its file.
+    #[boxed]
     pub(crate) async fn snapshot_file(&self) -> Result<File, Failure> {
         self.inner.snapshot().await?;
         let file = self.inner.state.snapshot_file();
@@ -18,6 +19,7 @@ impl Meta {
     }
 
     /// The state, and for a stale read how many milliseconds old it may be.
+    #[boxed]
     pub(crate) async fn read_with(
         &self,
         consistency: Consistency,
@@ -33,6 +35,7 @@ impl Meta {
 
     /// The newest state if there is a quorum, and otherwise this node's, so that videos play
     /// without one. Stale reads are as new as this afterwards.
+    #[boxed]
     pub(crate) async fn freshest(&self) -> StateRead {
         let has_leader = self.watch_cluster_state().borrow().leader.is_some();
         if has_leader && let Ok(state) = self.read().await {

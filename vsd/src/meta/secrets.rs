@@ -16,11 +16,15 @@ use vs_wire::v1;
 use vsd_core::meta::table::sealed::Sealed;
 
 use super::handle::Meta;
-use crate::sealing::{KeyBytes, SEALING_FILE, seal};
+use crate::{
+    boxed::boxed,
+    sealing::{KeyBytes, SEALING_FILE, seal},
+};
 
 const EXCHANGE_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl Meta {
+    #[boxed]
     pub(crate) async fn seal(&self, secret: &str) -> Result<Sealed, Failure> {
         let own = &self.inner.sealing_keys;
         let key = own.all()?.first().copied().unwrap_or_else(rand::random);
@@ -38,6 +42,7 @@ impl Meta {
     }
 
     /// Opens a secret. If this node does not have its key, it asks the other members.
+    #[boxed]
     pub(crate) async fn unseal(&self, sealed: &Sealed) -> Result<String, Failure> {
         let own = &self.inner.sealing_keys;
         if let Some(secret) = own.open(sealed)? {

@@ -17,6 +17,7 @@ use crate::{
         services::Services,
         status::Survey,
     },
+    boxed::boxed,
     events::sinks,
     metrics::{Metrics, Value},
     system::wall_ms,
@@ -54,6 +55,7 @@ pub(crate) struct Health {
 
 impl Health {
     /// Surveys the cluster. Problems name only videos that the caller may see.
+    #[boxed]
     pub(crate) async fn of(services: &Services, caller: &Caller) -> Result<Self, Failure> {
         let Survey { mut status, work: moves, problems } = services.survey(caller).await?;
         status.nodes.retain(|node| !node.is_removed());

@@ -18,7 +18,8 @@ use super::{
     upgrade::UpgradeTimer,
 };
 use crate::{
-    admin::services::Services, call::Call, config::Config, rpc::check_limit, system::wall_ms,
+    admin::services::Services, boxed::boxed, call::Call, config::Config, rpc::check_limit,
+    system::wall_ms,
 };
 
 /// How long the checks of the disks may take.
@@ -51,6 +52,7 @@ impl OperationsService {
     }
 
     /// The checks of this node. With `fix` it corrects what it safely can.
+    #[boxed]
     pub(crate) async fn check_this_node(&self, call: &Call, fix: bool) -> Vec<v1::Check> {
         let config = self.config.clone();
         let checking = spawn_blocking(move || disk_checks::run(&config));
@@ -70,6 +72,7 @@ impl OperationsService {
     }
 
     /// The checks of the cluster. With `fix` it resumes work that is paused.
+    #[boxed]
     pub(crate) async fn check_whole_cluster(
         &self,
         call: &Call,
@@ -81,6 +84,7 @@ impl OperationsService {
     }
 
     /// All that the status page says of the cluster, from one survey.
+    #[boxed]
     pub(crate) async fn overview(&self, call: &Call) -> Result<Overview, Failure> {
         let health = Health::of(&self.services, &call.caller).await?;
         let checks = cluster_checks::run(&health, &self.services, call, false).await;
@@ -97,6 +101,7 @@ impl OperationsService {
 
     /// Takes a snapshot of the metadata that has every committed change, and returns its bytes.
     /// Once the last of them was taken, `vsctl doctor` stops asking for a new snapshot.
+    #[boxed]
     pub(crate) async fn take_snapshot(
         &self,
         call: &Call,
@@ -119,6 +124,7 @@ impl OperationsService {
     }
 
     /// Notes that a backup was completed, for `vsctl doctor`.
+    #[boxed]
     pub(crate) async fn note_backup(
         &self,
         call: &Call,
@@ -137,6 +143,7 @@ impl OperationsService {
     }
 
     /// Takes a removed node out of the lists.
+    #[boxed]
     pub(crate) async fn hide_removed_node(
         &self,
         call: &Call,

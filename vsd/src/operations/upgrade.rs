@@ -18,6 +18,7 @@ use vs_wire::v1;
 use vsd_core::meta::{Command, apply::held_upgrade_step, table::COMMAND_VERSION};
 
 use crate::{
+    boxed::boxed,
     call::Call,
     config::Config,
     meta::handle::Meta,
@@ -53,6 +54,7 @@ impl UpgradeTimer {
     }
 
     /// Counts for as long as the node runs. Only the leader raises the version.
+    #[boxed]
     pub(crate) async fn run(self: Arc<Self>) {
         let mut was_failing = false;
         loop {
@@ -101,6 +103,7 @@ impl UpgradeTimer {
     }
 
     /// The versions of the cluster and its nodes, and when the cluster's will be raised.
+    #[boxed]
     pub(crate) async fn status(&self) -> Result<v1::UpgradeStatus, Failure> {
         let state = self.meta.read().await?;
         let nodes = state.view().all_nodes()?;
@@ -118,6 +121,7 @@ impl UpgradeTimer {
     }
 
     /// Raises the cluster version without waiting for the delay.
+    #[boxed]
     pub(crate) async fn finish(&self, call: &Call) -> Result<v1::UpgradeStatus, Failure> {
         let status = self.status().await?;
         match self.step()? {

@@ -217,7 +217,7 @@ impl Pass {
             Some(Shown::Secret(credential)) => Some(credential),
             // An application may send its expired token along when it asks for a new one.
             Some(Shown::Jwt(jwt)) if self.need != Need::Nothing => {
-                Some(Box::pin(self.rules.logins.credential_of_jwt(&self.rules.meta, &jwt)).await?)
+                Some(self.rules.logins.credential_of_jwt(&self.rules.meta, &jwt).await?)
             }
             Some(Shown::Jwt(_)) | None => None,
         };

@@ -15,7 +15,7 @@ use vsd_core::{
     repair::open_uploads::{keeps_epoch, keeps_node},
 };
 
-use crate::meta::handle::Meta;
+use crate::{boxed::boxed, meta::handle::Meta};
 
 /// Further uploads are only counted.
 const NAMED_MAX: usize = 5;
@@ -33,6 +33,7 @@ pub(crate) async fn uploads_keeping_epochs(meta: &Meta) -> Result<Vec<UploadReco
 }
 
 /// The uploads that a node has to finish before it is removed.
+#[boxed]
 pub(crate) async fn uploads_keeping_node(
     meta: &Meta,
     node: NodeId,

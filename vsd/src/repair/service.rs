@@ -26,6 +26,7 @@ use super::{
     },
 };
 use crate::{
+    boxed::boxed,
     meta::{MetaError, handle::Meta},
     system::as_millis,
 };
@@ -44,6 +45,7 @@ pub(crate) struct RepairService {
 
 impl RepairService {
     /// How far repair is, according to the leader.
+    #[boxed]
     pub(crate) async fn repair_status(
         &self,
         request: v1::RepairStatusRequest,
@@ -58,6 +60,7 @@ impl RepairService {
     }
 
     /// Starts, pauses or resumes repair, and returns its status.
+    #[boxed]
     pub(crate) async fn control_repair(
         &self,
         request: v1::OrderRepairRequest,
@@ -82,6 +85,7 @@ impl RepairService {
     }
 
     /// How far rebalancing is, according to the leader.
+    #[boxed]
     pub(crate) async fn rebalance_status(
         &self,
         request: v1::RebalanceStatusRequest,
@@ -96,6 +100,7 @@ impl RepairService {
     }
 
     /// Starts, pauses, resumes or stops rebalancing, and returns its status.
+    #[boxed]
     pub(crate) async fn control_rebalance(
         &self,
         request: v1::OrderRebalanceRequest,

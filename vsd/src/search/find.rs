@@ -33,6 +33,7 @@ use super::{
     service::SearchService,
 };
 use crate::{
+    boxed::boxed,
     library::{browse::series_to_wire, list::PAGE_BYTES_MAX},
     rpc::check_limit,
 };
@@ -80,6 +81,7 @@ struct Search<'a> {
 
 impl SearchService {
     /// A page of the matches that the caller may see.
+    #[boxed]
     pub(crate) async fn find(
         &self,
         caller: &Caller,

@@ -23,6 +23,7 @@ use super::{
     sqlite::files::SqliteEngine,
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     config::Config,
     library::{reader::NodeReader, service::Library},
@@ -81,6 +82,7 @@ impl SearchService {
     }
 
     /// Keeps the index current, for ever.
+    #[boxed]
     pub(crate) async fn run(self: Arc<Self>) {
         if let Some(indexer) = &self.indexer {
             indexer.run().await;
@@ -88,6 +90,7 @@ impl SearchService {
     }
 
     /// The request is an event, so it also reaches the nodes that are down now.
+    #[boxed]
     pub(crate) async fn rebuild(
         &self,
         call: &Call,
@@ -101,6 +104,7 @@ impl SearchService {
     }
 
     /// The index that this node searches.
+    #[boxed]
     pub(crate) async fn index(&self) -> v1::SearchIndex {
         let mut index = v1::SearchIndex { node: self.meta.node().0, ..Default::default() };
         let Some(indexer) = &self.indexer else { return index };

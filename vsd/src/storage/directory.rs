@@ -36,6 +36,7 @@ use super::{
     disk_health::{InFlightCall, InFlightCalls, LossDetector},
     queue::{DeleteOutcome, QueueClosed, UnneededChunk, WriteQueue, WriteRequest, WriterJob},
 };
+use crate::boxed::boxed;
 
 /// A disk that takes longer than this for a call is slow: new chunks go to other directories.
 const SLOW_AFTER: Duration = Duration::from_secs(2);
@@ -228,6 +229,7 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     /// Makes a change; durable when this returns.
+    #[boxed]
     pub(crate) async fn write(&self, op: WriteOp) -> Result<WriteOutcome, WriteError> {
         let began = Instant::now();
         let is_put = matches!(op, WriteOp::Put(_));
@@ -250,6 +252,7 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     /// Deletes a replica if the decision to do so still holds.
+    #[boxed]
     pub(crate) async fn delete_unneeded(
         &self,
         unneeded: UnneededChunk,
@@ -298,6 +301,7 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     /// The bytes of a chunk as they were written. The caller checks their hash (INT-1).
+    #[boxed]
     pub(crate) async fn get(
         &self,
         slot: ReadPermit,
@@ -318,6 +322,7 @@ impl<D: Disk + 'static> Directory<D> {
     }
 
     /// Reads a chunk from the device and checks everything; its length in bytes.
+    #[boxed]
     pub(crate) async fn check(
         &self,
         slot: ReadPermit,

@@ -10,6 +10,8 @@ use tokio::sync::Notify;
 use vs_core::{id::AssetId, sync::lock};
 use vsd_core::gc::fence::{self, DeleteBatchId, DeleteDecision};
 
+use crate::boxed::boxed;
+
 /// Keeps garbage collection from deleting a replica that a sender with newer metadata counts on.
 #[derive(Debug, Default)]
 pub(crate) struct SharedGcFence {
@@ -53,6 +55,7 @@ impl SharedGcFence {
     }
 
     /// Returns once every delete of the asset has ended that is in flight now.
+    #[boxed]
     pub(crate) async fn wait_for_deletes(&self, asset: AssetId) {
         let in_flight = self.lock().in_flight(asset);
         loop {

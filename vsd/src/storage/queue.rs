@@ -15,6 +15,7 @@ use vsd_core::{
 };
 
 use super::gc_fence::SharedGcFence;
+use crate::boxed::boxed;
 
 /// Requests that wait for the writer. Their senders bound the bytes.
 const QUEUE_MAX: usize = 1024;
@@ -115,6 +116,7 @@ impl<D: Disk> WriteQueue<D> {
     }
 
     /// Queues a request once there is a place for it.
+    #[boxed]
     pub(crate) async fn push(&self, request: WriteRequest<D>) -> Result<(), QueueClosed> {
         let place = Arc::clone(&self.slots).acquire_owned().await.map_err(|_| QueueClosed)?;
         let mut waiting = self.waiting();

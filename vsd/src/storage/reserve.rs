@@ -21,6 +21,7 @@ use nix::{
 
 use super::{disk::STAT_BLOCK_BYTES, file_system::Quirks};
 use crate::{
+    boxed::boxed,
     metrics::Metrics,
     poll::{BEAT, next_poll},
 };
@@ -79,6 +80,7 @@ impl MetaReserve {
     }
 
     /// Checks the disk periodically, for ever.
+    #[boxed]
     pub(crate) async fn run(&self) {
         for poll in (0..POLLS_PER_MEASUREMENT).cycle() {
             if poll == 0 {

@@ -19,7 +19,7 @@ use vsd_core::storage::{
 };
 
 use super::{directory::Directory, disk::RealDisk, store::ChunkStore};
-use crate::config::Config;
+use crate::{boxed::boxed, config::Config};
 
 /// At most about 25 MiB a second.
 const MOVES_PER_ROUND: usize = 128;
@@ -54,6 +54,7 @@ struct Sorter<'a> {
 }
 
 /// Runs for ever, unless the node has disks of only one speed.
+#[boxed]
 pub(crate) async fn keep_sorting(store: Arc<ChunkStore>, config: Arc<Config>, interval: Duration) {
     let storage = &config.storage;
     let is_among = |dir: &Dir, paths: &[PathBuf]| {

@@ -43,6 +43,7 @@ use super::{
     gc_fence::{AssetWatch, SharedGcFence},
     queue::{DeleteOutcome, UnneededChunk},
 };
+use crate::boxed::boxed;
 
 /// How often a directory is checked for slowness, and after how many checks its disk space is read.
 const WATCH_INTERVAL: Duration = Duration::from_millis(250);
@@ -141,6 +142,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     /// Stores a chunk; durable when this returns.
+    #[boxed]
     pub(crate) async fn put(&self, put: Put) -> Result<WriteOutcome, WriteError> {
         let mut order = self.put_candidates(&put.key());
         order.retain(|dir| !dir.is_lost());
@@ -208,12 +210,14 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     /// Waits for the deletes of the asset that are in flight now; false when a disk takes too long.
+    #[boxed]
     pub(crate) async fn wait_for_deletes(&self, asset: AssetId) -> bool {
         timeout(READ_WAIT, self.gc_fence.wait_for_deletes(asset)).await.is_ok()
     }
 
     /// Deletes chunks that are not needed by the state at `decided_at`, unless a newer index of
     /// their asset was recorded. Durable when this returns. Failures are counted.
+    #[boxed]
     pub(crate) async fn delete_unneeded(&self, keys: &[ChunkKey], decided_at: u64) -> GcStats {
         let _deleting = self.deleting.read().await;
         let copies =
@@ -288,6 +292,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// A chunk for this node's own use, checked by its CRC-32C (INT-1). `None` if it has no intact
     /// copy, or if the disk is slow, so that another node would answer sooner.
+    #[boxed]
     pub(crate) async fn read_own_copy(&self, asset: AssetId, hash: ChunkHash) -> Option<Bytes> {
         let key = ChunkKey { hash, asset };
         let dir = *self.dirs_with(&key).first()?;
@@ -304,6 +309,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     /// The bytes of a chunk as they were written.
+    #[boxed]
     pub(crate) async fn get(
         &self,
         asset: AssetId,
@@ -313,6 +319,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
     }
 
     /// Reads every copy of a chunk from the device and checks it; returns the length in bytes.
+    #[boxed]
     pub(crate) async fn check_all_copies(
         &self,
         asset: AssetId,
@@ -346,6 +353,7 @@ impl<D: Disk + 'static> ChunkStore<D> {
 
     /// The status of a chunk by reading it from the device: one good copy is enough. Requests of
     /// players go first.
+    #[boxed]
     pub(crate) async fn check_any_copy(&self, key: &ChunkKey) -> ReplicaState {
         let mut found = ReplicaState::default();
         for dir in self.dirs_with(key) {

@@ -27,6 +27,7 @@ use vsd_core::{
 };
 
 use crate::{
+    boxed::boxed,
     ffmpeg::runner::FfmpegRunner,
     library::media::{ByteStream, Media},
 };
@@ -74,6 +75,7 @@ impl Pictures {
     }
 
     /// One strip of a storyboard.
+    #[boxed]
     pub(crate) async fn strip(
         &self,
         media: &Arc<Media>,
@@ -85,6 +87,7 @@ impl Pictures {
     }
 
     /// A thumbnail in as few pixels as a terminal draws.
+    #[boxed]
     pub(crate) async fn for_terminal(&self, jpeg: Bytes, width: u32) -> Result<Bytes, Failure> {
         let key = (Hash::of(&jpeg), format!("{width}.ppm"));
         let (input_args, output_args) = thumbnails::terminal_poster_args(width);

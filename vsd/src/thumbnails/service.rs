@@ -30,6 +30,7 @@ use super::{
     pictures::{Pictures, no_picture},
 };
 use crate::{
+    boxed::boxed,
     library::{lookup::PlayableVideo, media::Media, reader::NodeReader, service::Library},
     meta::handle::Meta,
     metrics::Metrics,
@@ -75,6 +76,7 @@ impl Thumbnails {
     }
 
     /// The thumbnail of a video, as a JPEG.
+    #[boxed]
     pub(crate) async fn get(&self, found: &PlayableVideo) -> Result<Bytes, Failure> {
         let asset = found.asset.id;
         let version = version_of(source_of(found)?);
@@ -92,6 +94,7 @@ impl Thumbnails {
     }
 
     /// The same as a worker gives it. This asks no other node, so two cannot wait for each other.
+    #[boxed]
     pub(crate) async fn own(&self, caller: &Caller, video: &str) -> Result<v1::Thumbnail, Failure> {
         let found = self.library.local().find_playable(caller, video)?;
         let version = version_of(source_of(&found)?);
@@ -134,6 +137,7 @@ impl Thumbnails {
     }
 
     /// Makes this node's share of the thumbnails, and deletes those of purged videos, for ever.
+    #[boxed]
     pub(crate) async fn run(self: Arc<Self>) {
         let caller = Caller::Node(self.meta.node());
         let pause_min = self.meta.timing().thumbnail_scan;

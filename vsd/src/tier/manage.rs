@@ -29,18 +29,21 @@ use super::{
     status::{bucket_info, describe_all},
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     cluster::{buckets::find_tier, io::DaemonHost},
     rpc::previous_response,
 };
 
 impl TierService {
+    #[boxed]
     pub(crate) async fn list_tiers(&self, call: &Call) -> Result<v1::TierList, Failure> {
         drop(self.meta.freshest().await);
         let (state, catalog) = self.meta.catalog().await?;
         Ok(v1::TierList { items: describe_all(&state.view(), &catalog, &call.caller)? })
     }
 
+    #[boxed]
     pub(crate) async fn add_tier(
         &self,
         call: &Call,
@@ -121,6 +124,7 @@ impl TierService {
         })
     }
 
+    #[boxed]
     pub(crate) async fn set_tier(
         &self,
         call: &Call,
@@ -165,6 +169,7 @@ impl TierService {
         self.describe(call, &name).await
     }
 
+    #[boxed]
     pub(crate) async fn check_tier(
         &self,
         call: &Call,
@@ -192,6 +197,7 @@ impl TierService {
         })
     }
 
+    #[boxed]
     pub(crate) async fn scrub_tier(
         &self,
         call: &Call,
@@ -208,6 +214,7 @@ impl TierService {
         self.describe(call, &request.name).await
     }
 
+    #[boxed]
     pub(crate) async fn claim_tier(
         &self,
         call: &Call,
@@ -229,6 +236,7 @@ impl TierService {
         Ok(v1::Tier { unneeded, ..self.describe(call, &request.name).await? })
     }
 
+    #[boxed]
     pub(crate) async fn give_up_tier(
         &self,
         call: &Call,
@@ -250,6 +258,7 @@ impl TierService {
 
     /// A tier whose store is gone can be removed too. The answer's `error` then says why objects may
     /// be left.
+    #[boxed]
     pub(crate) async fn remove_tier(
         &self,
         call: &Call,

@@ -22,7 +22,7 @@ use vsd_core::meta::{
 };
 
 use super::{nightly_child::HOME_FOLDER, service::TierService, status::bucket_info};
-use crate::{call::Call, config::Config, system::wall_ms};
+use crate::{boxed::boxed, call::Call, config::Config, system::wall_ms};
 
 const MINUTES_PER_DAY: u32 = 24 * 60;
 const TOKEN_LABEL: &str = "nightly backup";
@@ -54,10 +54,12 @@ pub(crate) fn describe(view: &View<'_>) -> Result<v1::BackupSchedule, Failure> {
 }
 
 impl TierService {
+    #[boxed]
     pub(crate) async fn get_backup_schedule(&self) -> Result<v1::BackupSchedule, Failure> {
         describe(&self.meta.freshest().await.view())
     }
 
+    #[boxed]
     pub(crate) async fn set_backup_schedule(
         &self,
         call: &Call,
@@ -130,6 +132,7 @@ impl TierService {
     }
 
     /// Runs for ever, and does nothing unless this node is on duty.
+    #[boxed]
     pub(crate) async fn keep_backing_up(self, config: Arc<Config>) {
         // A run of an earlier release that was killed has left its secrets there.
         let _ = fs::remove_dir_all(config.node.data_dir.join(HOME_FOLDER));

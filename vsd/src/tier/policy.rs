@@ -18,7 +18,7 @@ use vsd_core::{
 };
 
 use super::{service::TierService, status::amount_to_wire};
-use crate::system::wall_ms;
+use crate::{boxed::boxed, system::wall_ms};
 
 /// The pause after a round, as a multiple of its duration. A round keeps lists and searches waiting.
 const PAUSE_FACTOR: u32 = 200;
@@ -28,6 +28,7 @@ type Overrides = HashMap<String, u64>;
 
 impl TierService {
     /// Runs for ever, and does nothing unless this node leads.
+    #[boxed]
     pub(crate) async fn keep_applying_policy(self) {
         let shortest = self.meta.timing().migration_scan;
         loop {
@@ -65,6 +66,7 @@ impl TierService {
     }
 
     /// It also plans while the policy is off.
+    #[boxed]
     pub(crate) async fn plan_tiers(
         &self,
         request: v1::PlanTiersRequest,

@@ -27,7 +27,7 @@ use vsd_core::{
 };
 
 use super::cache::DiskCache;
-use crate::{cluster::io::DaemonHost, config::Config, metrics::Metrics};
+use crate::{boxed::boxed, cluster::io::DaemonHost, config::Config, metrics::Metrics};
 
 /// It joins readers of one chunk, and holds what was read ahead even if the disk does not.
 const MEMORY_BYTES: u64 = 32 << 20;
@@ -108,6 +108,7 @@ impl TierReader {
     }
 
     /// What the store has now. An object that is missing or changed marks its video as damaged.
+    #[boxed]
     pub(crate) async fn fetch(
         &self,
         asset: AssetId,
@@ -139,6 +140,7 @@ impl TierReader {
     }
 
     /// Keeps the cache free of videos that were purged, or have left their tier. Runs for ever.
+    #[boxed]
     pub(crate) async fn keep_cache_current(self: Arc<Self>) {
         self.disk.load().await;
         loop {

@@ -23,7 +23,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
 };
 
-use crate::sealing::KeyBytes;
+use crate::{boxed::boxed, sealing::KeyBytes};
 
 const FORMAT: u32 = 1;
 const FOLDER: &str = "snapshots/";
@@ -100,6 +100,7 @@ pub(crate) struct StoredSnapshot {
 
 impl StoredSnapshot {
     /// All snapshots under a prefix, the newest first. Some may not be complete.
+    #[boxed]
     pub(crate) async fn list(store: &dyn Store) -> Result<Vec<Self>, StoreError> {
         let mut by_name: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for object in list_all(store, FOLDER, usize::MAX, SHORT_PATIENCE).await? {
@@ -120,6 +121,7 @@ impl StoredSnapshot {
     }
 
     /// Fetches it into a temporary file without a name, which is ready to be read.
+    #[boxed]
     pub(crate) async fn download(
         &self,
         store: &dyn Store,

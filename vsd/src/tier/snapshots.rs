@@ -30,6 +30,7 @@ use super::{
     snapshot_objects::{self, Head, SnapshotName, StoredSnapshot},
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     system::{as_millis, wall_ms},
 };
@@ -41,6 +42,7 @@ const CHANGE_INTERVALS: u64 = 36;
 
 impl TierService {
     /// Asks the leader for a snapshot. A tier that is not encrypted gets its key for snapshots here.
+    #[boxed]
     pub(crate) async fn request_snapshot(
         &self,
         call: &Call,
@@ -70,6 +72,7 @@ impl TierService {
     }
 
     /// Runs for ever, and does nothing unless this node leads.
+    #[boxed]
     pub(crate) async fn keep_snapshots(self) {
         loop {
             sleep(self.meta.timing().migration_scan).await;

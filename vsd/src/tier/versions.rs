@@ -11,12 +11,14 @@ use vs_core::{error::Failure, tier::MARKER_KEY};
 use vsd_core::meta::{TierCommand, table::tiers::TierRecord};
 
 use super::service::TierService;
+use crate::boxed::boxed;
 
 /// Somebody may turn versions on, or add the lifecycle rule, at any time.
 const CHECK_INTERVAL: Duration = Duration::from_secs(86_400);
 
 impl TierService {
     /// Runs for ever, and does nothing unless this node leads.
+    #[boxed]
     pub(crate) async fn keep_checking_versions(self) {
         let mut checked_at = BTreeMap::new();
         loop {

@@ -40,6 +40,7 @@ use super::{
     public::PublicCertificate,
 };
 use crate::{
+    boxed::boxed,
     config::Config,
     storage::identity::{write_atomically, write_secret},
     system::wall_ms,
@@ -203,6 +204,7 @@ impl NodeTls {
 
     /// Does the server's half of the TLS handshake. The requested server name decides whether the
     /// caller gets the node's certificate or the one for browsers.
+    #[boxed]
     pub(crate) async fn accept(&self, stream: TcpStream) -> io::Result<(NodeStream, Transport)> {
         let own = self.issued().ok_or(io::ErrorKind::Unsupported)?;
         let hello = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
@@ -214,7 +216,8 @@ impl NodeTls {
 
         let stream = hello.into_stream(config.clone()).await?;
         let node = stream.get_ref().1.peer_certificates().and_then(|chain| node_of(chain.first()?));
-        Ok((Box::new(stream), Transport::Tls(node)))
+        let stream: NodeStream = Box::new(stream);
+        Ok((stream, Transport::Tls(node)))
     }
 
     fn issued(&self) -> Option<Arc<Issued>> {

@@ -9,10 +9,11 @@ use vsd_core::{
 };
 
 use super::{begin::upload_id, service::is_over, sessions::Uploader, spool::blocking};
-use crate::{call::Call, rpc::sidecar_from_wire};
+use crate::{boxed::boxed, call::Call, rpc::sidecar_from_wire};
 
 impl Uploader {
     /// Refused unless exactly `request.size` bytes are durable. The call may be repeated.
+    #[boxed]
     pub(crate) async fn finish_upload(
         &self,
         call: &Call,

@@ -23,7 +23,7 @@ use super::{
     service::is_over,
     sessions::Uploader,
 };
-use crate::call::Call;
+use crate::{boxed::boxed, call::Call};
 
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// After a restart the spool is read again for its hash.
@@ -79,6 +79,7 @@ impl Uploader {
 
     /// The session as its node has it, or else as the log has it, which also says that the node is
     /// down.
+    #[boxed]
     pub(crate) async fn describe_upload(
         &self,
         call: &Call,
@@ -110,6 +111,7 @@ impl UploadHandle<'_> {
     }
 
     /// Replaces what was said of the video at the beginning.
+    #[boxed]
     pub(crate) async fn amend(&self, request: v1::BeginRequest) -> Result<(), Failure> {
         let request = v1::BeginRequest { upload: self.id.to_string(), ..request };
         let amendment = amendment_of(&self.uploader.meta().local().view(), &request)?;
@@ -184,6 +186,7 @@ impl UploadHandle<'_> {
     }
 
     /// Refused unless exactly this many bytes are durable.
+    #[boxed]
     pub(crate) async fn finish(
         &mut self,
         size: u64,
@@ -212,6 +215,7 @@ impl UploadHandle<'_> {
     }
 
     /// Cancels the upload.
+    #[boxed]
     pub(crate) async fn abort(&self) -> Result<(), Failure> {
         let upload = self.id.to_string();
         self.call.audit(&upload);

@@ -26,6 +26,7 @@ use super::{
     sessions::Uploader,
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     ffmpeg::child::check_programs,
     meta::cluster_view::addrs_to_try,
@@ -38,6 +39,7 @@ const CANDIDATES_MAX: usize = 10;
 
 impl Uploader {
     /// Opens a session, or returns the one with this id. It names the node that takes its bytes.
+    #[boxed]
     pub(crate) async fn begin_upload(
         &self,
         call: &Call,
@@ -116,6 +118,7 @@ impl Uploader {
     }
 
     /// Cancels an upload, and removes its files from this node.
+    #[boxed]
     pub(crate) async fn abort_upload(
         &self,
         call: &Call,
@@ -131,6 +134,7 @@ impl Uploader {
     }
 
     /// A page of the caller's uploads.
+    #[boxed]
     pub(crate) async fn list_uploads(
         &self,
         caller: &Caller,
@@ -205,6 +209,7 @@ impl Uploader {
     }
 
     /// Reads all that is stored of the video of an upload that has ended.
+    #[boxed]
     pub(crate) async fn verify_stored_video(
         &self,
         caller: &Caller,

@@ -36,6 +36,7 @@ use vsd_core::{
 
 use super::spool::{Spool, SpoolFile};
 use crate::{
+    boxed::boxed,
     cluster::{buckets::Buckets, chunks::ChunkSender, io::DaemonHost},
     config::MediaConfig,
     ffmpeg::runner::FfmpegRunner,
@@ -184,6 +185,7 @@ impl Uploader {
     }
 
     /// Lets running steps end; unfinished uploads continue at the next start.
+    #[boxed]
     pub(crate) async fn stop(&self) {
         self.inner.stop.cancel();
         self.inner.tasks.close();
@@ -360,6 +362,7 @@ impl Uploader {
         self.inner.stop.is_cancelled()
     }
 
+    #[boxed]
     pub(crate) async fn cancelled(&self) {
         self.inner.stop.cancelled().await;
     }

@@ -14,6 +14,7 @@ use super::{
     service::is_over,
     sessions::{UploadProgress, Uploader},
 };
+use crate::boxed::boxed;
 
 /// The least time between two messages.
 const WATCH_INTERVAL: Duration = Duration::from_millis(100);
@@ -25,6 +26,7 @@ type Watched = Result<v1::Session, Failure>;
 
 impl Uploader {
     /// The session now, and again whenever it changes.
+    #[boxed]
     pub(crate) async fn watch_upload(
         &self,
         caller: &Caller,

@@ -18,10 +18,11 @@ use super::{
     sessions::{Uploader, UploaderOptions},
     spool::blocking,
 };
-use crate::meta::handle::Meta;
+use crate::{boxed::boxed, meta::handle::Meta};
 
 impl Uploader {
     /// Starts the role, and continues what an earlier run left.
+    #[boxed]
     pub(crate) async fn start(options: UploaderOptions, meta: Meta) -> Result<Self, Failure> {
         let uploader = Self::new(options, meta);
         match uploader.scan_spool().await {

@@ -25,6 +25,7 @@ use crate::{
         jwt::check::{Unverified, refused},
         ticket::Ticket,
     },
+    boxed::boxed,
     meta::handle::Meta,
     system::{as_millis, wall_ms},
 };
@@ -97,6 +98,7 @@ impl Provider {
         format!("{}/auth/oidc/callback", self.site)
     }
 
+    #[boxed]
     pub(crate) async fn begin(&self, meta: &Meta, next: &str) -> Result<Departure, Failure> {
         let attempt = Attempt {
             state: random_text(),
@@ -125,6 +127,7 @@ impl Provider {
     }
 
     /// Asks the provider who has logged in.
+    #[boxed]
     pub(crate) async fn finish(
         &self,
         attempt: &Attempt,
@@ -164,6 +167,7 @@ impl Provider {
     }
 
     /// Checks now that the provider answers and knows this client. Returns how many keys it has.
+    #[boxed]
     pub(crate) async fn probe(&self) -> Result<usize, Failure> {
         let published = self.fetch().await?;
 

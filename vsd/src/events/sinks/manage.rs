@@ -29,6 +29,7 @@ use super::{
     webhook::signing_key,
 };
 use crate::{
+    boxed::boxed,
     call::Call,
     events::{cloud_event::Message, service::EventService},
     rpc::previous_response,
@@ -39,10 +40,12 @@ const SECRET_BYTES_MAX: usize = 1_024;
 const TEST_TIMEOUT: Duration = Duration::from_secs(8);
 
 impl EventService {
+    #[boxed]
     pub(crate) async fn list_sinks(&self) -> Result<v1::Sinks, Failure> {
         Ok(v1::Sinks { items: describe_all(&self.meta.freshest().await.view())? })
     }
 
+    #[boxed]
     pub(crate) async fn add_sink(
         &self,
         call: &Call,
@@ -61,6 +64,7 @@ impl EventService {
         Ok(added.unwrap_or(planned))
     }
 
+    #[boxed]
     pub(crate) async fn set_sink(
         &self,
         call: &Call,
@@ -74,6 +78,7 @@ impl EventService {
         changed.ok_or_else(|| no_sink(&settings.name))
     }
 
+    #[boxed]
     pub(crate) async fn control_sink(
         &self,
         call: &Call,
@@ -108,6 +113,7 @@ impl EventService {
     }
 
     /// The leader sends the event, since it is the leader that has to reach the receiver.
+    #[boxed]
     pub(crate) async fn test_sink(
         &self,
         request: v1::TestSinkRequest,

@@ -8,6 +8,7 @@ use vsd_core::meta::table::tiers::BucketAccess;
 
 use super::delivery;
 use crate::{
+    boxed::boxed,
     meta::handle::Meta,
     poll::{BEAT, next_poll},
 };
@@ -21,6 +22,7 @@ struct RunningSink {
 }
 
 /// Runs for ever.
+#[boxed]
 pub(crate) async fn keep_delivering(meta: Meta) {
     let mut running = BTreeMap::new();
     loop {
@@ -57,6 +59,7 @@ fn reconcile(meta: &Meta, running: &mut BTreeMap<String, RunningSink>) -> Result
 
 /// Opens all sealed secrets from time to time, which fetches their keys. A node that joins
 /// later then has them before the nodes that it replaces are gone. Runs for ever.
+#[boxed]
 pub(crate) async fn keep_sealing_keys(meta: Meta) {
     loop {
         let sinks = meta.local().view().sinks().into_iter().flatten();

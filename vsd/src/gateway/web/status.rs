@@ -22,7 +22,7 @@ const JOB_COLUMNS: [&str; 5] = ["Job", "State", "Progress", "Kind", "Description
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let operations = &gateway.operations;
     let (overview, of_node, jobs) = tokio::join!(
-        Box::pin(operations.overview(&call)),
+        operations.overview(&call),
         Box::pin(gateway.node_checks.get_with((), operations.check_this_node(&call, false))),
         gateway.open_jobs(),
     );

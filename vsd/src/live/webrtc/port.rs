@@ -13,6 +13,8 @@ use tokio::{net::UdpSocket, sync::mpsc};
 use uuid::Uuid;
 use vs_core::sync::lock;
 
+use crate::boxed::boxed;
+
 const ADDRESSES_OF_CONNECTION_MAX: usize = 16;
 /// A keyframe of 1 MB fits.
 const QUEUED_DATAGRAMS_MAX: usize = 1_024;
@@ -54,6 +56,7 @@ impl UdpPort {
         Ok(Arc::new(Self { socket: UdpSocket::from_std(socket)?, addr, routes: Mutex::default() }))
     }
 
+    #[boxed]
     pub(crate) async fn serve(self: Arc<Self>) {
         let mut buffer = [0; DATAGRAM_BYTES_MAX];
         loop {

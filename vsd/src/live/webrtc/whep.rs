@@ -27,6 +27,7 @@ use super::{
     peer::{Closed, Peer},
 };
 use crate::{
+    boxed::boxed,
     library::find::find_playable,
     live::{
         feed::FeedReader,
@@ -51,6 +52,7 @@ pub(crate) struct Viewer {
 }
 
 impl Viewer {
+    #[boxed]
     pub(crate) async fn send(self, peer: Peer) {
         let mut sender = Sender {
             peer,

@@ -12,13 +12,14 @@ use vs_core::error::Failure;
 use vsd_core::frames::{AudioFormat, Frame, FrameKind, Input, VideoFormat, nal};
 
 use super::peer::Peer;
-use crate::live::publication::Publication;
+use crate::{boxed::boxed, live::publication::Publication};
 
 /// A browser sends a keyframe only when it is asked, and a segment needs one.
 const KEYFRAME_INTERVAL: Duration = Duration::from_secs(2);
 /// The same while pictures cannot be decoded.
 const KEYFRAME_RETRY: Duration = Duration::from_millis(400);
 
+#[boxed]
 pub(crate) async fn receive(mut peer: Peer, publication: Publication) {
     if let Err(failure) = pass_media(&mut peer, &publication).await {
         publication.fail(failure);

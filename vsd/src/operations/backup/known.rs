@@ -5,8 +5,9 @@ use vs_core::error::Failure;
 use vs_wire::v1;
 use vsd_core::meta::{Command, table::notes::KnownBackup};
 
-use crate::{call::Call, meta::handle::Meta};
+use crate::{boxed::boxed, call::Call, meta::handle::Meta};
 
+#[boxed]
 pub(crate) async fn list(meta: &Meta) -> Result<v1::BackupList, Failure> {
     // A backup is most needed when there is no quorum.
     let state = meta.freshest().await;
@@ -29,6 +30,7 @@ pub(crate) async fn list(meta: &Meta) -> Result<v1::BackupList, Failure> {
 }
 
 /// Keeps nothing before the cluster version that has room for it.
+#[boxed]
 pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> Result<(), Failure> {
     if !meta.read().await?.view().upgrade()?.has_recovery() {
         return Ok(());

@@ -27,7 +27,8 @@ use vsd_core::meta::{
 };
 
 use crate::{
-    call::Call, library::find::find_own_video, meta::handle::Meta, rpc::page_start, system::wall_ms,
+    boxed::boxed, call::Call, library::find::find_own_video, meta::handle::Meta, rpc::page_start,
+    system::wall_ms,
 };
 
 /// Saves and restores what a backup holds besides the videos' bytes.
@@ -103,6 +104,7 @@ fn saved_link(token: &TokenRecord, account: &str) -> Option<v1::SavedLink> {
 
 impl BackupService {
     /// A page of the open links. The first one also has the accounts.
+    #[boxed]
     pub(crate) async fn save_accounts_and_links(
         &self,
         call: &Call,
@@ -113,6 +115,7 @@ impl BackupService {
     }
 
     /// Adds those of the saved accounts and links that this library has never had.
+    #[boxed]
     pub(crate) async fn restore_accounts_and_links(
         &self,
         call: &Call,
@@ -214,6 +217,7 @@ impl BackupService {
     }
 
     /// Gives a restored video its dates, views, owner and viewers.
+    #[boxed]
     pub(crate) async fn restore_video(
         &self,
         call: &Call,

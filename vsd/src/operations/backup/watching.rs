@@ -11,11 +11,13 @@ use vsd_core::meta::{
 };
 
 use crate::{
+    boxed::boxed,
     call::Call,
     meta::handle::Meta,
     rpc::{find_account, page_start},
 };
 
+#[boxed]
 pub(crate) async fn save(
     meta: &Meta,
     call: &Call,
@@ -42,6 +44,7 @@ pub(crate) async fn save(
     })
 }
 
+#[boxed]
 pub(crate) async fn restore(
     meta: &Meta,
     call: &Call,

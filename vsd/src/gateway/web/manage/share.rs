@@ -223,7 +223,7 @@ pub(crate) async fn create(
             whom => format!("{:.150}, for {whom:.40}", target.title),
         };
         let (_, secret) =
-            Box::pin(gateway.access.issue(&call, target.grant.clone(), lifetime, label)).await?;
+            gateway.access.issue(&call, target.grant.clone(), lifetime, label).await?;
         boxes.push(link_box(&target.title, &format!("{}/s/{}{start}", base.url, secret.reveal())));
     }
 
