@@ -93,6 +93,18 @@ impl Interceptor for CallIdInterceptor {
     }
 }
 
+/// Defines a method for each gRPC service, which returns its client on this connection.
+macro_rules! service_clients {
+    ($($(#[$doc:meta])* $service:ident: $client:ident,)*) => {$(
+        $(#[$doc])*
+        #[must_use]
+        pub fn $service(&self) -> $client<SessionChannel> {
+            $client::with_interceptor(self.channel.clone(), self.call_id)
+                .max_decoding_message_size(MESSAGE_BYTES_MAX)
+        }
+    )*};
+}
+
 impl Client {
     /// Connects to whichever of `endpoints` (`HOST:PORT`) answers first, within `deadline`.
     ///
@@ -186,88 +198,23 @@ impl Client {
         &self.addr
     }
 
-    #[must_use]
-    pub fn meta(&self) -> MetaClient<SessionChannel> {
-        MetaClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    #[must_use]
-    pub fn upload(&self) -> UploadClient<SessionChannel> {
-        UploadClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    #[must_use]
-    pub fn admin(&self) -> AdminClient<SessionChannel> {
-        AdminClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    #[must_use]
-    pub fn access(&self) -> AccessClient<SessionChannel> {
-        AccessClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    #[must_use]
-    pub fn operations(&self) -> OperationsClient<SessionChannel> {
-        OperationsClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    #[must_use]
-    pub fn live(&self) -> LiveClient<SessionChannel> {
-        LiveClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    #[must_use]
-    pub fn events(&self) -> EventsClient<SessionChannel> {
-        EventsClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    #[must_use]
-    pub fn tiers(&self) -> TiersClient<SessionChannel> {
-        TiersClient::with_interceptor(self.channel.clone(), self.call_id)
-    }
-
-    #[must_use]
-    pub fn search(&self) -> SearchClient<SessionChannel> {
-        SearchClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    #[must_use]
-    pub fn library(&self) -> LibraryClient<SessionChannel> {
-        LibraryClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    #[must_use]
-    pub fn backup(&self) -> BackupClient<SessionChannel> {
-        BackupClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    /// Fault injection into a node of `vsd dev`.
-    #[must_use]
-    pub fn fault(&self) -> FaultClient<SessionChannel> {
-        FaultClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-    }
-
-    /// Fault injection into the processes of a `vsd dev`.
-    #[must_use]
-    pub fn supervisor(&self) -> SupervisorClient<SessionChannel> {
-        SupervisorClient::with_interceptor(self.channel.clone(), self.call_id)
-    }
-
-    #[must_use]
-    pub fn cluster(&self) -> ClusterClient<SessionChannel> {
-        ClusterClient::with_interceptor(self.channel.clone(), self.call_id)
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
+    service_clients! {
+        meta: MetaClient,
+        upload: UploadClient,
+        admin: AdminClient,
+        access: AccessClient,
+        operations: OperationsClient,
+        live: LiveClient,
+        events: EventsClient,
+        tiers: TiersClient,
+        search: SearchClient,
+        library: LibraryClient,
+        backup: BackupClient,
+        cluster: ClusterClient,
+        /// Fault injection into a node of `vsd dev`.
+        fault: FaultClient,
+        /// Fault injection into the processes of a `vsd dev`.
+        supervisor: SupervisorClient,
     }
 }
 
