@@ -9,6 +9,7 @@ use std::{
 };
 
 use clap::{ArgMatches, parser::ValueSource};
+use futures::future::BoxFuture;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -35,47 +36,51 @@ pub const LAST_VIDEO: &str = "@last";
 ///
 /// # Errors
 /// The server's, or `NotFound` when there is no video.
-pub async fn resolve_video(
-    cluster: &FailoverClient,
-    typed: &str,
+#[inline(never)]
+pub fn resolve_video<'a>(
+    cluster: &'a FailoverClient,
+    typed: &'a str,
     stale: bool,
     deadline: Duration,
-) -> Result<String, Failure> {
-    if typed != LAST_VIDEO {
-        return Ok(typed.to_owned());
-    }
+) -> BoxFuture<'a, Result<String, Failure>> {
+    Box::pin(async move {
+        if typed != LAST_VIDEO {
+            return Ok(typed.to_owned());
+        }
 
-    let consistency = if stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
-    let mut newest: Option<v1::Video> = None;
-    let mut page_token = String::new();
-    loop {
-        let request = v1::ListVideosRequest {
-            consistency: consistency.into(),
-            limit: if page_token.is_empty() { 1 } else { PAGE_ITEMS_MAX },
-            page_token,
-            statuses: Vec::new(),
-            newest_first: true,
-            words: Vec::new(),
+        let consistency =
+            if stale { v1::Consistency::Stale } else { v1::Consistency::Linearizable };
+        let mut newest: Option<v1::Video> = None;
+        let mut page_token = String::new();
+        loop {
+            let request = v1::ListVideosRequest {
+                consistency: consistency.into(),
+                limit: if page_token.is_empty() { 1 } else { PAGE_ITEMS_MAX },
+                page_token,
+                statuses: Vec::new(),
+                newest_first: true,
+                words: Vec::new(),
+            };
+            let ask = crate::rpc!(meta.list_videos);
+            let page = cluster.query(deadline, request, ask).await?.value;
+
+            if !page.uploaded_again.is_empty() {
+                return Ok(page.uploaded_again);
+            }
+            newest = newest.into_iter().chain(page.items).max_by_key(|video| video.created_at_ms);
+            page_token = page.next_page_token;
+            // A cluster that is not upgraded yet lists by id, so all its pages have to be read.
+            if page.newest_first || page_token.is_empty() {
+                break;
+            }
+        }
+
+        let empty = || {
+            Failure::new(ErrorCode::NotFound, "there is no video yet")
+                .hint("upload one: `vsctl upload FILE`")
         };
-        let ask = crate::rpc!(meta.list_videos);
-        let page = cluster.query(deadline, request, ask).await?.value;
-
-        if !page.uploaded_again.is_empty() {
-            return Ok(page.uploaded_again);
-        }
-        newest = newest.into_iter().chain(page.items).max_by_key(|video| video.created_at_ms);
-        page_token = page.next_page_token;
-        // A cluster that is not upgraded yet lists by id, so all its pages have to be read.
-        if page.newest_first || page_token.is_empty() {
-            break;
-        }
-    }
-
-    let empty = || {
-        Failure::new(ErrorCode::NotFound, "there is no video yet")
-            .hint("upload one: `vsctl upload FILE`")
-    };
-    newest.map(|video| video.id).ok_or_else(empty)
+        newest.map(|video| video.id).ok_or_else(empty)
+    })
 }
 
 /// Default time limit of a whole command.

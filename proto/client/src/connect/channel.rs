@@ -2,7 +2,7 @@
 
 use std::{sync::OnceLock, time::Duration};
 
-use futures::{StreamExt, stream::FuturesUnordered};
+use futures::{StreamExt, future::BoxFuture, stream::FuturesUnordered};
 use hyper_util::client::legacy::connect::HttpConnector;
 use tokio::{sync::watch, time::timeout};
 use tonic::{
@@ -110,62 +110,69 @@ impl Client {
     ///
     /// # Errors
     /// `Unreachable`, with a line for each endpoint, when none does.
-    pub async fn connect(endpoints: &[String], deadline: Duration) -> Result<Self, Failure> {
-        // A frozen node accepts connections too, so where there is a choice, each node is pinged
-        // first. The ping only holds a frozen node back: errors are reported by `connect_one`.
-        let pings = (endpoints.len() > 1).then(ChunkClient::new);
-        let failed_count = watch::Sender::new(0);
-        let attempt = |(at, addr): (u32, String)| {
-            let pings = pings.clone();
-            let mut failed_count = failed_count.subscribe();
-            async move {
-                // Each failure lets the next endpoint start without waiting for its turn.
-                let _ = timeout(STAGGER * at, failed_count.wait_for(|count| *count >= at)).await;
-                if let Some(pings) = pings {
-                    let _ = pings.ping(&addr, CONNECT_TIMEOUT).await;
-                }
-                let connected = Self::connect_one(&addr).await;
-                (addr, connected)
-            }
-        };
-        let mut attempts: FuturesUnordered<_> =
-            (0..).zip(endpoints.iter().cloned()).map(attempt).collect();
-
-        let mut errors = Vec::new();
-        let mut distrust = None;
-        let first = async {
-            while let Some((addr, connected)) = attempts.next().await {
-                match connected {
-                    Ok(client) => return Some(client),
-                    Err(why) if why.code == ErrorCode::Untrusted => {
-                        distrust = Some(why.because(format!("at {addr}")))
+    #[inline(never)]
+    pub fn connect(
+        endpoints: &[String],
+        deadline: Duration,
+    ) -> BoxFuture<'_, Result<Self, Failure>> {
+        Box::pin(async move {
+            // A frozen node accepts connections too, so where there is a choice, each node is
+            // pinged first. The ping only holds a frozen node back: `connect_one` reports errors.
+            let pings = (endpoints.len() > 1).then(ChunkClient::new);
+            let failed_count = watch::Sender::new(0);
+            let attempt = |(at, addr): (u32, String)| {
+                let pings = pings.clone();
+                let mut failed_count = failed_count.subscribe();
+                async move {
+                    // Each failure lets the next endpoint start without waiting for its turn.
+                    let _ =
+                        timeout(STAGGER * at, failed_count.wait_for(|count| *count >= at)).await;
+                    if let Some(pings) = pings {
+                        let _ = pings.ping(&addr, CONNECT_TIMEOUT).await;
                     }
-                    Err(why) => errors.push(format!("{addr}  {why}")),
+                    let connected = Self::connect_one(&addr).await;
+                    (addr, connected)
                 }
-                failed_count.send_modify(|count| *count += 1);
-            }
-            None
-        };
-        let connected = timeout(deadline, first).await;
-        if let Ok(Some(client)) = connected {
-            return Ok(client);
-        }
+            };
+            let mut attempts: FuturesUnordered<_> =
+                (0..).zip(endpoints.iter().cloned()).map(attempt).collect();
 
-        // An untrusted server explains more than the endpoints that did not answer.
-        if let Some(failure) = distrust {
-            return Err(failure);
-        }
-        let mut failure = Failure::new(
-            ErrorCode::Unreachable,
-            format!("cannot reach vsd at {}", endpoints.join(", ")),
-        );
-        failure.why = errors;
-        if connected.is_err() {
-            failure
-                .why
-                .push(format!("no answer within {}", vs_core::unit::human_duration(deadline)));
-        }
-        Err(failure.hint(UNREACHABLE_HINT))
+            let mut errors = Vec::new();
+            let mut distrust = None;
+            let first = async {
+                while let Some((addr, connected)) = attempts.next().await {
+                    match connected {
+                        Ok(client) => return Some(client),
+                        Err(why) if why.code == ErrorCode::Untrusted => {
+                            distrust = Some(why.because(format!("at {addr}")))
+                        }
+                        Err(why) => errors.push(format!("{addr}  {why}")),
+                    }
+                    failed_count.send_modify(|count| *count += 1);
+                }
+                None
+            };
+            let connected = timeout(deadline, first).await;
+            if let Ok(Some(client)) = connected {
+                return Ok(client);
+            }
+
+            // An untrusted server explains more than the endpoints that did not answer.
+            if let Some(failure) = distrust {
+                return Err(failure);
+            }
+            let mut failure = Failure::new(
+                ErrorCode::Unreachable,
+                format!("cannot reach vsd at {}", endpoints.join(", ")),
+            );
+            failure.why = errors;
+            if connected.is_err() {
+                failure
+                    .why
+                    .push(format!("no answer within {}", vs_core::unit::human_duration(deadline)));
+            }
+            Err(failure.hint(UNREACHABLE_HINT))
+        })
     }
 
     async fn connect_one(addr: &str) -> Result<Self, Failure> {

@@ -6,6 +6,7 @@ use std::{
 };
 
 use bytes::{Bytes, BytesMut};
+use futures::future::BoxFuture;
 use http_body_util::{BodyExt, Either, Empty, Full};
 use hyper::{Method, Request, Response, StatusCode, body::Incoming};
 use hyper_util::{
@@ -53,6 +54,7 @@ pub const FREES_SPACE_HEADER: &str = "vs-frees-space";
 const INLINE_HASH_BYTES_MAX: usize = 64 << 10;
 
 type Body = Either<Full<Bytes>, Empty<Bytes>>;
+type OnProgress<'a> = Box<dyn FnMut(usize, Duration) + Send + 'a>;
 
 /// Why a transfer failed, by what the caller does next.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -139,103 +141,132 @@ impl ChunkClient {
     ///
     /// # Errors
     /// When this node cannot deliver the chunk intact.
-    pub async fn get(
-        &self,
-        addr: &str,
+    pub fn get<'a>(
+        &'a self,
+        addr: &'a str,
         asset: AssetId,
         hash: ChunkHash,
         stall: Duration,
-        mut on_progress: impl FnMut(usize, Duration),
-    ) -> Result<Bytes, ChunkError> {
-        let started = Instant::now();
-        let response =
-            self.send(addr, Method::GET, &chunk_path(asset, hash), None, no_body(), stall).await?;
-        match response.status() {
-            StatusCode::OK => {}
-            StatusCode::NOT_FOUND => {
-                return Err(ChunkError::Absent { addr: addr.to_owned(), hash });
-            }
-            StatusCode::INTERNAL_SERVER_ERROR => {
-                return Err(ChunkError::Corrupt { addr: addr.to_owned(), hash });
-            }
-            _ => return Err(unavailable(addr, refusal_in(response).await)),
-        }
+        on_progress: impl FnMut(usize, Duration) + Send + 'a,
+    ) -> BoxFuture<'a, Result<Bytes, ChunkError>> {
+        self.get_boxed(addr, asset, hash, stall, Box::new(on_progress))
+    }
 
-        let first_byte = started.elapsed();
-        let on_bytes = |bytes| on_progress(bytes, first_byte);
-        let bytes = match read_body(response.into_body(), stall, BODY_TIMEOUT, on_bytes).await {
-            Ok(bytes) => bytes,
-            Err(BodyError::TooLong) => {
-                return Err(ChunkError::Corrupt { addr: addr.to_owned(), hash });
+    #[inline(never)]
+    fn get_boxed<'a>(
+        &'a self,
+        addr: &'a str,
+        asset: AssetId,
+        hash: ChunkHash,
+        stall: Duration,
+        mut on_progress: OnProgress<'a>,
+    ) -> BoxFuture<'a, Result<Bytes, ChunkError>> {
+        Box::pin(async move {
+            let started = Instant::now();
+            let response = self
+                .send(addr, Method::GET, &chunk_path(asset, hash), None, no_body(), stall)
+                .await?;
+            match response.status() {
+                StatusCode::OK => {}
+                StatusCode::NOT_FOUND => {
+                    return Err(ChunkError::Absent { addr: addr.to_owned(), hash });
+                }
+                StatusCode::INTERNAL_SERVER_ERROR => {
+                    return Err(ChunkError::Corrupt { addr: addr.to_owned(), hash });
+                }
+                _ => return Err(unavailable(addr, refusal_in(response).await)),
             }
-            Err(error) => return Err(unavailable(addr, error.to_string())),
-        };
 
-        if hash_of(bytes.clone()).await == hash {
-            Ok(bytes)
-        } else {
-            Err(ChunkError::Corrupt { addr: addr.to_owned(), hash })
-        }
+            let first_byte = started.elapsed();
+            let on_bytes = |bytes| on_progress(bytes, first_byte);
+            let bytes = match read_body(response.into_body(), stall, BODY_TIMEOUT, on_bytes).await {
+                Ok(bytes) => bytes,
+                Err(BodyError::TooLong) => {
+                    return Err(ChunkError::Corrupt { addr: addr.to_owned(), hash });
+                }
+                Err(error) => return Err(unavailable(addr, error.to_string())),
+            };
+
+            if hash_of(bytes.clone()).await == hash {
+                Ok(bytes)
+            } else {
+                Err(ChunkError::Corrupt { addr: addr.to_owned(), hash })
+            }
+        })
     }
 
     /// Writes a chunk; it is durable on the node when this returns.
     ///
     /// # Errors
     /// When the node did not acknowledge it within `deadline`. It may hold the chunk all the same.
-    pub async fn put(
-        &self,
-        addr: &str,
+    #[inline(never)]
+    pub fn put<'a>(
+        &'a self,
+        addr: &'a str,
         headers: PutHeaders,
         asset: AssetId,
         hash: ChunkHash,
         bytes: Bytes,
         deadline: Duration,
-    ) -> Result<PutStatus, ChunkError> {
-        let body = Either::Left(Full::new(bytes));
-        let response = self
-            .send(addr, Method::PUT, &chunk_path(asset, hash), Some(headers), body, deadline)
-            .await?;
-        let status = response.status();
+    ) -> BoxFuture<'a, Result<PutStatus, ChunkError>> {
+        Box::pin(async move {
+            let body = Either::Left(Full::new(bytes));
+            let response = self
+                .send(addr, Method::PUT, &chunk_path(asset, hash), Some(headers), body, deadline)
+                .await?;
+            let status = response.status();
 
-        // A connection is reused only after the whole response was read. The status alone tells the
-        // outcome, so an error here does not matter.
-        let _ = timeout(deadline, response.into_body().collect()).await;
+            // A connection is reused only after the whole response was read. The status alone tells
+            // the outcome, so an error here does not matter.
+            let _ = timeout(deadline, response.into_body().collect()).await;
 
-        match status {
-            StatusCode::CREATED => Ok(PutStatus::Created),
-            StatusCode::OK => Ok(PutStatus::AlreadyDurable),
-            StatusCode::INSUFFICIENT_STORAGE => Err(ChunkError::Full { addr: addr.to_owned() }),
-            status => Err(unavailable(addr, format!("answered {status}"))),
-        }
+            match status {
+                StatusCode::CREATED => Ok(PutStatus::Created),
+                StatusCode::OK => Ok(PutStatus::AlreadyDurable),
+                StatusCode::INSUFFICIENT_STORAGE => Err(ChunkError::Full { addr: addr.to_owned() }),
+                status => Err(unavailable(addr, format!("answered {status}"))),
+            }
+        })
     }
 
     /// The time a node takes to answer.
     ///
     /// # Errors
     /// When it does not within `deadline`.
-    pub async fn ping(&self, addr: &str, deadline: Duration) -> Result<Duration, ChunkError> {
-        let started = Instant::now();
-        let response = self.send(addr, Method::HEAD, "/ping", None, no_body(), deadline).await?;
-        match response.status() {
-            StatusCode::OK | StatusCode::NO_CONTENT => Ok(started.elapsed()),
-            status => Err(unavailable(addr, format!("answered {status}"))),
-        }
+    #[inline(never)]
+    pub fn ping<'a>(
+        &'a self,
+        addr: &'a str,
+        deadline: Duration,
+    ) -> BoxFuture<'a, Result<Duration, ChunkError>> {
+        Box::pin(async move {
+            let started = Instant::now();
+            let response =
+                self.send(addr, Method::HEAD, "/ping", None, no_body(), deadline).await?;
+            match response.status() {
+                StatusCode::OK | StatusCode::NO_CONTENT => Ok(started.elapsed()),
+                status => Err(unavailable(addr, format!("answered {status}"))),
+            }
+        })
     }
 
     /// A short answer of the node's gateway, if it has one for this path.
-    pub async fn get_from_gateway(
-        &self,
-        addr: &str,
-        path: &str,
+    #[inline(never)]
+    pub fn get_from_gateway<'a>(
+        &'a self,
+        addr: &'a str,
+        path: &'a str,
         deadline: Duration,
-    ) -> Option<Bytes> {
-        let response = self
-            .send(addr, Method::GET, path, None, no_body(), deadline)
-            .await
-            .ok()
-            .filter(|response| response.status().is_success())?;
-        let body = http_body_util::Limited::new(response.into_body(), CHUNK_BYTES_MAX);
-        Some(timeout(deadline, body.collect()).await.ok()?.ok()?.to_bytes())
+    ) -> BoxFuture<'a, Option<Bytes>> {
+        Box::pin(async move {
+            let response = self
+                .send(addr, Method::GET, path, None, no_body(), deadline)
+                .await
+                .ok()
+                .filter(|response| response.status().is_success())?;
+            let body = http_body_util::Limited::new(response.into_body(), CHUNK_BYTES_MAX);
+            Some(timeout(deadline, body.collect()).await.ok()?.ok()?.to_bytes())
+        })
     }
 
     async fn send(

@@ -72,19 +72,22 @@ pub type NodeStream = Box<dyn Stream>;
 ///
 /// # Errors
 /// When it breaks, or the handshake fails.
-pub async fn open_stream(
+#[inline(never)]
+pub fn open_stream<'a>(
     stream: TcpStream,
-    preface: &[u8],
-    tls: Option<&Credentials>,
-) -> io::Result<NodeStream> {
-    let mut stream: NodeStream = match LINK_PROXY.get() {
-        None => Box::new(stream),
-        Some(proxy) => Box::new(Arc::clone(proxy).forward(stream.peer_addr()?, stream)),
-    };
-    stream.write_all(preface).await?;
-    Ok(match tls {
-        Some(tls) => Box::new(tls.connect(stream).await?),
-        None => stream,
+    preface: &'a [u8],
+    tls: Option<&'a Credentials>,
+) -> BoxFuture<'a, io::Result<NodeStream>> {
+    Box::pin(async move {
+        let mut stream: NodeStream = match LINK_PROXY.get() {
+            None => Box::new(stream),
+            Some(proxy) => Box::new(Arc::clone(proxy).forward(stream.peer_addr()?, stream)),
+        };
+        stream.write_all(preface).await?;
+        Ok(match tls {
+            Some(tls) => Box::new(tls.connect(stream).await?),
+            None => stream,
+        })
     })
 }
 

@@ -6,6 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use futures::future::BoxFuture;
 use tokio::time::{sleep, timeout};
 use tonic::{Response, Status};
 use tracing::debug;
@@ -124,14 +125,17 @@ impl FailoverClient {
     ///
     /// # Errors
     /// `Unreachable` when no endpoint accepts one in time.
-    pub async fn client(&self, limit: Duration) -> Result<Client, Failure> {
-        if let Some(client) = self.lock(|inner| inner.client.clone()) {
-            return Ok(client);
-        }
-        let client = Client::connect(&self.endpoints(), limit).await?;
-        debug!(addr = client.addr(), "connected");
-        self.remember_client(&client);
-        Ok(client)
+    #[inline(never)]
+    pub fn client(&self, limit: Duration) -> BoxFuture<'_, Result<Client, Failure>> {
+        Box::pin(async move {
+            if let Some(client) = self.lock(|inner| inner.client.clone()) {
+                return Ok(client);
+            }
+            let client = Client::connect(&self.endpoints(), limit).await?;
+            debug!(addr = client.addr(), "connected");
+            self.remember_client(&client);
+            Ok(client)
+        })
     }
 
     /// Makes a call that changes nothing, on another node if one cannot answer.

@@ -8,6 +8,7 @@
 
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use tokio::sync::Mutex;
 use tonic::{Response, Status};
 use tracing::debug;
@@ -117,14 +118,17 @@ impl ClientSession {
     }
 
     /// Closes the session. It takes no change afterwards, and a failure to close it is ignored.
-    pub async fn close(&self) {
-        if self.last_seq.lock().await.take().is_none() {
-            return;
-        }
-        let request = v1::CloseClientRequest { client: self.id.to_string() };
-        let close = crate::rpc!(meta.close_client);
-        if let Err(failure) = self.cluster.query(CLOSE_TIMEOUT, request, close).await {
-            debug!(what = failure.what, "cannot close the session; it will expire");
-        }
+    #[inline(never)]
+    pub fn close(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            if self.last_seq.lock().await.take().is_none() {
+                return;
+            }
+            let request = v1::CloseClientRequest { client: self.id.to_string() };
+            let close = crate::rpc!(meta.close_client);
+            if let Err(failure) = self.cluster.query(CLOSE_TIMEOUT, request, close).await {
+                debug!(what = failure.what, "cannot close the session; it will expire");
+            }
+        })
     }
 }

@@ -15,6 +15,7 @@ use std::{
 };
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use http_body_util::{BodyExt, Full, combinators::BoxBody};
 use hyper::{
     Request, Response, Uri,
@@ -76,30 +77,37 @@ impl HttpClient {
     ///
     /// # Errors
     /// When the server cannot be reached, or sends no HTTP.
-    pub async fn send(&self, request: Request<Bytes>) -> Result<Response<Incoming>, Failure> {
-        self.send_body(request.map(|bytes| Full::new(bytes).boxed())).await
+    #[inline(never)]
+    pub fn send(
+        &self,
+        request: Request<Bytes>,
+    ) -> BoxFuture<'_, Result<Response<Incoming>, Failure>> {
+        self.send_body(request.map(|bytes| Full::new(bytes).boxed()))
     }
 
-    pub(crate) async fn send_body(
+    #[inline(never)]
+    pub(crate) fn send_body(
         &self,
         mut request: Request<RequestBody>,
-    ) -> Result<Response<Incoming>, Failure> {
-        // A signed request has its own.
-        request.headers_mut().entry(header::HOST).or_insert_with(|| self.host_header.clone());
-        request.headers_mut().insert(header::USER_AGENT, HeaderValue::from_static(USER_AGENT));
+    ) -> BoxFuture<'_, Result<Response<Incoming>, Failure>> {
+        Box::pin(async move {
+            // A signed request has its own.
+            request.headers_mut().entry(header::HOST).or_insert_with(|| self.host_header.clone());
+            request.headers_mut().insert(header::USER_AGENT, HeaderValue::from_static(USER_AGENT));
 
-        let mut connection = match self.take_idle() {
-            Some(idle) => idle,
-            None => Box::pin(self.connect()).await?,
-        };
-        let answer = connection.send_request(request).await;
-        let answer = answer.map_err(|error| self.failure("no HTTP answer from", error))?;
+            let mut connection = match self.take_idle() {
+                Some(idle) => idle,
+                None => Box::pin(self.connect()).await?,
+            };
+            let answer = connection.send_request(request).await;
+            let answer = answer.map_err(|error| self.failure("no HTTP answer from", error))?;
 
-        let mut kept = lock(&self.kept);
-        if kept.len() < KEPT_CONNECTIONS_MAX {
-            kept.push(connection);
-        }
-        Ok(answer)
+            let mut kept = lock(&self.kept);
+            if kept.len() < KEPT_CONNECTIONS_MAX {
+                kept.push(connection);
+            }
+            Ok(answer)
+        })
     }
 
     fn take_idle(&self) -> Option<Connection> {

@@ -17,6 +17,7 @@ use std::{
 };
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{Epoch, NodeId},
@@ -64,63 +65,75 @@ impl VideoReader {
     ///
     /// # Errors
     /// As for [`VideoManifest::part`], and `Conflict` when the track was made anew meanwhile.
-    pub async fn part(&self, track: &str, no: u32) -> Result<Part, Failure> {
-        let manifest = self.manifest();
-        match self.part_in(&manifest, track, no).await {
-            Err(failure) if failure.code == ErrorCode::NotFound => {
-                match self.newer_than(&manifest).await {
-                    Some(newer) => self.part_in(&newer, track, no).await,
-                    None => Err(failure),
+    #[inline(never)]
+    pub fn part<'a>(&'a self, track: &'a str, no: u32) -> BoxFuture<'a, Result<Part, Failure>> {
+        Box::pin(async move {
+            let manifest = self.manifest();
+            match self.part_in(&manifest, track, no).await {
+                Err(failure) if failure.code == ErrorCode::NotFound => {
+                    match self.newer_than(&manifest).await {
+                        Some(newer) => self.part_in(&newer, track, no).await,
+                        None => Err(failure),
+                    }
                 }
+                read => read,
             }
-            read => read,
-        }
+        })
     }
 
     /// A chunk of a part, which may be of an earlier version.
     ///
     /// # Errors
     /// As for [`VideoManifest::chunk`].
-    pub async fn chunk(
-        &self,
-        chunks: &ChunkClient,
-        of: &Part,
-        chunk: &ChunkRef,
-    ) -> Result<Bytes, Failure> {
-        let manifest = self.manifest();
-        let failure = match manifest.chunk(chunks, of, chunk).await {
-            Err(failure) => failure,
-            read => return read,
-        };
-
-        let newer = self.newer_than(&manifest).await;
-        let newest = newer.as_ref().unwrap_or(&manifest);
-        if has_part(newest, of) {
-            return match newer {
-                Some(newer) => newer.chunk(chunks, of, chunk).await,
-                None => Err(failure),
+    #[inline(never)]
+    pub fn chunk<'a>(
+        &'a self,
+        chunks: &'a ChunkClient,
+        of: &'a Part,
+        chunk: &'a ChunkRef,
+    ) -> BoxFuture<'a, Result<Bytes, Failure>> {
+        Box::pin(async move {
+            let manifest = self.manifest();
+            let failure = match manifest.chunk(chunks, of, chunk).await {
+                Err(failure) => failure,
+                read => return read,
             };
-        }
 
-        // The part is of an earlier version. Its successor serves if it has the same segments.
-        match self.part_in(newest, &of.track, of.index).await {
-            Ok(renewed) if renewed.segments == of.segments => {
-                newest.chunk(chunks, &renewed, chunk).await
+            let newer = self.newer_than(&manifest).await;
+            let newest = newer.as_ref().unwrap_or(&manifest);
+            if has_part(newest, of) {
+                return match newer {
+                    Some(newer) => newer.chunk(chunks, of, chunk).await,
+                    None => Err(failure),
+                };
             }
-            _ => Err(failure),
-        }
+
+            // The part is of an earlier version. Its successor serves if it has the same segments.
+            match self.part_in(newest, &of.track, of.index).await {
+                Ok(renewed) if renewed.segments == of.segments => {
+                    newest.chunk(chunks, &renewed, chunk).await
+                }
+                _ => Err(failure),
+            }
+        })
     }
 
     /// Loads the manifest again, and returns it if chunks may be found elsewhere now.
-    pub async fn reload(&self) -> Option<Arc<VideoManifest>> {
-        let before = self.manifest();
-        self.newer_than(&before).await
+    #[inline(never)]
+    pub fn reload(&self) -> BoxFuture<'_, Option<Arc<VideoManifest>>> {
+        Box::pin(async move {
+            let before = self.manifest();
+            self.newer_than(&before).await
+        })
     }
 
     /// Updates the manifest and the states of nodes by a stale read.
-    pub async fn refresh(&self, deadline: Duration) -> Option<Arc<VideoManifest>> {
-        let loaded = self.manifest().reload(true, deadline).await.ok()?;
-        self.replace_if_newer(loaded)
+    #[inline(never)]
+    pub fn refresh(&self, deadline: Duration) -> BoxFuture<'_, Option<Arc<VideoManifest>>> {
+        Box::pin(async move {
+            let loaded = self.manifest().reload(true, deadline).await.ok()?;
+            self.replace_if_newer(loaded)
+        })
     }
 
     /// A manifest that places chunks differently from `known`, if there is one.

@@ -139,13 +139,16 @@ impl VideoManifest {
     ///
     /// # Errors
     /// The server's, or `Integrity` when the manifest is inconsistent.
-    pub async fn load_from(
-        cluster: &FailoverClient,
-        name: &str,
+    #[inline(never)]
+    pub fn load_from<'a>(
+        cluster: &'a FailoverClient,
+        name: &'a str,
         stale: bool,
         deadline: Duration,
-    ) -> Result<Self, Failure> {
-        Self::load_by(Arc::new(cluster.clone()), name, stale, deadline).await
+    ) -> BoxFuture<'a, Result<Self, Failure>> {
+        Box::pin(
+            async move { Self::load_by(Arc::new(cluster.clone()), name, stale, deadline).await },
+        )
     }
 
     async fn load_by(
@@ -237,71 +240,78 @@ impl VideoManifest {
     ///
     /// # Errors
     /// The server's; `Integrity` when the answer is not that part.
-    pub async fn part(&self, track: &Track, no: u32) -> Result<Part, Failure> {
-        let named = usize::try_from(no).ok().and_then(|no| track.parts.get(no));
-        let PartRef { hash, .. } =
-            *named.ok_or_else(|| invalid_manifest("a part beyond the track's end"))?;
+    #[inline(never)]
+    pub fn part<'a>(&'a self, track: &'a Track, no: u32) -> BoxFuture<'a, Result<Part, Failure>> {
+        Box::pin(async move {
+            let named = usize::try_from(no).ok().and_then(|no| track.parts.get(no));
+            let PartRef { hash, .. } =
+                *named.ok_or_else(|| invalid_manifest("a part beyond the track's end"))?;
 
-        let request = v1::GetPartRequest {
-            asset: self.asset.0,
-            version: self.version.0,
-            ballot: track.ballot.0,
-            track: track.name.clone(),
-            no,
-        };
-        let bytes = match self.last_parts.iter().find(|bytes| Hash::of(bytes) == hash) {
-            Some(bytes) => bytes.clone(),
-            None => self.source.load_part(request, self.deadline).await?,
-        };
+            let request = v1::GetPartRequest {
+                asset: self.asset.0,
+                version: self.version.0,
+                ballot: track.ballot.0,
+                track: track.name.clone(),
+                no,
+            };
+            let bytes = match self.last_parts.iter().find(|bytes| Hash::of(bytes) == hash) {
+                Some(bytes) => bytes.clone(),
+                None => self.source.load_part(request, self.deadline).await?,
+            };
 
-        if Hash::of(&bytes) != hash {
-            let why = format!(
-                "part {no} of track {} does not match its hash in the manifest",
-                track.name
-            );
-            return Err(invalid_manifest(&why));
-        }
+            if Hash::of(&bytes) != hash {
+                let why = format!(
+                    "part {no} of track {} does not match its hash in the manifest",
+                    track.name
+                );
+                return Err(invalid_manifest(&why));
+            }
 
-        let part = Part::decode(&bytes).map_err(|error| invalid_manifest(&error.to_string()))?;
-        if part.track != track.name || part.index != no {
-            return Err(invalid_manifest(&format!(
-                "part {no} of track {} is labelled as another part",
-                track.name
-            )));
-        }
-        Ok(part)
+            let part =
+                Part::decode(&bytes).map_err(|error| invalid_manifest(&error.to_string()))?;
+            if part.track != track.name || part.index != no {
+                return Err(invalid_manifest(&format!(
+                    "part {no} of track {} is labelled as another part",
+                    track.name
+                )));
+            }
+            Ok(part)
+        })
     }
 
     /// All stored chunks in play order, track by track. The parity of a part follows its segments.
     ///
     /// # Errors
     /// As for [`part`](Self::part).
-    pub async fn chunks(&self) -> Result<Vec<TrackChunk>, Failure> {
-        let mut all = Vec::new();
-        for track in self.stored_tracks() {
-            for no in 0..u32::try_from(track.parts.len()).unwrap_or(u32::MAX) {
-                let part = self.part(track, no).await?;
-                for (number, segment) in (part.first_segment..).zip(&part.segments) {
-                    for chunk in &segment.chunks {
+    #[inline(never)]
+    pub fn chunks(&self) -> BoxFuture<'_, Result<Vec<TrackChunk>, Failure>> {
+        Box::pin(async move {
+            let mut all = Vec::new();
+            for track in self.stored_tracks() {
+                for no in 0..u32::try_from(track.parts.len()).unwrap_or(u32::MAX) {
+                    let part = self.part(track, no).await?;
+                    for (number, segment) in (part.first_segment..).zip(&part.segments) {
+                        for chunk in &segment.chunks {
+                            all.push(TrackChunk {
+                                track: track.name.clone(),
+                                segment: Some(number),
+                                chunk: *chunk,
+                                is_in_tier: part.tiered.is_some(),
+                            });
+                        }
+                    }
+                    for chunk in part.parity.iter().flat_map(|stripe| &stripe.chunks) {
                         all.push(TrackChunk {
                             track: track.name.clone(),
-                            segment: Some(number),
+                            segment: None,
                             chunk: *chunk,
-                            is_in_tier: part.tiered.is_some(),
+                            is_in_tier: false,
                         });
                     }
                 }
-                for chunk in part.parity.iter().flat_map(|stripe| &stripe.chunks) {
-                    all.push(TrackChunk {
-                        track: track.name.clone(),
-                        segment: None,
-                        chunk: *chunk,
-                        is_in_tier: false,
-                    });
-                }
             }
-        }
-        Ok(all)
+            Ok(all)
+        })
     }
 
     /// The nodes to ask for a chunk, the best first.
@@ -330,18 +340,22 @@ impl VideoManifest {
     /// # Errors
     /// `Integrity` when too few intact members are left, `Unreachable` when nodes that may have
     /// them do not answer.
-    pub async fn chunk(
-        &self,
-        chunks: &ChunkClient,
-        part: &Part,
-        chunk: &ChunkRef,
-    ) -> Result<Bytes, Failure> {
-        if !part.is_derived() {
-            return self.stored_chunk(chunks, part, chunk).await;
-        }
+    #[inline(never)]
+    pub fn chunk<'a>(
+        &'a self,
+        chunks: &'a ChunkClient,
+        part: &'a Part,
+        chunk: &'a ChunkRef,
+    ) -> BoxFuture<'a, Result<Bytes, Failure>> {
+        Box::pin(async move {
+            if !part.is_derived() {
+                return self.stored_chunk(chunks, part, chunk).await;
+            }
 
-        let rebuilder = self.rebuilder.get_or_try_init(|| self.load_rebuilder(&part.track)).await?;
-        rebuilder.chunk(*chunk, &FromNodes { manifest: self, chunks }).boxed().await
+            let rebuilder =
+                self.rebuilder.get_or_try_init(|| self.load_rebuilder(&part.track)).await?;
+            rebuilder.chunk(*chunk, &FromNodes { manifest: self, chunks }).boxed().await
+        })
     }
 
     /// Loads the parts of a derived track, and of all that it is rebuilt from.

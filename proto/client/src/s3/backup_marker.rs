@@ -1,5 +1,6 @@
 //! The object that says whether a backup in a bucket is encrypted. It is the first that is written.
 
+use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize, de::IgnoredAny};
 use vs_core::{
     bucket::{StoreError, put_checked},
@@ -49,24 +50,27 @@ impl BackupMarker {
 #[allow(clippy::missing_errors_doc, reason = "each fails when its requests do")]
 impl Bucket {
     /// `None` if there is no marker. A plain backup that was copied here from a folder needs none.
-    pub async fn backup_marker(&self) -> Result<Option<BackupMarker>, Failure> {
-        match self.get_agreed(BACKUP_MARKER_KEY, None, SHORT_PATIENCE).await {
-            Ok(text) => serde_json::from_slice(&text).map_err(|error| {
-                Failure::new(
-                    ErrorCode::Integrity,
-                    format!("{}/{BACKUP_MARKER_KEY} is damaged", self.spec.place),
-                )
-                .because(error)
-                .hint("delete it: a restore does not need it, and `backup create` writes it again")
-            }),
-            Err(StoreError::Missing) => {
-                let header = self.find(BACKUP_HEADER_KEY).await?;
-                let is_plain =
-                    header.is_some_and(|text| serde_json::from_slice::<IgnoredAny>(&text).is_ok());
-                Ok(is_plain.then_some(BackupMarker { format: FORMAT, key_id: None }))
+    #[inline(never)]
+    pub fn backup_marker(&self) -> BoxFuture<'_, Result<Option<BackupMarker>, Failure>> {
+        Box::pin(async move {
+            match self.get_agreed(BACKUP_MARKER_KEY, None, SHORT_PATIENCE).await {
+                Ok(text) => serde_json::from_slice(&text).map_err(|error| {
+                    Failure::new(
+                        ErrorCode::Integrity,
+                        format!("{}/{BACKUP_MARKER_KEY} is damaged", self.spec.place),
+                    )
+                    .because(error)
+                    .hint("delete it: a restore does not need it, and `backup create` writes it again")
+                }),
+                Err(StoreError::Missing) => {
+                    let header = self.find(BACKUP_HEADER_KEY).await?;
+                    let is_plain =
+                        header.is_some_and(|text| serde_json::from_slice::<IgnoredAny>(&text).is_ok());
+                    Ok(is_plain.then_some(BackupMarker { format: FORMAT, key_id: None }))
+                }
+                Err(error) => Err(error.into()),
             }
-            Err(error) => Err(error.into()),
-        }
+        })
     }
 
     pub async fn put_backup_marker(&self, key_id: Option<String>) -> Result<(), StoreError> {

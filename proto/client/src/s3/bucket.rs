@@ -7,6 +7,7 @@ use std::{
 };
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use hyper::{Request, Uri};
 use object_store::{
     GetOptions, ObjectStore, ObjectStoreExt, RetryConfig, StaticCredentialProvider,
@@ -84,34 +85,40 @@ impl Bucket {
     ///
     /// # Errors
     /// When the store does not tell within [`SHORT_PATIENCE`].
-    pub async fn find(&self, key: &str) -> Result<Option<Bytes>, StoreError> {
-        match retry(SHORT_PATIENCE, || self.get(key, None)).await {
-            Err(StoreError::Missing) => Ok(None),
-            found => found.map(Some),
-        }
+    #[inline(never)]
+    pub fn find<'a>(&'a self, key: &'a str) -> BoxFuture<'a, Result<Option<Bytes>, StoreError>> {
+        Box::pin(async move {
+            match retry(SHORT_PATIENCE, || self.get(key, None)).await {
+                Err(StoreError::Missing) => Ok(None),
+                found => found.map(Some),
+            }
+        })
     }
 
     /// Bytes that have no checksum. They are read until the same have come twice.
     ///
     /// # Errors
     /// When it is missing, or the store does not tell with this patience.
-    pub async fn get_agreed(
-        &self,
-        key: &str,
+    #[inline(never)]
+    pub fn get_agreed<'a>(
+        &'a self,
+        key: &'a str,
         range: Option<Range<u64>>,
         patience: Duration,
-    ) -> Result<Bytes, StoreError> {
-        let seen = Mutex::new(vec![retry(patience, || self.get(key, range.clone())).await?]);
-        retry(patience, || async {
-            let bytes = self.get(key, range.clone()).await?;
-            let mut seen = lock(&seen);
-            if seen.contains(&bytes) {
-                return Ok(bytes);
-            }
-            seen.push(bytes);
-            Err(StoreError::Changed)
+    ) -> BoxFuture<'a, Result<Bytes, StoreError>> {
+        Box::pin(async move {
+            let seen = Mutex::new(vec![retry(patience, || self.get(key, range.clone())).await?]);
+            retry(patience, || async {
+                let bytes = self.get(key, range.clone()).await?;
+                let mut seen = lock(&seen);
+                if seen.contains(&bytes) {
+                    return Ok(bytes);
+                }
+                seen.push(bytes);
+                Err(StoreError::Changed)
+            })
+            .await
         })
-        .await
     }
 
     /// The store copies an object of at most 5 GB.
@@ -216,22 +223,25 @@ pub async fn retry<T, F: Future<Output = Result<T, StoreError>>>(
 ///
 /// # Errors
 /// When a page cannot be had with this patience.
-pub async fn list_all(
-    store: &dyn Store,
-    start: &str,
+#[inline(never)]
+pub fn list_all<'a>(
+    store: &'a dyn Store,
+    start: &'a str,
     count_max: usize,
     patience: Duration,
-) -> Result<Vec<ListedObject>, StoreError> {
-    let mut all = Vec::new();
-    let mut token = None;
-    loop {
-        let page = retry(patience, || store.list(start, token.clone())).await?;
-        all.extend(page.objects);
-        token = page.next_token;
-        if token.is_none() || all.len() > count_max {
-            return Ok(all);
+) -> BoxFuture<'a, Result<Vec<ListedObject>, StoreError>> {
+    Box::pin(async move {
+        let mut all = Vec::new();
+        let mut token = None;
+        loop {
+            let page = retry(patience, || store.list(start, token.clone())).await?;
+            all.extend(page.objects);
+            token = page.next_token;
+            if token.is_none() || all.len() > count_max {
+                return Ok(all);
+            }
         }
-    }
+    })
 }
 
 fn url_of_bucket(BucketSpec { place, url, region, .. }: &BucketSpec) -> Result<Uri, Failure> {

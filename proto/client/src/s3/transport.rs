@@ -82,7 +82,7 @@ impl Transport {
         });
 
         let request = Request::from_parts(head, BodyExt::boxed(StreamBody::new(frames)));
-        let mut answer = Box::pin(self.0.send_body(request));
+        let mut answer = self.0.send_body(request);
         loop {
             let until = *lock(&deadline);
             match timeout_at(until, &mut answer).await {

@@ -3,6 +3,7 @@
 //! Such a bucket charges for purged videos for ever, and whoever has its keys can still read them.
 //! Every bucket of Backblaze begins like that.
 
+use futures::future::BoxFuture;
 use object_store::ObjectStoreExt;
 use roxmltree::{Document, Node};
 use vs_core::bucket::StoreError;
@@ -24,17 +25,23 @@ impl Bucket {
     ///
     /// # Errors
     /// When the store does not answer.
-    pub async fn keeps_versions(&self, own_key: &str) -> Result<bool, StoreError> {
-        let has_versions = match self.setting("versioning").await? {
-            Some(text) => is_versioning_on(&text),
-            None => self.has_version(own_key).await?,
-        };
-        if !has_versions {
-            return Ok(false);
-        }
+    #[inline(never)]
+    pub fn keeps_versions<'a>(
+        &'a self,
+        own_key: &'a str,
+    ) -> BoxFuture<'a, Result<bool, StoreError>> {
+        Box::pin(async move {
+            let has_versions = match self.setting("versioning").await? {
+                Some(text) => is_versioning_on(&text),
+                None => self.has_version(own_key).await?,
+            };
+            if !has_versions {
+                return Ok(false);
+            }
 
-        let rules = self.setting("lifecycle").await?.unwrap_or_default();
-        Ok(!expires_old_versions(&rules, &self.spec.place.prefix))
+            let rules = self.setting("lifecycle").await?.unwrap_or_default();
+            Ok(!expires_old_versions(&rules, &self.spec.place.prefix))
+        })
     }
 
     /// `None` if the bucket does not have it, or the store does not tell these keys.
