@@ -16,7 +16,7 @@ use std::{
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use http_body_util::{BodyExt, Full, combinators::BoxBody};
+use http_body_util::{BodyExt, Full, Limited, combinators::BoxBody};
 use hyper::{
     Request, Response, Uri,
     body::Incoming,
@@ -25,7 +25,10 @@ use hyper::{
 };
 use hyper_util::rt::TokioIo;
 use rustls::{ClientConfig, pki_types::ServerName};
-use tokio::net::{TcpStream, lookup_host};
+use tokio::{
+    net::{TcpStream, lookup_host},
+    time::timeout,
+};
 use tokio_rustls::TlsConnector;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -44,7 +47,17 @@ const AWS_METADATA_IP: Ipv6Addr = Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x
 type RequestBody = BoxBody<Bytes, Infallible>;
 type Connection = SendRequest<RequestBody>;
 
-/// A client of one server. Its callers limit the time.
+/// Why [`HttpClient::exchange`] has no answer. Each caller words this for its own server.
+#[derive(Debug)]
+pub enum ExchangeError {
+    /// The server cannot be reached, or sends no HTTP.
+    Send(Failure),
+    /// The body broke off, or is longer than the limit.
+    Body(String),
+    TimedOut,
+}
+
+/// A client of one server. Callers of [`send`](Self::send) have to limit the time.
 #[derive(Debug)]
 pub struct HttpClient {
     /// Without the brackets of an IPv6 address.
@@ -70,6 +83,28 @@ impl HttpClient {
             host_header: named.try_into().expect("the host of a URI is printable"),
             tls: uses_tls.then(|| client_config(authorities_pem)).transpose()?,
             kept: Mutex::default(),
+        })
+    }
+
+    /// Sends a request whose URI is a path, and reads the whole answer within `time_limit`.
+    ///
+    /// # Errors
+    /// When no complete answer of at most `bytes_max` comes in time. No status is an error.
+    #[inline(never)]
+    pub fn exchange(
+        &self,
+        request: Request<Bytes>,
+        time_limit: Duration,
+        bytes_max: usize,
+    ) -> BoxFuture<'_, Result<Response<Bytes>, ExchangeError>> {
+        let exchange = async move {
+            let (head, body) = self.send(request).await.map_err(ExchangeError::Send)?.into_parts();
+            let body = Limited::new(body, bytes_max).collect().await;
+            let body = body.map_err(|error| ExchangeError::Body(error.to_string()))?;
+            Ok(Response::from_parts(head, body.to_bytes()))
+        };
+        Box::pin(async move {
+            timeout(time_limit, exchange).await.unwrap_or(Err(ExchangeError::TimedOut))
         })
     }
 
@@ -155,7 +190,7 @@ impl HttpClient {
 async fn connect_to_any(addrs: &[SocketAddr]) -> io::Result<TcpStream> {
     let (last, earlier) = addrs.split_last().ok_or(io::ErrorKind::AddrNotAvailable)?;
     for addr in earlier {
-        if let Ok(Ok(tcp)) = tokio::time::timeout(ADDRESS_TIMEOUT, TcpStream::connect(addr)).await {
+        if let Ok(Ok(tcp)) = timeout(ADDRESS_TIMEOUT, TcpStream::connect(addr)).await {
             return Ok(tcp);
         }
     }
