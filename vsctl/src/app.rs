@@ -7,12 +7,19 @@ use std::{
 };
 
 use clap::{ArgMatches, Args};
+use futures::future::BoxFuture;
 use tonic::{Response, Status};
 use tracing::{debug, info};
 use vs_client::{
     cli::{self, ClientConfig, Origin, OutputFormat, ProgressWhen, Setting, flags::GLOBAL_HEADING},
-    connect::{Client, ClientSession, FailoverClient, channel::call, failover::CallResponse},
+    connect::{
+        Client, ClientSession, FailoverClient,
+        channel::call,
+        failover::{CallOptions, CallResponse},
+        rpc::{AnyResponse, Message, PreparedCall, Rpc},
+    },
     read::video::VideoManifest,
+    rpc,
 };
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
@@ -171,80 +178,88 @@ impl App {
     }
 
     /// Makes a call that changes nothing, on another node if one cannot answer.
-    pub(crate) async fn query<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub(crate) async fn query<Q: Message, T: Message>(
         &self,
-        name: &'static str,
         request: Q,
-        ask: impl Fn(Client, Q) -> F,
+        rpc: Rpc<Q, T>,
     ) -> Result<T, Failure> {
-        timed(name, self.cluster.query(self.call_timeout(), request, ask))
-            .await
-            .map(|answer| answer.value)
-            .map_err(with_stale_hint)
+        let options = CallOptions::with_timeout(self.call_timeout());
+        self.send_query(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
     }
 
     /// Like [`Self::query`], for a call that may keep a node busy for a long time.
-    pub(crate) async fn query_long_running<
-        Q: Clone,
-        T,
-        F: Future<Output = Result<Response<T>, Status>>,
-    >(
+    pub(crate) async fn query_long_running<Q: Message, T: Message>(
         &self,
-        name: &'static str,
         request: Q,
-        ask: impl Fn(Client, Q) -> F,
+        rpc: Rpc<Q, T>,
     ) -> Result<T, Failure> {
-        let answer =
-            timed(name, self.cluster.query_long_running(self.call_timeout(), request, ask)).await;
-        answer.map(|answer| answer.value).map_err(with_stale_hint)
+        let options = CallOptions::without_node_timeout(self.call_timeout());
+        self.send_query(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
     }
 
     /// Makes a change, which is applied once (CON-3). A dry run changes nothing and needs no
     /// session.
-    pub(crate) async fn mutate<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub(crate) async fn mutate<Q: Message, T: Message>(
         &self,
-        name: &'static str,
         request: Q,
-        ask: impl Fn(Client, Q) -> F,
+        rpc: Rpc<Q, T>,
     ) -> Result<T, Failure> {
-        if self.dry_run {
-            return self.query(name, request, ask).await;
-        }
-        let answer =
-            timed(name, self.client_session.mutate(self.call_timeout(), request, ask)).await;
-        answer.map(|answer| answer.value).map_err(with_stale_hint)
+        let options = CallOptions::with_timeout(self.call_timeout());
+        self.send_change(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
     }
 
     /// Like [`Self::mutate`], for a call that may keep a node busy for a long time.
-    pub(crate) async fn mutate_long_running<
-        Q: Clone,
-        T,
-        F: Future<Output = Result<Response<T>, Status>>,
-    >(
+    pub(crate) async fn mutate_long_running<Q: Message, T: Message>(
         &self,
-        name: &'static str,
         request: Q,
-        ask: impl Fn(Client, Q) -> F,
+        rpc: Rpc<Q, T>,
     ) -> Result<T, Failure> {
-        if self.dry_run {
-            return self.query_long_running(name, request, ask).await;
-        }
-        let answer =
-            timed(name, self.client_session.mutate_long_running(self.call_timeout(), request, ask))
-                .await;
-        answer.map(|answer| answer.value).map_err(with_stale_hint)
+        let options = CallOptions::without_node_timeout(self.call_timeout());
+        self.send_change(options, rpc.prepare(request)).await.map(AnyResponse::downcast)
     }
 
     /// Makes a change, asking `first` before other nodes. Also returns the connection to the node
     /// that answered.
-    pub(crate) async fn mutate_via<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub(crate) async fn mutate_via<Q: Message, T: Message>(
         &self,
-        name: &'static str,
         first: &Client,
         request: Q,
-        ask: impl Fn(Client, Q) -> F,
+        rpc: Rpc<Q, T>,
     ) -> Result<CallResponse<T>, Failure> {
-        timed(name, self.client_session.mutate_via(first, self.call_timeout(), request, ask)).await
+        let options = CallOptions::with_timeout(self.call_timeout()).via(first);
+        let call = rpc.prepare(request);
+        let answer = timed(&call.name(), self.client_session.call_with_retry(options, call)).await;
+        answer.map(CallResponse::downcast)
+    }
+
+    /// The part of a query that is compiled once for all RPCs.
+    #[inline(never)]
+    fn send_query(
+        &self,
+        options: CallOptions,
+        call: PreparedCall,
+    ) -> BoxFuture<'_, Result<AnyResponse, Failure>> {
+        Box::pin(async move {
+            let answer = timed(&call.name(), self.cluster.call_with_retry(options, call)).await;
+            answer.map(|answer| answer.value).map_err(with_stale_hint)
+        })
+    }
+
+    /// The part of a change that is compiled once for all RPCs.
+    #[inline(never)]
+    fn send_change(
+        &self,
+        options: CallOptions,
+        call: PreparedCall,
+    ) -> BoxFuture<'_, Result<AnyResponse, Failure>> {
+        if self.dry_run {
+            return self.send_query(options, call);
+        }
+        Box::pin(async move {
+            let answer =
+                timed(&call.name(), self.client_session.call_with_retry(options, call)).await;
+            answer.map(|answer| answer.value).map_err(with_stale_hint)
+        })
     }
 
     /// Closes the session in the cluster.
@@ -293,10 +308,7 @@ impl App {
 
     async fn status_with(&self, consistency: i32) -> Result<v1::StatusResponse, Failure> {
         let request = v1::StatusRequest { consistency };
-        self.query("Status", request, |client, request| async move {
-            client.admin().status(request).await
-        })
-        .await
+        self.query(request, rpc!(admin.status)).await
     }
 
     /// Shows progress as the user wants it.
@@ -427,7 +439,7 @@ fn resolve_output_format(
 
 /// Logs the outcome and the duration of a call, for `-vv`.
 async fn timed<T>(
-    name: &'static str,
+    name: &str,
     call: impl Future<Output = Result<T, Failure>>,
 ) -> Result<T, Failure> {
     let started = Instant::now();

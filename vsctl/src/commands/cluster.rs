@@ -278,8 +278,7 @@ async fn transfer(args: TransferArgs, app: &App) -> anyhow::Result<Exit> {
 
     let request =
         v1::TransferLeadershipRequest { to: args.node.map(|node| node.0), dry_run: app.dry_run };
-    let transfer = rpc!(admin.transfer_leadership);
-    let answer = app.mutate_long_running("TransferLeadership", request, transfer).await?;
+    let answer = app.mutate_long_running(request, rpc!(admin.transfer_leadership)).await?;
 
     let from = node_name(answer.from);
     let to = node_name(answer.to);
@@ -305,8 +304,7 @@ async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
 
     let request =
         v1::TakeSnapshotRequest { node: args.node.map(|node| node.0), dry_run: app.dry_run };
-    let ask = rpc!(admin.take_snapshot);
-    let items = app.query_long_running("TakeSnapshot", request, ask).await?.items;
+    let items = app.query_long_running(request, rpc!(admin.take_snapshot)).await?.items;
 
     let names = |failed: bool| {
         let nodes = items.iter().filter(move |taken| {
@@ -336,9 +334,8 @@ async fn snapshot(args: SnapshotArgs, app: &App) -> anyhow::Result<Exit> {
 async fn verify(app: &App) -> anyhow::Result<Exit> {
     REPLICAS.check(&app.style)?;
 
-    let ask = rpc!(admin.verify_replicas);
     let answer =
-        app.query_long_running("VerifyReplicas", v1::VerifyReplicasRequest {}, ask).await?;
+        app.query_long_running(v1::VerifyReplicasRequest {}, rpc!(admin.verify_replicas)).await?;
     let rows: Vec<_> = answer.items.iter().map(ReplicaRow::new).collect();
     output::list(&app.style, &REPLICAS, &rows, None)?;
 

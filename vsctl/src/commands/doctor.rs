@@ -81,8 +81,7 @@ pub(crate) async fn run(DoctorArgs { fix }: DoctorArgs, app: &App) -> anyhow::Re
     CHECKS.check(&app.style)?;
 
     let request = v1::CheckRequest { fix: fix && !app.dry_run };
-    let check = rpc!(operations.check_cluster);
-    let cluster_checks = app.query("CheckCluster", request, check).await?.items;
+    let cluster_checks = app.query(request, rpc!(operations.check_cluster)).await?.items;
     let mut rows: Vec<_> =
         cluster_checks.into_iter().map(|check| CheckRow::new(check, None)).collect();
 

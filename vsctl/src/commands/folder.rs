@@ -149,7 +149,7 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
     let request = v1::RenameFolderRequest { from, to, may_widen: false, dry_run: app.dry_run };
     let renamed = asking_if_wider(app, async |may_widen| {
         let request = v1::RenameFolderRequest { may_widen, ..request.clone() };
-        app.mutate_long_running("RenameFolder", request, rpc!(library.rename_folder)).await
+        app.mutate_long_running(request, rpc!(library.rename_folder)).await
     })
     .await?;
 
@@ -178,7 +178,7 @@ async fn set_viewers(args: ViewersArgs, app: &App) -> anyhow::Result<()> {
         viewers: (!args.everyone).then_some(v1::Viewers { names: args.names }),
         dry_run: app.dry_run,
     };
-    let effect = app.mutate("SetFolderViewers", request, rpc!(library.set_folder_viewers)).await?;
+    let effect = app.mutate(request, rpc!(library.set_folder_viewers)).await?;
 
     let videos = counted(effect.videos, "video");
     let what = sanitize(&format!("{} ({videos}) visible to {audience}", args.path));
@@ -201,7 +201,7 @@ pub(crate) async fn mv(MvArgs { ids, folder }: MvArgs, app: &App) -> anyhow::Res
     let request = v1::MoveVideosRequest { videos, folder, may_widen: false, dry_run: app.dry_run };
     let moved = asking_if_wider(app, async |may_widen| {
         let request = v1::MoveVideosRequest { may_widen, ..request.clone() };
-        app.mutate("MoveVideos", request, rpc!(library.move_videos)).await
+        app.mutate(request, rpc!(library.move_videos)).await
     })
     .await?;
 

@@ -51,8 +51,7 @@ pub(super) async fn list(video: &str, track: &str, app: &App) -> anyhow::Result<
     for page in 0..track.segments.div_ceil(PAGE_SEGMENTS) {
         let request =
             v1::GetFragmentsRequest { asset: manifest.asset.0, track: track.name.clone(), page };
-        let get = rpc!(meta.get_fragments);
-        let fragments = app.query("GetFragments", request, get).await?.fragments;
+        let fragments = app.query(request, rpc!(meta.get_fragments)).await?.fragments;
         rows.extend(fragments.into_iter().map(FragmentRow::new));
     }
 

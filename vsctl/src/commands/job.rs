@@ -205,8 +205,7 @@ pub(crate) async fn fetch_jobs(app: &App) -> Result<Vec<v1::Job>, Failure> {
             limit: PAGE_ITEMS_MAX,
             page_token,
         };
-        let list = rpc!(admin.list_jobs);
-        let page = app.query("ListJobs", request, list).await?;
+        let page = app.query(request, rpc!(admin.list_jobs)).await?;
 
         // The age of a stale answer is printed for the first page only.
         if jobs.is_empty() {
@@ -285,8 +284,7 @@ async fn watch(id: JobId, app: &App) -> anyhow::Result<Exit> {
 /// Pauses, resumes, cancels or restarts a job.
 async fn control(id: JobId, action: JobAction, app: &App) -> anyhow::Result<Exit> {
     let request = v1::ControlJobRequest { job: id.0, action: action.into(), dry_run: app.dry_run };
-    let ask = rpc!(admin.control_job);
-    let job = app.mutate("ControlJob", request, ask).await?;
+    let job = app.mutate(request, rpc!(admin.control_job)).await?;
 
     let (plan, done) = match action {
         JobAction::Pause => {
@@ -309,7 +307,7 @@ async fn control(id: JobId, action: JobAction, app: &App) -> anyhow::Result<Exit
 /// One job, with its events.
 pub(crate) async fn fetch_job(job: JobId, app: &App) -> Result<v1::Job, Failure> {
     let request = v1::GetJobRequest { job: job.0, consistency: app.consistency() };
-    app.query("GetJob", request, rpc!(admin.get_job)).await
+    app.query(request, rpc!(admin.get_job)).await
 }
 
 /// Whether a job has ended, with or without success. A paused job has not ended.

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, pin::pin, time::Duration};
 use clap::Args;
 use clap_complete::ArgValueCompleter;
 use futures::{Stream, StreamExt, future::join_all, stream};
-use vs_client::connect::{Client, FailoverClient};
+use vs_client::{connect::FailoverClient, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
@@ -144,13 +144,8 @@ impl Source {
         let node = self.node;
         let limit = if self.after.is_some() { PAGE_ITEMS_MAX } else { first_lines };
         let request = v1::TailRequest { after: self.after, limit };
-        let list = |client: Client, request| async move {
-            if node.is_some() {
-                client.operations().list_logs(request).await
-            } else {
-                client.operations().list_events(request).await
-            }
-        };
+        let list =
+            if node.is_some() { rpc!(operations.list_logs) } else { rpc!(operations.list_events) };
         let lines = self.client.query(timeout, request, list).await?.value.items;
         self.after = lines.last().map(|line| line.seq).or(self.after).or(Some(0));
         Ok(lines.into_iter().map(|line| LineRow::new(line, node)).collect())

@@ -183,11 +183,9 @@ async fn fetch_page(
     request: v1::ListVideosRequest,
     app: &App,
 ) -> Result<v1::ListVideosResponse, Failure> {
-    let list = rpc!(meta.list_videos);
     app.query(
-        "ListVideos",
         v1::ListVideosRequest { consistency: app.consistency(), ..request },
-        list,
+        rpc!(meta.list_videos),
     )
     .await
 }

@@ -38,8 +38,7 @@ impl RebalancePlan {
     /// Asks the cluster what these changes would move. Nothing is changed.
     pub(crate) async fn fetch(changes: Vec<NodeChange>, app: &App) -> Result<Self, Failure> {
         let request = v1::PlanLayoutRequest { changes: changes.clone() };
-        let plan = rpc!(admin.plan_layout);
-        let answer = app.query_long_running("PlanLayout", request, plan).await?;
+        let answer = app.query_long_running(request, rpc!(admin.plan_layout)).await?;
         Ok(Self { changes, adds: false, answer })
     }
 

@@ -107,8 +107,7 @@ pub(crate) async fn run(command: RebalanceCommand, app: &App) -> anyhow::Result<
 
 /// How far the move is, and what it waits for.
 pub(crate) async fn fetch_status(app: &App) -> Result<v1::RebalanceStatusResponse, Failure> {
-    let ask = rpc!(admin.rebalance_status);
-    app.query("RebalanceStatus", v1::RebalanceStatusRequest { forwarded: false }, ask).await
+    app.query(v1::RebalanceStatusRequest { forwarded: false }, rpc!(admin.rebalance_status)).await
 }
 
 async fn status(app: &App) -> anyhow::Result<Exit> {
@@ -143,8 +142,7 @@ async fn send_action(action: RebalanceAction, app: &App) -> anyhow::Result<Exit>
 
     let request =
         v1::OrderRebalanceRequest { action: action.into(), dry_run: app.dry_run, forwarded: false };
-    let ask = rpc!(admin.order_rebalance);
-    let answer = app.mutate("OrderRebalance", request, ask).await?;
+    let answer = app.mutate(request, rpc!(admin.order_rebalance)).await?;
 
     if app.dry_run {
         let plan = RebalancePlan::fetch(Vec::new(), app).await?;

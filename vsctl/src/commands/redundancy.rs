@@ -137,8 +137,7 @@ async fn page(
 ) -> Result<v1::ListRedundancyResponse, Failure> {
     let request =
         v1::ListRedundancyRequest { consistency: app.consistency(), video, limit, page_token };
-    let list = rpc!(meta.list_redundancy);
-    app.query("ListRedundancy", request, list).await
+    app.query(request, rpc!(meta.list_redundancy)).await
 }
 
 /// The redundancy of at most `limit` videos, and the token of the next page.
@@ -193,7 +192,7 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
 
         // A dry run tells first whether other videos share the bytes and would change too.
         let dry_run = v1::SetRedundancyRequest { dry_run: true, ..request.clone() };
-        let planned = app.query("SetRedundancy", dry_run, set).await?;
+        let planned = app.query(dry_run, set).await?;
         if !planned.shared_with.is_empty() {
             let others = sanitize(&planned.shared_with.join(", "));
             app.print_message(&format!(
@@ -205,8 +204,7 @@ async fn set(videos: &[String], scheme: Redundancy, app: &App) -> anyhow::Result
             }
         }
 
-        let info =
-            if app.dry_run { planned } else { app.mutate("SetRedundancy", request, set).await? };
+        let info = if app.dry_run { planned } else { app.mutate(request, set).await? };
         let mut done = change_message(
             &info,
             if info.note.is_empty() { "is being changed to" } else { "becomes" },

@@ -89,9 +89,8 @@ pub(crate) async fn run(command: RepairCommand, app: &App) -> anyhow::Result<Exi
 }
 
 async fn status(app: &App) -> anyhow::Result<Exit> {
-    let ask = rpc!(admin.repair_status);
     let answer =
-        app.query("RepairStatus", v1::RepairStatusRequest { forwarded: false }, ask).await?;
+        app.query(v1::RepairStatusRequest { forwarded: false }, rpc!(admin.repair_status)).await?;
     output::item(&app.style, &REPAIR, &RepairRow::new(&answer), render_text)?;
     Ok(if answer.chunks_missing > 0 { Exit::Integrity } else { Exit::Ok })
 }
@@ -120,8 +119,7 @@ fn render_text(repair: &Value, style: &Style) -> String {
 async fn send_action(action: RepairAction, app: &App) -> anyhow::Result<Exit> {
     let request =
         v1::OrderRepairRequest { action: action.into(), dry_run: app.dry_run, forwarded: false };
-    let ask = rpc!(admin.order_repair);
-    let answer = app.mutate("OrderRepair", request, ask).await?;
+    let answer = app.mutate(request, rpc!(admin.order_repair)).await?;
 
     let (plan, done) = match action {
         RepairAction::Pause => {

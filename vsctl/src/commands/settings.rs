@@ -113,8 +113,7 @@ pub(crate) async fn run(command: SettingsCommand, app: &App) -> anyhow::Result<E
 /// All settings of the cluster.
 pub(super) async fn fetch_settings(app: &App) -> anyhow::Result<Vec<v1::Setting>> {
     let request = v1::ListSettingsRequest { consistency: app.consistency() };
-    let list = rpc!(admin.list_settings);
-    Ok(app.query("ListSettings", request, list).await?.items)
+    Ok(app.query(request, rpc!(admin.list_settings)).await?.items)
 }
 
 async fn find(name: &str, app: &App) -> anyhow::Result<v1::Setting> {
@@ -176,8 +175,7 @@ pub(super) async fn set(
     app: &App,
 ) -> anyhow::Result<v1::Setting> {
     let request = v1::SetSettingRequest { name, value, dry_run: app.dry_run };
-    let set = rpc!(admin.set_setting);
-    let setting = app.mutate("SetSetting", request, set).await?;
+    let setting = app.mutate(request, rpc!(admin.set_setting)).await?;
     if app.dry_run {
         app.print_plan(&format!("plan: set {} as follows", setting.name));
     }

@@ -22,7 +22,7 @@ pub(super) async fn browse(
             consistency: app.consistency(),
             ..v1::BrowseRequest::of(shelf, name, (count - known).min(PAGE_ITEMS_MAX))
         };
-        let page = app.query("Browse", request, rpc!(library.browse)).await?;
+        let page = app.query(request, rpc!(library.browse)).await?;
 
         all.total = page.total;
         all.entries.extend(page.entries);

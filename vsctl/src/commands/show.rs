@@ -54,8 +54,7 @@ pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
     VIDEO.check(&app.style)?;
     let video = app.resolve_video(&args.id).await?;
     let request = v1::GetVideoRequest { video, consistency: app.consistency(), measure: true };
-    let get = rpc!(meta.get_video);
-    let mut detail = app.query("GetVideo", request, get).await?;
+    let mut detail = app.query(request, rpc!(meta.get_video)).await?;
     app.print_staleness(detail.age_ms);
 
     let video = detail.video.take().unwrap_or_default();

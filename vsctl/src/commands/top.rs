@@ -217,13 +217,9 @@ async fn fetch(app: &App) -> Result<Screen, Failure> {
     let (streams, mut status, jobs, videos, events) = tokio::try_join!(
         fetch_streams(app),
         app.stale_status(),
-        app.query("ListJobs", jobs, rpc!(admin.list_jobs)),
-        app.query("ListVideos", videos, rpc!(meta.list_videos)),
-        app.query(
-            "ListEvents",
-            v1::TailRequest { after: None, limit },
-            rpc!(operations.list_events)
-        ),
+        app.query(jobs, rpc!(admin.list_jobs)),
+        app.query(videos, rpc!(meta.list_videos)),
+        app.query(v1::TailRequest { after: None, limit }, rpc!(operations.list_events)),
     )?;
     status.nodes.retain(|node| !node.hidden);
 

@@ -210,7 +210,7 @@ async fn add(
         sidecar: sidecar.map(|read| read.message),
         dry_run: app.dry_run,
     };
-    let added = app.mutate("AddTrack", request, rpc!(meta.add_track)).await?;
+    let added = app.mutate(request, rpc!(meta.add_track)).await?;
 
     let names = added.tracks.join(", ");
     let job = added.job.map(JobId);
@@ -239,7 +239,7 @@ async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
     };
     let remove = rpc!(meta.remove_track);
     // The dry run reports errors before the user is asked.
-    let is_hidden = app.query("RemoveTrack", request.clone(), remove).await?.hidden;
+    let is_hidden = app.query(request.clone(), remove).await?.hidden;
     if !app.dry_run {
         if Rendition::from_name(&track).is_none() {
             let gain = if is_hidden { ", although that frees nothing" } else { "" };
@@ -248,8 +248,7 @@ async fn rm(video: &str, track: String, app: &App) -> anyhow::Result<Exit> {
             ))
             .await?;
         }
-        app.mutate("RemoveTrack", v1::RemoveTrackRequest { dry_run: false, ..request }, remove)
-            .await?;
+        app.mutate(v1::RemoveTrackRequest { dry_run: false, ..request }, remove).await?;
     }
 
     let hidden_note = if is_hidden {

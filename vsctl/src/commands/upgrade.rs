@@ -68,8 +68,7 @@ fn nodes(status: &v1::UpgradeStatus) -> Map<String, Value> {
 
 /// The cluster version, and the version that each node can run.
 pub(super) async fn fetch_upgrade(app: &App) -> Result<v1::UpgradeStatus, Failure> {
-    let get = rpc!(operations.get_upgrade);
-    app.query("GetUpgrade", v1::GetUpgradeRequest {}, get).await
+    app.query(v1::GetUpgradeRequest {}, rpc!(operations.get_upgrade)).await
 }
 
 /// Runs a subcommand of `vsctl cluster upgrade`.
@@ -86,8 +85,7 @@ pub(crate) async fn run(command: UpgradeCommand, app: &App) -> anyhow::Result<Ex
             app.print_plan(&format!("plan: {change}"));
         } else {
             app.confirm(&format!("{change}?")).await?;
-            let finish = rpc!(operations.finish_upgrade);
-            status = app.query("FinishUpgrade", v1::GetUpgradeRequest {}, finish).await?;
+            status = app.query(v1::GetUpgradeRequest {}, rpc!(operations.finish_upgrade)).await?;
         }
     }
 

@@ -218,7 +218,7 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
         };
         let video = asking_if_wider(app, async |may_widen| {
             let request = v1::EditVideoRequest { may_widen, ..request.clone() };
-            app.mutate("EditVideo", request, rpc!(meta.edit_video)).await
+            app.mutate(request, rpc!(meta.edit_video)).await
         })
         .await?;
 
@@ -238,8 +238,7 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
 pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
         let request = v1::VideoRef { video, dry_run: app.dry_run };
-        let trash = rpc!(meta.trash_video);
-        let video = app.mutate("TrashVideo", request, trash).await?;
+        let video = app.mutate(request, rpc!(meta.trash_video)).await?;
 
         let title = sanitize(&video.title);
         let id = short_id(&video.id);
@@ -262,8 +261,7 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
 async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
         let request = v1::VideoRef { video, dry_run: app.dry_run };
-        let restore = rpc!(meta.restore_video);
-        let video = app.mutate("RestoreVideo", request, restore).await?;
+        let video = app.mutate(request, rpc!(meta.restore_video)).await?;
         let restored = format!("{}  {}", sanitize(&video.title), short_id(&video.id));
         app.print_change(&format!("restore {restored}"), &format!("restored {restored}"));
         Ok(video)
@@ -274,7 +272,7 @@ async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {
 async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
     for_each_video(&args.ids, app, async |video| {
         let call = rpc!(meta.purge_video);
-        let planned = app.query("PurgeVideo", v1::VideoRef { video, dry_run: true }, call).await?;
+        let planned = app.query(v1::VideoRef { video, dry_run: true }, call).await?;
         let size = human::bytes(&app.style, planned.logical_bytes);
         let named = format!("{} ({}, {size})", sanitize(&planned.title), short_id(&planned.id));
         if app.dry_run {
@@ -285,7 +283,7 @@ async fn purge(args: PurgeArgs, app: &App) -> anyhow::Result<Exit> {
         app.confirm(&format!("purge {named} for good?")).await?;
         // The video is purged by its id, because another one may have the name by now.
         let request = v1::VideoRef { video: planned.id, dry_run: false };
-        let purged = app.mutate("PurgeVideo", request, call).await?;
+        let purged = app.mutate(request, call).await?;
 
         let space = reclaim_line(&purged, app, |size, delay| {
             format!("{size} of disk space come back {delay}")
@@ -360,11 +358,11 @@ async fn mark_watched(args: WatchedArgs, app: &App) -> anyhow::Result<Exit> {
                 watched: Some(watched),
                 ..Default::default()
             };
-            app.query("SetPosition", request, rpc!(library.set_position)).await?;
+            app.query(request, rpc!(library.set_position)).await?;
         }
 
         let request = v1::GetVideoRequest { video, ..Default::default() };
-        let detail = app.query("GetVideo", request, rpc!(meta.get_video)).await?;
+        let detail = app.query(request, rpc!(meta.get_video)).await?;
         let video = detail.video.unwrap_or_default();
         let what = format!(
             "{} as {}",

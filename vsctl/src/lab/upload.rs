@@ -34,8 +34,7 @@ pub(crate) async fn upload_ready_video(
 
 /// Deletes a test video for good.
 pub(crate) async fn purge_test_video(video: String, app: &App) -> Result<(), Failure> {
-    let purge = rpc!(meta.purge_video);
-    app.mutate("PurgeVideo", v1::VideoRef { video, dry_run: false }, purge).await.map(drop)
+    app.mutate(v1::VideoRef { video, dry_run: false }, rpc!(meta.purge_video)).await.map(drop)
 }
 
 /// Uploads a file, which has to be new to the library. No record for resuming is kept.

@@ -8,7 +8,7 @@ use std::{
 
 use futures::future::BoxFuture;
 use tokio::time::{sleep, timeout};
-use tonic::{Response, Status};
+use tonic::Status;
 use tracing::debug;
 use vs_core::{
     error::{ErrorCode, Failure},
@@ -20,6 +20,7 @@ use vs_wire::{CallId, failure_from_status, is_from_node, leader_from_status};
 use super::{
     channel::Client,
     retry::{CallError, RetryAction, RetryState},
+    rpc::{AnyResponse, Message, PreparedCall, Rpc},
 };
 
 /// A node that does not answer a call for this long counts as frozen if there is another one to
@@ -48,9 +49,18 @@ pub struct CallResponse<T> {
     pub client: Client,
 }
 
+impl CallResponse<AnyResponse> {
+    /// # Panics
+    /// As [`AnyResponse::downcast`] does.
+    #[must_use]
+    pub fn downcast<T: Message>(self) -> CallResponse<T> {
+        CallResponse { value: self.value.downcast(), client: self.client }
+    }
+}
+
 /// How to make a call.
 #[derive(Clone, Debug)]
-pub(crate) struct CallOptions {
+pub struct CallOptions {
     pub(crate) first_node: Option<Client>,
     pub(crate) call_id: Option<CallId>,
     pub(crate) deadline: Instant,
@@ -59,7 +69,8 @@ pub(crate) struct CallOptions {
 
 impl CallOptions {
     /// For a call that may take `limit` in all, retries included.
-    pub(crate) fn with_timeout(limit: Duration) -> Self {
+    #[must_use]
+    pub fn with_timeout(limit: Duration) -> Self {
         // A user may give a limit beyond the range of the clock.
         let now = Instant::now();
         let deadline = now.checked_add(limit).unwrap_or(now + Duration::from_secs(86_400));
@@ -67,8 +78,15 @@ impl CallOptions {
     }
 
     /// For calls that may keep a node busy for long, so that its silence is no sign of a failure.
-    pub(crate) fn without_node_timeout(limit: Duration) -> Self {
+    #[must_use]
+    pub fn without_node_timeout(limit: Duration) -> Self {
         Self { node_timeout: Duration::MAX, ..Self::with_timeout(limit) }
+    }
+
+    /// The same options for a call that asks `first` before other nodes.
+    #[must_use]
+    pub fn via(self, first: &Client) -> Self {
+        Self { first_node: Some(first.clone()), ..self }
     }
 
     fn left(&self) -> Duration {
@@ -143,65 +161,56 @@ impl FailoverClient {
     /// # Errors
     /// The server's. `NoQuorum` at once if all reachable nodes report it, otherwise the last
     /// failure when time is up.
-    pub async fn query<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub async fn query<Q: Message, T: Message>(
         &self,
         limit: Duration,
         request: Q,
-        ask: impl Fn(Client, Q) -> F,
+        rpc: Rpc<Q, T>,
     ) -> Result<CallResponse<T>, Failure> {
-        self.call_with_retry(CallOptions::with_timeout(limit), request, ask).await
-    }
-
-    /// The same for a call that may keep a node busy for long.
-    ///
-    /// # Errors
-    /// As for [`query`](Self::query).
-    pub async fn query_long_running<
-        Q: Clone,
-        T,
-        F: Future<Output = Result<Response<T>, Status>>,
-    >(
-        &self,
-        limit: Duration,
-        request: Q,
-        ask: impl Fn(Client, Q) -> F,
-    ) -> Result<CallResponse<T>, Failure> {
-        self.call_with_retry(CallOptions::without_node_timeout(limit), request, ask).await
+        let options = CallOptions::with_timeout(limit);
+        self.call_with_retry(options, rpc.prepare(request)).await.map(CallResponse::downcast)
     }
 
     /// Makes a call, and retries it as [`RetryState`] decides until it succeeds or time is up.
-    pub(crate) async fn call_with_retry<
-        Q: Clone,
-        T,
-        F: Future<Output = Result<Response<T>, Status>>,
-    >(
+    ///
+    /// # Errors
+    /// As for [`query`](Self::query).
+    #[inline(never)]
+    pub fn call_with_retry(
         &self,
-        call: CallOptions,
-        request: Q,
-        ask: impl Fn(Client, Q) -> F,
-    ) -> Result<CallResponse<T>, Failure> {
-        let mut client = match &call.first_node {
+        options: CallOptions,
+        call: PreparedCall,
+    ) -> BoxFuture<'_, Result<CallResponse<AnyResponse>, Failure>> {
+        Box::pin(self.retry(options, call))
+    }
+
+    async fn retry(
+        &self,
+        options: CallOptions,
+        call: PreparedCall,
+    ) -> Result<CallResponse<AnyResponse>, Failure> {
+        let mut client = match &options.first_node {
             Some(client) => client.clone(),
-            None => self.client(call.left()).await?,
+            None => self.client(options.left()).await?,
         };
         let mut retry = RetryState::new(&self.endpoints());
         let mut failures =
-            CallFailures { is_write: call.call_id.is_some(), ..CallFailures::default() };
+            CallFailures { is_write: options.call_id.is_some(), ..CallFailures::default() };
 
         loop {
             // The only node gets all the time that is left, because there is no other one to ask.
             let has_others = retry.has_others(client.addr());
-            let limit = if has_others { call.left().min(call.node_timeout) } else { call.left() };
-            let (error, leader) =
-                match timeout(limit, ask(client.with_call_id(call.call_id), request.clone())).await
-                {
-                    Ok(Ok(response)) => {
-                        self.remember_client(&client);
-                        return Ok(CallResponse { value: response.into_inner(), client });
-                    }
-                    Ok(Err(status)) => (failures.refused(&status), leader_from_status(&status)),
-                    Err(_) => (failures.timed_out(limit), None),
-                };
+            let limit =
+                if has_others { options.left().min(options.node_timeout) } else { options.left() };
+            let attempt = call.attempt(client.with_call_id(options.call_id));
+            let (error, leader) = match timeout(limit, attempt).await {
+                Ok(Ok(value)) => {
+                    self.remember_client(&client);
+                    return Ok(CallResponse { value, client });
+                }
+                Ok(Err(status)) => (failures.refused(&status), leader_from_status(&status)),
+                Err(_) => (failures.timed_out(limit), None),
+            };
             debug!(addr = client.addr(), ?error, "call failed");
 
             // Find the connection for the next attempt.
@@ -214,13 +223,13 @@ impl FailoverClient {
                     RetryAction::SameNode { wait } => (None, wait),
                     RetryAction::AnyNode { addrs, wait } => (Some(addrs), wait),
                 };
-                if wait >= call.left() {
+                if wait >= options.left() {
                     return Err(failures.last());
                 }
                 sleep(wait).await;
 
                 let Some(addrs) = addrs else { break client };
-                match Client::connect(&addrs, call.left().min(RECONNECT_TIMEOUT)).await {
+                match Client::connect(&addrs, options.left().min(RECONNECT_TIMEOUT)).await {
                     Ok(other) => break other,
                     Err(failure) => {
                         failures.unreachable(failure);

@@ -6,7 +6,7 @@ pub mod connection;
 pub mod failover;
 pub mod follow;
 pub mod retry;
-mod rpc;
+pub mod rpc;
 pub mod session;
 pub mod tls;
 

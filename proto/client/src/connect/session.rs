@@ -10,15 +10,14 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tokio::sync::Mutex;
-use tonic::{Response, Status};
 use tracing::debug;
 use uuid::Uuid;
 use vs_core::error::Failure;
 use vs_wire::{CallId, v1};
 
 use super::{
-    channel::Client,
     failover::{CallOptions, CallResponse, FailoverClient},
+    rpc::{AnyResponse, Message, PreparedCall, Rpc},
 };
 
 /// Short, because sessions that are not closed expire.
@@ -44,75 +43,47 @@ impl ClientSession {
     ///
     /// # Errors
     /// As for [`FailoverClient::query`]. If the change may have taken effect, the failure says so.
-    pub async fn mutate<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    pub async fn mutate<Q: Message, T: Message>(
         &self,
         limit: Duration,
         request: Q,
-        ask: impl Fn(Client, Q) -> F,
+        rpc: Rpc<Q, T>,
     ) -> Result<CallResponse<T>, Failure> {
-        self.call_with_retry(CallOptions::with_timeout(limit), request, ask).await
+        let options = CallOptions::with_timeout(limit);
+        self.call_with_retry(options, rpc.prepare(request)).await.map(CallResponse::downcast)
     }
 
-    /// The same, asking `first` before other nodes.
+    /// Makes a change as [`mutate`](Self::mutate) does, with any options.
     ///
     /// # Errors
     /// As for [`mutate`](Self::mutate).
-    pub async fn mutate_via<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
+    #[inline(never)]
+    pub fn call_with_retry(
         &self,
-        first: &Client,
-        limit: Duration,
-        request: Q,
-        ask: impl Fn(Client, Q) -> F,
-    ) -> Result<CallResponse<T>, Failure> {
-        self.call_with_retry(
-            CallOptions { first_node: Some(first.clone()), ..CallOptions::with_timeout(limit) },
-            request,
-            ask,
-        )
-        .await
+        options: CallOptions,
+        call: PreparedCall,
+    ) -> BoxFuture<'_, Result<CallResponse<AnyResponse>, Failure>> {
+        Box::pin(async move {
+            // The lock is held until the answer, because the cluster remembers only the answer to
+            // the last number.
+            let mut last = self.last_seq.lock().await;
+            let previous = match *last {
+                Some(seq) => seq,
+                None => self.open(options.clone()).await?,
+            };
+            let seq = previous + 1;
+            *last = Some(seq);
+
+            let call_id = Some(CallId { client: self.id, seq });
+            self.cluster.call_with_retry(CallOptions { call_id, ..options }, call).await
+        })
     }
 
-    /// The same for a call that may keep a node busy for long.
-    ///
-    /// # Errors
-    /// As for [`mutate`](Self::mutate).
-    pub async fn mutate_long_running<
-        Q: Clone,
-        T,
-        F: Future<Output = Result<Response<T>, Status>>,
-    >(
-        &self,
-        limit: Duration,
-        request: Q,
-        ask: impl Fn(Client, Q) -> F,
-    ) -> Result<CallResponse<T>, Failure> {
-        self.call_with_retry(CallOptions::without_node_timeout(limit), request, ask).await
-    }
-
-    async fn call_with_retry<Q: Clone, T, F: Future<Output = Result<Response<T>, Status>>>(
-        &self,
-        call: CallOptions,
-        request: Q,
-        ask: impl Fn(Client, Q) -> F,
-    ) -> Result<CallResponse<T>, Failure> {
-        // The lock is held until the answer, because the cluster remembers only the answer to the
-        // last number.
-        let mut last = self.last_seq.lock().await;
-        let previous = match *last {
-            Some(seq) => seq,
-            None => self.open(call.clone()).await?,
-        };
-        let seq = previous + 1;
-        *last = Some(seq);
-
-        let call_id = Some(CallId { client: self.id, seq });
-        self.cluster.call_with_retry(CallOptions { call_id, ..call }, request, ask).await
-    }
-
-    async fn open(&self, call: CallOptions) -> Result<u64, Failure> {
+    async fn open(&self, options: CallOptions) -> Result<u64, Failure> {
         let request = v1::OpenClientRequest { client: self.id.to_string() };
-        let open = crate::rpc!(meta.open_client);
-        let seq = self.cluster.call_with_retry(call, request, open).await?.value.seq;
+        let call = crate::rpc!(meta.open_client).prepare(request);
+        let answer = self.cluster.call_with_retry(options, call).await?;
+        let v1::OpenClientResponse { seq, .. } = answer.value.downcast();
         debug!(client = %self.id, "session open");
         Ok(seq)
     }

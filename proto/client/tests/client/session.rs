@@ -13,7 +13,10 @@ use tokio::{
 };
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status, transport::Server};
-use vs_client::connect::{Client, ClientSession, FailoverClient};
+use vs_client::{
+    connect::{ClientSession, FailoverClient},
+    rpc,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
@@ -279,12 +282,12 @@ impl Meta for Node {
 async fn rename(session: &ClientSession, title: &str) -> Result<String, Failure> {
     let request =
         v1::EditVideoRequest { title: Some(title.to_owned()), ..v1::EditVideoRequest::default() };
-    let ask = |client: Client, request| async move { client.meta().edit_video(request).await };
+    let ask = rpc!(meta.edit_video);
     Ok(session.mutate(LIMIT, request, ask).await?.value.title)
 }
 
 async fn read(cluster: &FailoverClient) -> Result<String, Failure> {
-    let ask = |client: Client, request| async move { client.meta().list_videos(request).await };
+    let ask = rpc!(meta.list_videos);
     Ok(cluster.query(LIMIT, v1::ListVideosRequest::default(), ask).await?.client.addr().to_owned())
 }
 
@@ -357,7 +360,7 @@ async fn timed_out_write_reports_unknown_outcome() {
     *lock(&node.behavior) = NodeBehavior::ApplyAndDie;
     let request =
         v1::EditVideoRequest { title: Some("C".to_owned()), ..v1::EditVideoRequest::default() };
-    let ask = |client: Client, request| async move { client.meta().edit_video(request).await };
+    let ask = rpc!(meta.edit_video);
     let failure =
         session.mutate(Duration::from_secs(1), request, ask).await.expect_err("the node is down");
     assert!(failure.why.iter().any(|why| why.contains("unknown")), "{failure:?}");

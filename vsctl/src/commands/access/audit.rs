@@ -68,7 +68,7 @@ pub(crate) async fn run(command: AuditCommand, app: &App) -> anyhow::Result<Exit
             since_ms,
         };
         left -= request.limit;
-        let page = app.query("ListAudit", request, rpc!(access.list_audit)).await?;
+        let page = app.query(request, rpc!(access.list_audit)).await?;
         rows.extend(page.items.iter().map(AuditRow::new));
         next = non_empty(&page.next_page_token);
     }

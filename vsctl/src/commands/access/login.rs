@@ -171,8 +171,7 @@ async fn with_password(
 /// Asks for the cluster's id, authority and stage of TLS, and for the details of the caller's
 /// token.
 pub(crate) async fn identity(app: &App) -> Result<v1::Identity, Failure> {
-    let get = rpc!(access.get_identity);
-    app.query("GetIdentity", v1::GetIdentityRequest {}, get).await
+    app.query(v1::GetIdentityRequest {}, rpc!(access.get_identity)).await
 }
 
 /// The token of a secret in this cluster. Fails if the cluster has no authority yet.
@@ -330,8 +329,7 @@ async fn end_session(app: &App) -> Result<Option<String>, Failure> {
         return Ok(Some(token.id));
     }
 
-    let revoke = rpc!(access.revoke_token);
     let request = v1::RevokeTokenRequest { id: token.id, dry_run: false, ends_links: Some(false) };
-    app.query("RevokeToken", request, revoke).await?;
+    app.query(request, rpc!(access.revoke_token)).await?;
     Ok(None)
 }

@@ -31,8 +31,8 @@ pub(crate) struct OwnerArgs {
 pub(crate) async fn run(args: OwnerArgs, app: &App) -> anyhow::Result<Exit> {
     let video = app.resolve_video(&args.id).await?;
     let request = v1::SetOwnerRequest { video, owner: args.name.clone(), dry_run: app.dry_run };
-    let set = rpc!(access.set_owner);
-    let v1::SetOwnerResponse { title, warnings } = app.mutate("SetOwner", request, set).await?;
+    let v1::SetOwnerResponse { title, warnings } =
+        app.mutate(request, rpc!(access.set_owner)).await?;
 
     let what = sanitize(&format!("{title} to {}", args.name));
     app.print_change(&format!("give {what}"), &format!("gave {what}"));

@@ -62,8 +62,7 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
     let secret = Secret(rand::random());
     let endpoints = with_members(addrs, app).await;
     let request = v1::SecureRequest { secret_sha256: secret.hash().0.to_vec(), prepare };
-    let secure = rpc!(access.secure);
-    let answer = app.query("Secure", request, secure).await?;
+    let answer = app.query(request, rpc!(access.secure)).await?;
 
     // A caller who was logged in already keeps that token.
     if before.token.is_none() {

@@ -156,8 +156,7 @@ pub(super) async fn create(
         grant: Some(grant),
         dry_run: app.dry_run,
     };
-    let create = rpc!(access.create_token);
-    let info = app.query("CreateToken", request, create).await?;
+    let info = app.query(request, rpc!(access.create_token)).await?;
 
     let ends = info.expires_at_ms.map_or("does not expire".to_owned(), |at_ms| {
         format!("expires {}", human::when(&app.style, at_ms))
@@ -202,8 +201,7 @@ fn noun(info: &v1::TokenInfo) -> &str {
 
 /// Lists either the links or all other tokens.
 pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<Exit> {
-    let list = rpc!(access.list_tokens);
-    let all = app.query("ListTokens", v1::ListTokensRequest {}, list).await?.items;
+    let all = app.query(v1::ListTokensRequest {}, rpc!(access.list_tokens)).await?.items;
 
     let rows: Vec<_> = all
         .iter()
@@ -220,9 +218,8 @@ pub(super) async fn ls(args: &LsArgs, links: bool, app: &App) -> anyhow::Result<
 /// Ends a token, a session or a link, together with the links that it has made.
 pub(super) async fn revoke(RevokeArgs { id }: RevokeArgs, app: &App) -> anyhow::Result<Exit> {
     TOKENS.check(&app.style)?;
-    let revoke = rpc!(access.revoke_token);
     let request = v1::RevokeTokenRequest { id, dry_run: app.dry_run, ends_links: Some(true) };
-    let info = app.query("RevokeToken", request, revoke).await?;
+    let info = app.query(request, rpc!(access.revoke_token)).await?;
 
     let mut what = sanitize(format!("{} {} {}", noun(&info), info.id, info.label).trim_end());
     if !info.ended_links.is_empty() {

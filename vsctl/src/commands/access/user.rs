@@ -165,8 +165,7 @@ pub(crate) async fn run(command: UserCommand, app: &App) -> anyhow::Result<Exit>
 }
 
 async fn ls(app: &App) -> anyhow::Result<Exit> {
-    let list = rpc!(access.list_accounts);
-    let accounts = app.query("ListAccounts", v1::ListAccountsRequest {}, list).await?.items;
+    let accounts = app.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await?.items;
 
     let rows: Vec<_> = accounts.iter().map(AccountRow::new).collect();
     output::list(&app.style, &ACCOUNTS, &rows, None)?;
@@ -175,8 +174,7 @@ async fn ls(app: &App) -> anyhow::Result<Exit> {
 
 async fn add(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
     let request = args.into_request(app).await?;
-    let add = rpc!(access.add_account);
-    let account = app.mutate("AddAccount", request, add).await?;
+    let account = app.mutate(request, rpc!(access.add_account)).await?;
 
     print_change("add", "added", &account, app);
     if !app.dry_run {
@@ -198,8 +196,7 @@ async fn set(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
     }
 
     let request = args.into_request(app).await?;
-    let set = rpc!(access.set_account);
-    let account = app.mutate("SetAccount", request, set).await?;
+    let account = app.mutate(request, rpc!(access.set_account)).await?;
 
     print_change("change", "changed", &account, app);
     Ok(account)
@@ -234,11 +231,10 @@ async fn remove(name: String, app: &App) -> Result<v1::Account, Failure> {
 
     // A dry run comes first, so that the user is not asked to confirm what would be refused.
     let request = v1::AccountRequest { name, dry_run: true, ..Default::default() };
-    let account = app.query("RemoveAccount", request.clone(), remove).await?;
+    let account = app.query(request.clone(), remove).await?;
     if !app.dry_run {
         app.confirm(&format!("remove {} with its tokens and links?", account.name)).await?;
-        app.mutate("RemoveAccount", v1::AccountRequest { dry_run: false, ..request }, remove)
-            .await?;
+        app.mutate(v1::AccountRequest { dry_run: false, ..request }, remove).await?;
     }
     Ok(account)
 }

@@ -69,6 +69,5 @@ pub(crate) async fn set_viewers(
         viewers: names.unwrap_or_default(),
         dry_run: app.dry_run,
     };
-    let set = rpc!(access.set_viewers);
-    Ok(app.mutate("SetViewers", request, set).await?.title)
+    Ok(app.mutate(request, rpc!(access.set_viewers)).await?.title)
 }

@@ -178,9 +178,8 @@ async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure>
     let mut page_token = String::new();
     loop {
         let is_first_page = page_token.is_empty();
-        let save = rpc!(backup.save_access);
         let request = v1::SaveAccessRequest { page_token, with_folder_links: true };
-        let page = match app.query("SaveAccess", request, save).await {
+        let page = match app.query(request, rpc!(backup.save_access)).await {
             Err(failure)
                 if matches!(
                     failure.code,
@@ -225,8 +224,7 @@ pub(super) async fn save_audit_log(backup: &Backup, app: &App) -> Result<(), Fai
     loop {
         let request =
             v1::ListAuditRequest { limit: PAGE_ITEMS_MAX, page_token, ..Default::default() };
-        let list = rpc!(access.list_audit);
-        let page = app.query("ListAudit", request, list).await?;
+        let page = app.query(request, rpc!(access.list_audit)).await?;
         lines.extend(page.items.iter().map(|entry| format!("{}\n", json!(AuditRow::new(entry)))));
 
         page_token = page.next_page_token;
@@ -398,8 +396,7 @@ async fn send(
             is_last: links.is_empty(),
             dry_run,
         };
-        let restore = rpc!(backup.restore_access);
-        let answer = app.query_long_running("RestoreAccess", request, restore).await?;
+        let answer = app.query_long_running(request, rpc!(backup.restore_access)).await?;
 
         total.accounts_added.extend(answer.accounts_added);
         total.accounts_present.extend(answer.accounts_present);

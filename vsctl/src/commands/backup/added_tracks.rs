@@ -25,7 +25,7 @@ impl AddedTracks {
             consistency: app.consistency(),
             measure: false,
         };
-        let detail = app.query("GetVideo", request, rpc!(meta.get_video)).await?;
+        let detail = app.query(request, rpc!(meta.get_video)).await?;
         let lost = lost_tracks(&detail);
 
         let source = detail.source.filter(|_| manifest.track(ORIGINAL_TRACK).is_some());

@@ -110,7 +110,7 @@ async fn send(
             after,
             messages: page.iter().cloned().map(to_wire).collect(),
         };
-        app.mutate("RestoreMessages", request, rpc!(live.restore_messages)).await?;
+        app.mutate(request, rpc!(live.restore_messages)).await?;
     }
     Ok(())
 }

@@ -405,8 +405,7 @@ impl<'a> Copier<'a> {
             limit: 1,
             ..Default::default()
         };
-        let list = rpc!(meta.list_redundancy);
-        let mut answer = self.app.query("ListRedundancy", request, list).await?;
+        let mut answer = self.app.query(request, rpc!(meta.list_redundancy)).await?;
         Ok(answer.items.pop().unwrap_or_else(|| v1::RedundancyInfo {
             chosen: "auto".to_owned(),
             ..Default::default()

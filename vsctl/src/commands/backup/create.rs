@@ -175,8 +175,7 @@ async fn update(
 /// Tells the library that it has a complete backup. If that fails, the backup is still good.
 async fn record_backup(began: SystemTime, app: &App) {
     let request = v1::RecordBackupRequest { took_ms: began.elapsed().ok().map(millis) };
-    let record = rpc!(operations.record_backup);
-    if let Err(failure) = app.query("RecordBackup", request, record).await {
+    if let Err(failure) = app.query(request, rpc!(operations.record_backup)).await {
         app.print_message(&format!(
             "! the backup is complete, but `vsctl doctor` will not know: {}",
             failure.what

@@ -20,7 +20,7 @@ pub(super) struct Knowledge {
 
 impl Knowledge {
     pub(super) async fn fetch(place: &str, app: &App) -> Result<Self, Failure> {
-        let list = app.query("ListBackups", v1::ListBackupsRequest {}, rpc!(backup.list_backups));
+        let list = app.query(v1::ListBackupsRequest {}, rpc!(backup.list_backups));
         let list = match list.await {
             Err(failure)
                 if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) =>
@@ -70,7 +70,7 @@ impl Knowledge {
 
 /// Tells the library of a backup. If that fails, the backup is still good.
 pub(super) async fn note(backup: v1::KnownBackup, app: &App) {
-    match app.query("NoteBackup", backup, rpc!(backup.note_backup)).await {
+    match app.query(backup, rpc!(backup.note_backup)).await {
         Err(failure) if !matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
             app.print_message(&format!("! `vsctl doctor` will not know of this: {}", failure.what));
         }

@@ -122,14 +122,14 @@ impl Reset<'_> {
     /// The library refuses a move by which more people see the video, as through a folder's link.
     async fn send(&self, edit: v1::EditVideoRequest) -> Result<(), Failure> {
         let app = self.app;
-        let refusal = match app.mutate("EditVideo", edit.clone(), rpc!(meta.edit_video)).await {
+        let refusal = match app.mutate(edit.clone(), rpc!(meta.edit_video)).await {
             Err(failure) if failure.code == ErrorCode::NotConfirmed => failure,
             edited => return edited.map(drop),
         };
 
         app.confirm(&sanitize(&format!("{refusal}; go on?"))).await?;
         let confirmed = v1::EditVideoRequest { may_widen: true, ..edit };
-        app.mutate("EditVideo", confirmed, rpc!(meta.edit_video)).await.map(drop)
+        app.mutate(confirmed, rpc!(meta.edit_video)).await.map(drop)
     }
 
     /// `None` if the video has the record's title, description and tags.
@@ -184,7 +184,7 @@ impl Reset<'_> {
         sidecars::read(backup, wanted).await?;
         let request =
             v1::RemoveTrackRequest { video, track: POSTER_TRACK.to_owned(), dry_run: app.dry_run };
-        app.mutate("RemoveTrack", request, rpc!(meta.remove_track)).await?;
+        app.mutate(request, rpc!(meta.remove_track)).await?;
         Ok(true)
     }
 }

@@ -192,8 +192,7 @@ async fn restore_settings(
 /// None if the library refuses to list its accounts. That is no error: an operator may restore
 /// videos, but may not list accounts.
 async fn account_names(app: &App) -> Result<Option<Vec<String>>, Failure> {
-    let list = rpc!(access.list_accounts);
-    match app.query("ListAccounts", v1::ListAccountsRequest {}, list).await {
+    match app.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await {
         Ok(accounts) => Ok(Some(accounts.items.into_iter().map(|account| account.name).collect())),
         Err(failure) if matches!(failure.code, ErrorCode::Denied | ErrorCode::NotSupported) => {
             Ok(None)

@@ -295,7 +295,7 @@ impl Restorer<'_> {
     /// The video of a record, if the library has it.
     async fn find(&self, record: &Record) -> Result<Option<v1::VideoDetail>, Failure> {
         let request = v1::GetVideoRequest { video: record.id.to_string(), ..Default::default() };
-        match self.app.query("GetVideo", request, rpc!(meta.get_video)).await {
+        match self.app.query(request, rpc!(meta.get_video)).await {
             Err(failure) if failure.code == ErrorCode::NotFound => Ok(None),
             found => found.map(Some),
         }
@@ -481,7 +481,7 @@ impl Restorer<'_> {
 
         let renditions = missing.join(",");
         let request = v1::AddTrackRequest { video, renditions, ..Default::default() };
-        match self.app.mutate("AddTrack", request, rpc!(meta.add_track)).await {
+        match self.app.mutate(request, rpc!(meta.add_track)).await {
             // The video is whole without them, as in a library without a worker.
             Err(failure) if failure.code == ErrorCode::Conflict => {
                 self.app.print_message(&sanitize(&format!(
@@ -535,8 +535,7 @@ impl Restorer<'_> {
             media: saved_media(record),
             settings: record.own.viewers_to_wire(),
         };
-        let restore = rpc!(backup.restore_video_details);
-        let answer = self.app.query("RestoreVideoDetails", request, restore).await?;
+        let answer = self.app.query(request, rpc!(backup.restore_video_details)).await?;
 
         for name in answer.missing_accounts {
             let what = format!("{}: this library has no account {name}", record.title);

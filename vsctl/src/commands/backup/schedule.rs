@@ -74,14 +74,7 @@ pub(super) async fn run(args: &ScheduleArgs, app: &App) -> anyhow::Result<Exit> 
             app.print_change("turn the nightly backup off", "turned the nightly backup off");
             schedule
         }
-        None => {
-            app.query(
-                "GetBackupSchedule",
-                v1::GetBackupScheduleRequest {},
-                rpc!(tiers.get_backup_schedule),
-            )
-            .await?
-        }
+        None => app.query(v1::GetBackupScheduleRequest {}, rpc!(tiers.get_backup_schedule)).await?,
     };
     if app.style.is_plain() && (args.place.is_some() || args.off) {
         return Ok(Exit::Ok);
@@ -115,8 +108,7 @@ async fn prepare_bucket(
     };
 
     // A mistake leaves no key behind, and nothing is encrypted with a key that is not saved.
-    app.query_long_running("SetBackupSchedule", trial.clone(), rpc!(tiers.set_backup_schedule))
-        .await?;
+    app.query_long_running(trial.clone(), rpc!(tiers.set_backup_schedule)).await?;
     if let Some(key) = key {
         key.save(place, app)?;
     }
@@ -185,5 +177,5 @@ async fn set(
     app: &App,
 ) -> Result<v1::BackupSchedule, Failure> {
     let request = v1::SetBackupScheduleRequest { dry_run: app.dry_run, ..request };
-    app.mutate_long_running("SetBackupSchedule", request, rpc!(tiers.set_backup_schedule)).await
+    app.mutate_long_running(request, rpc!(tiers.set_backup_schedule)).await
 }

@@ -63,7 +63,7 @@ pub(super) async fn add_missing(
 async fn add(request: v1::AddTrackRequest, app: &App) -> Result<(), Failure> {
     let began = Instant::now();
     loop {
-        match app.mutate("AddTrack", request.clone(), rpc!(meta.add_track)).await {
+        match app.mutate(request.clone(), rpc!(meta.add_track)).await {
             Err(failure)
                 if failure.code == ErrorCode::Conflict && began.elapsed() < WORKER_PATIENCE =>
             {

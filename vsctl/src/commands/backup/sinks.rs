@@ -79,7 +79,7 @@ pub(super) async fn restore(backup: &Backup, app: &App) -> Result<(), Failure> {
             is_restored: true,
             dry_run: app.dry_run,
         };
-        let added = app.mutate("AddSink", settings, rpc!(events.add_sink)).await?;
+        let added = app.mutate(settings, rpc!(events.add_sink)).await?;
         if app.dry_run {
             app.print_plan(&format!("plan: add sink {}, paused", added.name));
         } else {

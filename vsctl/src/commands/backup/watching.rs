@@ -76,7 +76,7 @@ async fn fetch_into(watching: &mut Watching, account: &str, app: &App) -> Result
     let mut page_token = String::new();
     loop {
         let request = v1::SaveWatchingRequest { account: account.to_owned(), page_token };
-        let page = app.query("SaveWatching", request, rpc!(backup.save_watching)).await?;
+        let page = app.query(request, rpc!(backup.save_watching)).await?;
         watching.languages = page.languages.unwrap_or_default().into();
 
         let Some(last) = page.positions.last() else { return Ok(()) };
@@ -108,15 +108,14 @@ pub(super) async fn restore(backup: &Backup, app: &App) -> Result<(), Failure> {
                 languages: languages.take(),
                 positions: positions.by_ref().take(PAGE_ITEMS_MAX as usize).collect(),
             };
-            app.query("RestoreWatching", request, rpc!(backup.restore_watching)).await?;
+            app.query(request, rpc!(backup.restore_watching)).await?;
         }
     }
     Ok(())
 }
 
 async fn viewers(app: &App) -> Result<Vec<String>, Failure> {
-    let listed =
-        app.query("ListAccounts", v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await?;
+    let listed = app.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await?;
     let names: Vec<_> = listed.items.into_iter().map(|account| account.name).collect();
     Ok(if names.is_empty() { vec![FIRST_VIEWER.to_owned()] } else { names })
 }

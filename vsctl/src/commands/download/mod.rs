@@ -150,8 +150,7 @@ async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Fa
             consistency: app.consistency(),
             measure: false,
         };
-        let get = rpc!(meta.get_video);
-        Ok::<_, Failure>(app.query("GetVideo", request, get).await?.video.unwrap_or_default())
+        Ok::<_, Failure>(app.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default())
     };
     let is_file_name =
         |video: &v1::Video, word: &str| fold(&video.file_name) == fold(word) && video.title != word;

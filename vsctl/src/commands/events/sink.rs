@@ -148,12 +148,11 @@ pub(crate) async fn run(command: SinkCommand, app: &App) -> anyhow::Result<Exit>
         SinkCommand::Ls => return ls(app).await,
         SinkCommand::Set { sink, url, options } => {
             let settings = options.read(sink.name, url, app)?;
-            (app.mutate("SetSink", settings, rpc!(events.set_sink)).await?, "change", "changed")
+            (app.mutate(settings, rpc!(events.set_sink)).await?, "change", "changed")
         }
         SinkCommand::Test(SinkName { name }) => {
             let request = v1::TestSinkRequest { name, forwarded: false, dry_run: app.dry_run };
-            let tested =
-                app.query_long_running("TestSink", request, rpc!(events.test_sink)).await?;
+            let tested = app.query_long_running(request, rpc!(events.test_sink)).await?;
             (tested, "send a test event to", "delivered a test event to")
         }
         SinkCommand::Pause(sink) => {
@@ -188,7 +187,7 @@ async fn add(mut settings: v1::SinkSettings, app: &App) -> anyhow::Result<Exit> 
     let drawn = needs_secret
         .then(|| format!("whsec_{}", BASE64_STANDARD.encode(rand::random::<[u8; 32]>())));
     settings.secret = settings.secret.or(drawn.clone());
-    let sink = app.mutate("AddSink", settings, rpc!(events.add_sink)).await?;
+    let sink = app.mutate(settings, rpc!(events.add_sink)).await?;
 
     let name = &sink.name;
     let shown = drawn.filter(|_| !app.dry_run);
@@ -232,7 +231,7 @@ async fn ls(app: &App) -> anyhow::Result<Exit> {
 }
 
 pub(crate) async fn fetch_sinks(app: &App) -> Result<Vec<v1::Sink>, Failure> {
-    Ok(app.query("ListSinks", v1::ListSinksRequest {}, rpc!(events.list_sinks)).await?.items)
+    Ok(app.query(v1::ListSinksRequest {}, rpc!(events.list_sinks)).await?.items)
 }
 
 /// What a sink from a backup needs before it delivers.
@@ -272,5 +271,5 @@ async fn control(
 ) -> Result<v1::Sink, Failure> {
     let request =
         v1::ControlSinkRequest { name, action: action.into(), after, dry_run: app.dry_run };
-    app.mutate("ControlSink", request, rpc!(events.control_sink)).await
+    app.mutate(request, rpc!(events.control_sink)).await
 }

@@ -98,8 +98,7 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     async fn next_page(&mut self) -> Result<Vec<EventRow>, Failure> {
-        let page =
-            self.app.query("ReadEvents", self.request.clone(), rpc!(events.read_events)).await?;
+        let page = self.app.query(self.request.clone(), rpc!(events.read_events)).await?;
         if page.has_gap {
             self.app.print_message(&format!(
                 "! some events after {} were skipped, because they are no longer kept: see \

@@ -152,8 +152,7 @@ async fn find_video_of_asset(asset: AssetId, app: &App) -> Result<String, Failur
             statuses: statuses.clone(),
             words: Vec::new(),
         };
-        let list = rpc!(meta.list_videos);
-        let page = app.query("ListVideos", request, list).await?;
+        let page = app.query(request, rpc!(meta.list_videos)).await?;
         if let Some(video) = page.items.into_iter().find(|video| video.asset == asset.0) {
             return Ok(video.id);
         }
@@ -212,8 +211,7 @@ async fn has_handoffs(manifest: &VideoManifest, app: &App) -> Result<bool, Failu
     let video = manifest.id.to_string();
     let request =
         v1::ListRedundancyRequest { consistency, video, ..v1::ListRedundancyRequest::default() };
-    let list = rpc!(meta.list_redundancy);
-    let answer = app.query("ListRedundancy", request, list).await?;
+    let answer = app.query(request, rpc!(meta.list_redundancy)).await?;
     Ok(answer.items.iter().any(|info| info.stand_ins + info.owed > 0))
 }
 

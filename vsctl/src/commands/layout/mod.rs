@@ -81,8 +81,7 @@ async fn fetch_layout(
 ) -> Result<(v1::GetLayoutResponse, Layout), Failure> {
     let request =
         v1::GetLayoutRequest { consistency: app.consistency(), epoch: epoch.map(|epoch| epoch.0) };
-    let get = rpc!(admin.get_layout);
-    let mut answer = app.query("GetLayout", request, get).await?;
+    let mut answer = app.query(request, rpc!(admin.get_layout)).await?;
     app.print_staleness(answer.age_ms);
 
     let invalid = |why: String| {

@@ -105,7 +105,7 @@ pub(crate) async fn run(command: ChatCommand, app: &App) -> anyhow::Result<Exit>
                 position_ms: at.map(millis),
                 dry_run: app.dry_run,
             };
-            let message = app.mutate("PostMessage", request, rpc!(live.post_message)).await?;
+            let message = app.mutate(request, rpc!(live.post_message)).await?;
 
             app.print_change("post the message", &format!("posted message {}", message.number));
             output::data(&app.style, &MESSAGES, &MessageRow::new(&message))?;
@@ -149,7 +149,7 @@ pub(crate) async fn fetch_chat(video: String, app: &App) -> Result<v1::Chat, Fai
     loop {
         let after = messages.last().map_or(0, |last| last.number);
         let request = v1::ReadChatRequest { video: video.clone(), after, viewer: None };
-        let mut page = app.query("ReadChat", request, rpc!(live.read_chat)).await?;
+        let mut page = app.query(request, rpc!(live.read_chat)).await?;
 
         messages.append(&mut page.messages);
         if !page.has_more {
@@ -178,5 +178,5 @@ pub(crate) async fn change_chat(
     app: &App,
 ) -> Result<v1::Chat, Failure> {
     let request = v1::ModerateChatRequest { video, action: Some(action), dry_run: app.dry_run };
-    app.mutate("ModerateChat", request, rpc!(live.moderate_chat)).await
+    app.mutate(request, rpc!(live.moderate_chat)).await
 }

@@ -121,13 +121,13 @@ pub(crate) async fn run(command: LiveCommand, app: &App) -> anyhow::Result<Exit>
 impl StreamName {
     async fn find(&self, app: &App) -> Result<v1::Stream, Failure> {
         let request = v1::GetStreamRequest { video: app.resolve_video(&self.name).await? };
-        app.query("GetStream", request, rpc!(live.get_stream)).await
+        app.query(request, rpc!(live.get_stream)).await
     }
 }
 
 /// An earlier release has none.
 pub(crate) async fn fetch_streams(app: &App) -> Result<Vec<v1::Stream>, Failure> {
-    match app.query("ListStreams", v1::ListStreamsRequest {}, rpc!(live.list_streams)).await {
+    match app.query(v1::ListStreamsRequest {}, rpc!(live.list_streams)).await {
         Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
             Ok(Vec::new())
         }
@@ -145,7 +145,7 @@ async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
         key_sha256: key.hash().0.into(),
         dry_run: app.dry_run,
     };
-    let stream = app.mutate("CreateStream", request, rpc!(live.create_stream)).await?;
+    let stream = app.mutate(request, rpc!(live.create_stream)).await?;
 
     let title = sanitize(&stream.title);
     let id = short_id(&stream.video);
@@ -196,7 +196,7 @@ async fn control(
         key_sha256: key.map(|key| key.hash().0.into()).unwrap_or_default(),
         dry_run: app.dry_run,
     };
-    app.mutate_long_running("ControlStream", request, rpc!(live.control_stream)).await
+    app.mutate_long_running(request, rpc!(live.control_stream)).await
 }
 
 fn print_with_key(stream: &v1::Stream, key: &Secret, app: &App) -> anyhow::Result<()> {

@@ -188,8 +188,7 @@ async fn set(
         weight_milli: args.weight,
         dry_run: false,
     };
-    let set = rpc!(admin.set_node);
-    let answer = app.mutate("SetNode", request, set).await?;
+    let answer = app.mutate(request, rpc!(admin.set_node)).await?;
     Ok((answer.node.unwrap_or(info), answer.changed.then_some(answer.epoch)))
 }
 
@@ -212,8 +211,7 @@ async fn wait_until_in_layout(
     let mut is_announced = false;
     loop {
         let request = v1::GetLayoutRequest { consistency: app.consistency(), epoch: None };
-        let get = rpc!(admin.get_layout);
-        let answer = app.query("GetLayout", request, get).await?;
+        let answer = app.query(request, rpc!(admin.get_layout)).await?;
         let layout = answer.layout.unwrap_or_default();
 
         let is_as_set = |member: &v1::LayoutNode| {

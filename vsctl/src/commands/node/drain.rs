@@ -150,8 +150,7 @@ async fn ask_to_drain(
     app: &App,
 ) -> Result<v1::DrainNodeResponse, Failure> {
     let request = v1::DrainNodeRequest { node: node.0, undrain, dry_run: app.dry_run };
-    let drain = rpc!(admin.drain_node);
-    app.mutate("DrainNode", request, drain).await
+    app.mutate(request, rpc!(admin.drain_node)).await
 }
 
 /// Runs `vsctl node undrain`.
@@ -185,7 +184,7 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     // A dry run comes first, so that the user is not asked to confirm what would be refused. Only
     // too little space is reported later, after the plan.
     let request = v1::RemoveNodeRequest { node: node.0, dry_run: true, lost, accept_loss };
-    let expected = match app.query_long_running("RemoveNode", request, call).await {
+    let expected = match app.query_long_running(request, call).await {
         Err(failure) if failure.code != ErrorCode::NoSpace => return Err(failure.into()),
         Ok(answer)
             if !answer.changed && answer.node.as_ref().is_some_and(v1::NodeInfo::is_removed) =>
@@ -211,7 +210,7 @@ pub(crate) async fn rm(args: &RmArgs, app: &App) -> anyhow::Result<Exit> {
     app.confirm(&format!("remove {named} for good?")).await?;
 
     let request = v1::RemoveNodeRequest { node: node.0, dry_run: false, lost, accept_loss };
-    let answer = app.mutate_long_running("RemoveNode", request, call).await?;
+    let answer = app.mutate_long_running(request, call).await?;
     let info = answer.node.unwrap_or_default();
     if answer.job.is_some() {
         return wait_and_report(&info, answer.job, "removed", !args.wait.waits(), app).await;

@@ -91,8 +91,7 @@ impl NodeConnection {
 /// All nodes, by a stale read: addresses rarely change, and are needed without a quorum too.
 pub(crate) async fn fetch_nodes(app: &App) -> Result<Vec<v1::NodeInfo>, Failure> {
     let request = v1::ListNodesRequest { consistency: v1::Consistency::Stale.into() };
-    let list = rpc!(admin.list_nodes);
-    Ok(app.query("ListNodes", request, list).await?.items)
+    Ok(app.query(request, rpc!(admin.list_nodes)).await?.items)
 }
 
 /// The node with this id, or a failure that lists all nodes.

@@ -90,8 +90,7 @@ pub(crate) async fn run(command: NodeCommand, app: &App) -> anyhow::Result<Exit>
 async fn ls(all: bool, app: &App) -> anyhow::Result<Exit> {
     NODES.check(&app.style)?;
     let request = v1::ListNodesRequest { consistency: app.consistency() };
-    let list = rpc!(admin.list_nodes);
-    let mut answer = app.query("ListNodes", request, list).await?;
+    let mut answer = app.query(request, rpc!(admin.list_nodes)).await?;
     answer.items.retain(|node| all || !node.hidden);
 
     app.print_staleness(answer.age_ms);
@@ -101,8 +100,8 @@ async fn ls(all: bool, app: &App) -> anyhow::Result<Exit> {
 }
 
 async fn hide(node: NodeId, app: &App) -> anyhow::Result<Exit> {
-    let hide = rpc!(operations.hide_node);
-    app.query("HideNode", v1::HideNodeRequest { node: node.0, dry_run: app.dry_run }, hide).await?;
+    let request = v1::HideNodeRequest { node: node.0, dry_run: app.dry_run };
+    app.query(request, rpc!(operations.hide_node)).await?;
     app.print_change(
         &format!("hide {node}"),
         &format!("{node} is hidden; `vsctl node ls --all` lists it"),

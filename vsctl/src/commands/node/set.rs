@@ -81,8 +81,7 @@ pub(crate) async fn set(args: SetArgs, app: &App) -> anyhow::Result<Exit> {
     let weight_milli = args.weight;
     let change = NodeChange { node, zone: zone.clone(), weight_milli, ..NodeChange::default() };
     let request = v1::SetNodeRequest { node, zone, weight_milli, dry_run: app.dry_run };
-    let set = rpc!(admin.set_node);
-    let answer = app.mutate("SetNode", request, set).await?;
+    let answer = app.mutate(request, rpc!(admin.set_node)).await?;
     if app.dry_run {
         RebalancePlan::fetch(vec![change], app).await?.announce(app)?;
         return Ok(Exit::Ok);

@@ -22,7 +22,7 @@ pub(crate) async fn effect_of(
     }
 
     let request = v1::PlanTiersRequest { settings: [(name.to_owned(), value)].into() };
-    let plan = app.query("PlanTiers", request, rpc!(tiers.plan_tiers)).await?;
+    let plan = app.query(request, rpc!(tiers.plan_tiers)).await?;
     if plan.tier.is_empty() {
         return Ok(Some("! nothing moves without a default tier: `vsctl tier add`, or `vsctl tier set NAME --default`".to_owned()));
     }

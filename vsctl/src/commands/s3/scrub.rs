@@ -15,7 +15,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// An earlier release does not know the call, and has no tiers.
 pub(crate) async fn fetch_tiers(app: &App) -> Result<Vec<v1::Tier>, Failure> {
-    match app.query("ListTiers", v1::ListTiersRequest {}, rpc!(tiers.list_tiers)).await {
+    match app.query(v1::ListTiersRequest {}, rpc!(tiers.list_tiers)).await {
         Err(failure) if matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound) => {
             Ok(Vec::new())
         }
@@ -82,7 +82,7 @@ async fn control(tier: &v1::Tier, action: Action, app: &App) -> Result<v1::Tier,
         action: action.into(),
         dry_run: app.dry_run,
     };
-    app.mutate("ScrubTier", request, rpc!(tiers.scrub_tier)).await
+    app.mutate(request, rpc!(tiers.scrub_tier)).await
 }
 
 /// Waits until the passes of these tiers have ended, and returns the tiers as they are then.

@@ -49,7 +49,7 @@ pub(super) async fn run(args: SnapshotArgs, app: &App) -> Result<v1::Tier, Failu
     };
 
     // A mistake leaves no key behind, and nothing is encrypted with a key that is not saved.
-    let mut tier = app.query("SnapshotTier", trial.clone(), rpc!(tiers.snapshot_tier)).await?;
+    let mut tier = app.query(trial.clone(), rpc!(tiers.snapshot_tier)).await?;
     if let Some(key) = key {
         if !key_id.is_empty() && key.key().id().to_string() != key_id && !app.dry_run {
             app.confirm(&sanitize(&format!(
@@ -61,7 +61,7 @@ pub(super) async fn run(args: SnapshotArgs, app: &App) -> Result<v1::Tier, Failu
     }
     if !app.dry_run {
         let request = v1::SnapshotTierRequest { dry_run: false, ..trial };
-        app.mutate("SnapshotTier", request, rpc!(tiers.snapshot_tier)).await?;
+        app.mutate(request, rpc!(tiers.snapshot_tier)).await?;
         tier = await_written(&tier.name, app).await?;
     }
 

@@ -170,7 +170,7 @@ async fn add(args: AddArgs, app: &App) -> Result<v1::Tier, Failure> {
     };
 
     // A mistake leaves no key behind, and nothing is encrypted with a key that is not saved.
-    let planned = app.query_long_running("AddTier", trial.clone(), rpc!(tiers.add_tier)).await?;
+    let planned = app.query_long_running(trial.clone(), rpc!(tiers.add_tier)).await?;
     if args.claim {
         confirm_claim(&planned, app).await?;
     }
@@ -179,7 +179,7 @@ async fn add(args: AddArgs, app: &App) -> Result<v1::Tier, Failure> {
     }
 
     let request = v1::TierSettings { dry_run: app.dry_run, ..trial };
-    let tier = app.mutate_long_running("AddTier", request, rpc!(tiers.add_tier)).await?;
+    let tier = app.mutate_long_running(request, rpc!(tiers.add_tier)).await?;
     let name = sanitize(&tier.name);
     app.print_change(
         &format!("add tier {name} in {place}"),
@@ -203,7 +203,7 @@ async fn set(args: SetArgs, app: &App) -> Result<v1::Tier, Failure> {
         dry_run: app.dry_run,
     };
 
-    let tier = app.mutate_long_running("SetTier", request, rpc!(tiers.set_tier)).await?;
+    let tier = app.mutate_long_running(request, rpc!(tiers.set_tier)).await?;
     print_done("change", "changed", &tier, app);
     Ok(tier)
 }
@@ -218,7 +218,7 @@ async fn check(args: CheckArgs, app: &App) -> anyhow::Result<Exit> {
     let mut failures = Vec::new();
     for name in names {
         let request = v1::TierRequest { name: name.clone(), dry_run: app.dry_run };
-        match app.query_long_running("CheckTier", request, rpc!(tiers.check_tier)).await {
+        match app.query_long_running(request, rpc!(tiers.check_tier)).await {
             Ok(tier) => tiers.push(tier),
             Err(failure) => failures.push(failure.because(format!("while checking tier {name}"))),
         }
@@ -241,13 +241,12 @@ async fn check(args: CheckArgs, app: &App) -> anyhow::Result<Exit> {
 
 async fn claim(name: String, app: &App) -> Result<v1::Tier, Failure> {
     let trial = v1::TierRequest { name, dry_run: true };
-    let mut tier =
-        app.query_long_running("ClaimTier", trial.clone(), rpc!(tiers.claim_tier)).await?;
+    let mut tier = app.query_long_running(trial.clone(), rpc!(tiers.claim_tier)).await?;
     confirm_claim(&tier, app).await?;
 
     if !app.dry_run {
         let request = v1::TierRequest { dry_run: false, ..trial };
-        tier = app.mutate_long_running("ClaimTier", request, rpc!(tiers.claim_tier)).await?;
+        tier = app.mutate_long_running(request, rpc!(tiers.claim_tier)).await?;
     }
     print_done("claim", "claimed", &tier, app);
     Ok(tier)
@@ -274,13 +273,13 @@ async fn confirm_claim(planned: &v1::Tier, app: &App) -> Result<(), Failure> {
 
 async fn give_up(name: String, app: &App) -> Result<v1::Tier, Failure> {
     let trial = v1::TierRequest { name, dry_run: true };
-    let mut tier = app.query("GiveUpTier", trial.clone(), rpc!(tiers.give_up_tier)).await?;
+    let mut tier = app.query(trial.clone(), rpc!(tiers.give_up_tier)).await?;
     let videos = counted(tier.stored.unwrap_or_default().videos, "video");
 
     if !app.dry_run {
         app.confirm(&format!("mark {videos} as damaged?")).await?;
         let request = v1::TierRequest { dry_run: false, ..trial };
-        tier = app.mutate_long_running("GiveUpTier", request, rpc!(tiers.give_up_tier)).await?;
+        tier = app.mutate_long_running(request, rpc!(tiers.give_up_tier)).await?;
     }
     app.print_change(
         &format!("mark {videos} as damaged"),
@@ -291,7 +290,7 @@ async fn give_up(name: String, app: &App) -> Result<v1::Tier, Failure> {
 
 async fn remove(name: String, app: &App) -> Result<v1::Tier, Failure> {
     let request = v1::TierRequest { name, dry_run: app.dry_run };
-    let tier = app.mutate_long_running("RemoveTier", request, rpc!(tiers.remove_tier)).await?;
+    let tier = app.mutate_long_running(request, rpc!(tiers.remove_tier)).await?;
     print_done("remove", "removed", &tier, app);
     if !tier.error.is_empty() {
         app.print_message(&sanitize(&format!("! its objects stay in the bucket: {}", tier.error)));

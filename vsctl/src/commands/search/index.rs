@@ -50,8 +50,7 @@ pub(crate) async fn run(command: IndexCommand, app: &App) -> anyhow::Result<Exit
     INDEXES.check(&app.style)?;
     if let IndexCommand::Rebuild { wait } = command {
         let request = v1::RebuildIndexRequest { dry_run: app.dry_run };
-        let position =
-            app.mutate("RebuildIndex", request, rpc!(search.rebuild_index)).await?.position;
+        let position = app.mutate(request, rpc!(search.rebuild_index)).await?.position;
         if wait && !app.dry_run {
             await_position(position, app).await?;
         }

@@ -89,7 +89,7 @@ async fn fetch(
             with_series: false,
         };
         let page_offset = request.offset;
-        let mut page = app.query_long_running("Find", request, rpc!(search.find)).await?;
+        let mut page = app.query_long_running(request, rpc!(search.find)).await?;
 
         let is_last = page.next_offset(page_offset).is_none();
         entries.append(&mut page.entries);

@@ -147,8 +147,7 @@ pub(super) async fn fill_in(
     }
 
     let request = v1::GetVideoRequest { video: id.to_owned(), ..Default::default() };
-    let video =
-        app.query("GetVideo", request, rpc!(meta.get_video)).await?.video.unwrap_or_default();
+    let video = app.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default();
     let Some(settings) = video.settings.clone() else { return Ok(Vec::new()) };
     let known = VideoFacts::from(settings.facts.unwrap_or_default());
 
@@ -178,12 +177,10 @@ pub(super) async fn fill_in(
     let added: Vec<_> =
         parts.into_iter().filter_map(|(part, is_new)| is_new.then_some(part)).collect();
     if !added.is_empty() {
-        app.mutate("EditVideo", edit, rpc!(meta.edit_video)).await.map_err(
-            |failure| match failure.code {
-                ErrorCode::NotConfirmed => failure.because("`vsctl mv` moves it all the same"),
-                _ => failure,
-            },
-        )?;
+        app.mutate(edit, rpc!(meta.edit_video)).await.map_err(|failure| match failure.code {
+            ErrorCode::NotConfirmed => failure.because("`vsctl mv` moves it all the same"),
+            _ => failure,
+        })?;
     }
     Ok(added)
 }

@@ -29,7 +29,7 @@ pub(super) async fn read_stored_copy(
     app: &App,
 ) -> Result<Option<String>, Failure> {
     let request = v1::SessionRef { upload: session.upload.clone(), dry_run: false };
-    let verdict = app.query_long_running("VerifyStored", request, rpc!(upload.verify_stored)).await;
+    let verdict = app.query_long_running(request, rpc!(upload.verify_stored)).await;
     let verdict = verdict.map_err(|failure| {
         failure.because("the library has these bytes, but they were not verified; keep your file")
     })?;

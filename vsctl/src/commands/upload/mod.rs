@@ -248,7 +248,7 @@ async fn existing_spelling(typed: FolderPath, app: &App) -> FolderPath {
     let mut folder = typed.clone();
     while !folder.is_top() {
         let request = v1::BrowseRequest::of(v1::Shelf::Subfolders, folder.as_str(), 1);
-        match app.query("Browse", request, rpc!(library.browse)).await {
+        match app.query(request, rpc!(library.browse)).await {
             Ok(found) => {
                 return FolderPath::of_tag(&found.folder)
                     .join(folder.way_to(&typed).unwrap_or_default());

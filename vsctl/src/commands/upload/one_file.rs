@@ -190,7 +190,7 @@ async fn ensure_stored(
             sidecar: Some(message),
             ..Default::default()
         };
-        match app.mutate("AddTrack", request, rpc!(meta.add_track)).await {
+        match app.mutate(request, rpc!(meta.add_track)).await {
             Ok(added) => {
                 notices.extend(added.tracks.iter().map(|name| format!("added as track {name}")))
             }

@@ -303,8 +303,7 @@ impl Uploader<'_> {
             request.file_modified_ms = file.version.modified_ns / 1_000_000;
         }
 
-        let begin = rpc!(upload.begin);
-        let answer = Box::pin(self.app.mutate_via("Begin", &self.client, request, begin)).await?;
+        let answer = self.app.mutate_via(&self.client, request, rpc!(upload.begin)).await?;
         self.client = answer.client;
         answer.value.session.ok_or_else(|| {
             Failure::new(ErrorCode::Internal, "the server answered without a session")
@@ -321,8 +320,7 @@ impl Uploader<'_> {
                     video: session.video.clone(),
                     ..v1::GetVideoRequest::default()
                 };
-                let get = rpc!(meta.get_video);
-                match self.app.query("GetVideo", request, get).await {
+                match self.app.query(request, rpc!(meta.get_video)).await {
                     Ok(detail) => Ok(detail.video.is_none_or(|video| {
                         video.damaged || video.status() == v1::VideoStatus::Trashed
                     })),
@@ -609,8 +607,7 @@ impl Uploader<'_> {
     /// Cancels the session, and returns whether it did. Otherwise the session expires.
     async fn abort(&self) -> bool {
         let request = v1::SessionRef { upload: self.upload.to_string(), dry_run: false };
-        let abort = rpc!(upload.abort);
-        let aborted = self.app.mutate_via("Abort", &self.client, request, abort).await;
+        let aborted = self.app.mutate_via(&self.client, request, rpc!(upload.abort)).await;
         aborted
             .inspect_err(|failure| {
                 debug!(what = failure.what, "cannot cancel the session; it will expire")

@@ -133,8 +133,7 @@ async fn fetch_sessions(include_finished: bool, app: &App) -> Result<Vec<v1::Ses
     loop {
         let request =
             v1::ListSessionsRequest { limit: PAGE_ITEMS_MAX, page_token, all: include_finished };
-        let list = rpc!(upload.list_sessions);
-        let page = app.query("ListSessions", request, list).await?;
+        let page = app.query(request, rpc!(upload.list_sessions)).await?;
         items.extend(page.items);
         page_token = page.next_page_token;
         if page_token.is_empty() {
@@ -218,8 +217,7 @@ async fn find(prefix: &str, app: &App) -> Result<v1::Session, Failure> {
 async fn cancel(args: CancelArgs, app: &App) -> anyhow::Result<Exit> {
     SESSIONS.check(&app.style)?;
     let request = v1::SessionRef { upload: args.id, dry_run: app.dry_run };
-    let abort = rpc!(upload.abort);
-    let session = app.mutate("Abort", request, abort).await?;
+    let session = app.mutate(request, rpc!(upload.abort)).await?;
 
     if app.style.format == OutputFormat::Table {
         let upload = format!(

@@ -274,7 +274,7 @@ impl Watcher<'_> {
             sidecar: Some(read.message),
             ..Default::default()
         };
-        Ok(self.app.mutate("AddTrack", request, rpc!(meta.add_track)).await?.tracks.join(", "))
+        Ok(self.app.mutate(request, rpc!(meta.add_track)).await?.tracks.join(", "))
     }
 
     fn try_later(&mut self, state: FileState, failure: &Failure) {
