@@ -210,8 +210,7 @@ impl Writer for VsdWriter {
         let began = Instant::now();
         loop {
             let request = edit(&self.video);
-            let edit =
-                |client: Client, request| async move { client.meta().edit_video(request).await };
+            let edit = vs_client::rpc!(meta.edit_video);
             match self.session.mutate(WRITE_TIMEOUT, request, edit).await {
                 Ok(_) => return Ok(()),
                 // no quorum yet: retry
