@@ -14,7 +14,7 @@ use vs_json::{
 };
 use vs_wire::v1::{self, Shelf};
 
-use super::shelf::browse;
+use super::listing::browse;
 use crate::{
     app::App,
     completion, output,

@@ -321,10 +321,10 @@ pub(crate) async fn wait_for_job(id: JobId, app: &App) -> Result<v1::Job, Failur
     let reporter = app.progress_reporter();
     let task = reporter.task(&id.to_string());
 
-    let mut holdups = Holdups::default();
+    let mut blockers = Blockers::default();
     let job = loop {
         let job = fetch_job(id, app).await?;
-        for line in holdups.lasting(&job.waiting, Instant::now()) {
+        for line in blockers.lasting(&job.waiting, Instant::now()) {
             task.suspend(|| app.print_message(&format!("! waiting: {}", sanitize(line))));
         }
 
@@ -351,12 +351,12 @@ fn show_job_progress(task: &ProgressTask, id: JobId, job: &v1::Job) {
 
 /// What a job has waited for, so that each reason is printed once.
 #[derive(Debug, Default)]
-struct Holdups {
+struct Blockers {
     first_seen: HashMap<String, Instant>,
     printed: HashSet<String>,
 }
 
-impl Holdups {
+impl Blockers {
     /// Most reasons pass within a moment, and are not worth a line.
     const WORTH_A_LINE: Duration = Duration::from_secs(3);
 

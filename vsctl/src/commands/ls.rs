@@ -20,7 +20,7 @@ use vs_json::{
 };
 use vs_wire::v1;
 
-use super::shelf::browse;
+use super::listing::browse;
 use crate::{
     app::App,
     output::{self, style::CLEAR},

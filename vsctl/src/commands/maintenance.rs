@@ -17,7 +17,7 @@ use vs_wire::v1::{self, CareAction, CareJob, CareState};
 
 use super::{
     node::find::{NodeArgs, NodeConnection},
-    s3,
+    tier,
 };
 use crate::{
     app::App,
@@ -154,31 +154,31 @@ pub(crate) async fn scrub(command: ScrubCommand, app: &App) -> anyhow::Result<Ex
         ScrubCommand::Status(node) => {
             let exit = status(JOB, &node, app).await?;
             if app.style.is_for_people() {
-                s3::scrub::print_status(&tiers_meant(&node, app).await?, app);
+                tier::scrub::print_status(&tiers_meant(&node, app).await?, app);
             }
             Ok(exit)
         }
         ScrubCommand::Start(args) => {
             let tiers = tiers_meant(&args.node, app).await?;
-            s3::scrub::start(&tiers, app).await?;
+            tier::scrub::start(&tiers, app).await?;
             if !args.wait || app.dry_run {
                 return control(JOB, CareAction::Start, None, &args.node, app).await;
             }
 
             let exit = scrub_and_wait(&args.node, app).await?;
-            s3::scrub::check_undamaged(&s3::scrub::await_end(&tiers, app).await?)?;
+            tier::scrub::check_undamaged(&tier::scrub::await_end(&tiers, app).await?)?;
             Ok(exit)
         }
         ScrubCommand::Pause(node) => {
-            s3::scrub::pause(&tiers_meant(&node, app).await?, app).await?;
+            tier::scrub::pause(&tiers_meant(&node, app).await?, app).await?;
             control(JOB, CareAction::Pause, None, &node, app).await
         }
         ScrubCommand::Resume(node) => {
-            s3::scrub::resume(&tiers_meant(&node, app).await?, app).await?;
+            tier::scrub::resume(&tiers_meant(&node, app).await?, app).await?;
             control(JOB, CareAction::Resume, None, &node, app).await
         }
         ScrubCommand::Stop(node) => {
-            s3::scrub::stop(&tiers_meant(&node, app).await?, app).await?;
+            tier::scrub::stop(&tiers_meant(&node, app).await?, app).await?;
             control(JOB, CareAction::Stop, None, &node, app).await
         }
     }
@@ -186,7 +186,7 @@ pub(crate) async fn scrub(command: ScrubCommand, app: &App) -> anyhow::Result<Ex
 
 /// All tiers, unless a node is named.
 async fn tiers_meant(args: &NodeArgs, app: &App) -> Result<Vec<v1::Tier>, Failure> {
-    if args.node.is_some() { Ok(Vec::new()) } else { s3::scrub::fetch_tiers(app).await }
+    if args.node.is_some() { Ok(Vec::new()) } else { tier::scrub::fetch_tiers(app).await }
 }
 
 /// Runs a subcommand of `vsctl compact`.

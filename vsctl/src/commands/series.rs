@@ -5,7 +5,7 @@ use vs_core::error::Exit;
 use vs_json::{library::SeriesRow, video::VideoRow};
 use vs_wire::v1::Shelf;
 
-use super::shelf::browse;
+use super::listing::browse;
 use crate::{
     app::App,
     output,

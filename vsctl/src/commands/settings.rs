@@ -8,7 +8,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::s3::policy;
+use super::tier::policy;
 use crate::{
     app::{App, millis},
     output,

@@ -32,7 +32,7 @@ use super::{
 use crate::{
     app::{App, millis},
     commands::{
-        ls::all_videos, s3::scrub::fetch_tiers, settings::fetch_settings, upload::find_cluster,
+        ls::all_videos, settings::fetch_settings, tier::scrub::fetch_tiers, upload::find_cluster,
     },
 };
 

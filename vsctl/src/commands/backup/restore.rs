@@ -25,7 +25,7 @@ use super::{
 };
 use crate::{
     app::App,
-    commands::{s3::scrub::fetch_tiers, settings, upgrade::fetch_upgrade, upload::find_cluster},
+    commands::{settings, tier::scrub::fetch_tiers, upgrade::fetch_upgrade, upload::find_cluster},
 };
 
 const AFTER_HELP: &str = "\

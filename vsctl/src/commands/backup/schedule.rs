@@ -15,7 +15,7 @@ use vs_wire::v1;
 use super::medium::{folder::place_of, place::is_in_bucket};
 use crate::{
     app::App,
-    commands::s3::options::NewBucketOptions,
+    commands::tier::options::NewBucketOptions,
     output,
     tables::tier::{SCHEDULES, ScheduleRow},
 };

@@ -12,7 +12,7 @@ use vs_core::{
 };
 
 use super::{bucket::BucketFiles, bucket_lock::BucketLock, files::Medium, folder};
-use crate::{app::App, commands::s3::key_file::KeyFile};
+use crate::{app::App, commands::tier::key_file::KeyFile};
 
 #[derive(Args, Debug)]
 pub(crate) struct BackupPlace {

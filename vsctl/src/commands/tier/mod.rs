@@ -1,4 +1,12 @@
 //! `vsctl tier …`: buckets that hold videos in place of the nodes' disks.
+//!
+//! Backups in a bucket share the modules `key_file` and `options`.
+
+pub(super) mod key_file;
+pub(super) mod options;
+pub(super) mod policy;
+pub(super) mod scrub;
+mod snapshot;
 
 use std::path::PathBuf;
 
@@ -16,11 +24,11 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{
+use self::{
     key_file::KeyFile,
     options::{NewBucketOptions, settings_for_nodes},
-    scrub::{self, fetch_tiers},
-    snapshot::{self, SnapshotArgs},
+    scrub::fetch_tiers,
+    snapshot::SnapshotArgs,
 };
 use crate::{
     app::App,
