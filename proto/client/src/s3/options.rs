@@ -14,9 +14,11 @@ use super::{bucket::Bucket, credentials::Credentials};
 use crate::cli::secret_file::read_short_text;
 
 // The options that say how a store is reached. A doc comment would replace the help of commands.
+// Beside `--credentials-file <FILE>` there is room for 47 characters. If any option of a command has
+// a longer help, clap gives each option two lines, and the help no longer fits one screen.
 #[derive(Args, Debug, Default, PartialEq)]
 pub struct StoreOptions {
-    /// The server, as http[s]://HOST[:PORT] [default: AWS]
+    /// Server: http[s]://HOST[:PORT] [default: AWS]
     #[arg(long)]
     url: Option<String>,
     /// The bucket's region [default: us-east-1]

@@ -39,7 +39,10 @@ use crate::{
 const AFTER_HELP: &str = "\
 Examples:
   vsctl backup create /media/usb/films
-  vsctl backup create s3://films/backup --key-file backup.key";
+  vsctl backup create s3://films/backup --key-file backup.key
+
+The backup remembers --as-files, --keep-days and --keep-months for later runs.
+Without --verify, each run reads only a share of the files in the backup.";
 
 /// Copy what is new of videos, details, settings and accounts; resumes
 #[derive(Args, Debug)]
@@ -47,26 +50,26 @@ Examples:
 pub(crate) struct CreateArgs {
     #[command(flatten)]
     place: BackupPlace,
-    /// Ask the store to encrypt with its own keys (SSE-S3)
+    /// Ask the store to encrypt with its keys (SSE-S3)
     #[arg(long)]
     sse: bool,
-    /// Name files by title, for use without V-Stack; it is remembered
+    /// Name files by title, for use without V-Stack
     #[arg(long, conflicts_with = "key_file")]
     as_files: bool,
-    /// Read all files and not only a share, and replace damaged ones
+    /// Read every file, and replace damaged ones
     #[arg(long)]
     verify: bool,
     /// Delete what has left the library; asks first
     #[arg(long)]
     prune: bool,
-    /// Begin a backup although the one in this folder is gone
+    /// Begin again if the backup in the folder is gone
     #[arg(long)]
     new: bool,
-    /// Days that keep a run, 31 at first; --keep-months N, 12 at first
+    /// Keep one run a day for N days [default: 31]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=3_660))]
     keep_days: Option<u16>,
-    /// Months that keep a run; the help names it with `--keep-days`
-    #[arg(long, hide = true, value_name = "N", value_parser = clap::value_parser!(u16).range(..=1_200))]
+    /// Keep one run a month for N months [default: 12]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=1_200))]
     keep_months: Option<u16>,
 }
 

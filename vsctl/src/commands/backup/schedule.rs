@@ -31,11 +31,11 @@ Examples:
 pub(crate) struct ScheduleArgs {
     /// s3://BUCKET/PREFIX, or a folder [default: show the schedule]
     place: Option<String>,
-    /// The node that has the folder; add --new if its backup is gone
+    /// The node with the folder, if there are several
     #[arg(long, value_name = "N", requires = "place")]
     node: Option<NodeId>,
-    /// Begin a backup although the one in the folder is gone
-    #[arg(long, hide = true, requires = "place")]
+    /// Begin again if the backup in the folder is gone
+    #[arg(long, requires = "place")]
     new: bool,
     /// The time of day, in UTC
     #[arg(long, value_name = "HH:MM", default_value = "03:00", value_parser = parse_minute_of_day, requires = "place")]

@@ -30,16 +30,16 @@ pub(crate) fn settings_for_nodes(
 pub(crate) struct NewBucketOptions {
     #[command(flatten)]
     store: StoreOptions,
-    /// Encrypt before sending [default: if nodes do at rest]
+    /// Encrypt [default: if the nodes encrypt at rest]
     #[arg(long)]
     encrypt: bool,
-    /// Encrypt with this key; a missing file gets a new one
+    /// Encrypt with this key, which is made if missing
     #[arg(long, value_name = "FILE")]
     key_file: Option<PathBuf>,
     /// Do not encrypt, although the nodes do at rest
     #[arg(long, conflicts_with_all = ["encrypt", "key_file"])]
     no_encrypt: bool,
-    /// Ask the store to encrypt with its own keys (SSE-S3)
+    /// Ask the store to encrypt with its keys (SSE-S3)
     #[arg(long)]
     sse: bool,
 }
