@@ -220,16 +220,16 @@ impl Record {
 
     /// Whether it has the original, or else all video and audio. Subtitles may still be missing.
     pub(super) fn has_all_media(&self) -> bool {
-        self.missing_tracks().iter().all(|name| is_name_of_sidecar(name))
+        self.missing_tracks().iter().all(|name| is_subtitles_or_poster(name))
     }
 
     /// Takes the video and audio of an earlier record in place of its own.
     pub(super) fn keep_media_of(&mut self, earlier: &Self) {
-        let media = earlier.files.iter().filter(|file| !is_name_of_sidecar(&file.track));
-        self.files.retain(|file| is_name_of_sidecar(&file.track));
+        let media = earlier.files.iter().filter(|file| !is_subtitles_or_poster(&file.track));
+        self.files.retain(|file| is_subtitles_or_poster(&file.track));
         self.files.splice(..0, media.cloned());
 
-        self.unsaved_tracks.retain(|name| is_name_of_sidecar(name));
+        self.unsaved_tracks.retain(|name| is_subtitles_or_poster(name));
         self.renditions.clone_from(&earlier.renditions);
         self.source.clone_from(&earlier.source);
     }
@@ -498,9 +498,17 @@ impl Backup {
     }
 }
 
-/// Subtitles are named `s0`, `s1` and so on.
-fn is_name_of_sidecar(track: &str) -> bool {
-    track == POSTER_TRACK || track.starts_with('s')
+/// Whether the track of this name is subtitles or the poster. Of a track that could not be saved, a
+/// record has only the name, and not the kind.
+fn is_subtitles_or_poster(track: &str) -> bool {
+    // Subtitles are named `s0`, `s1` and so on.
+    let is_subtitles = track.starts_with('s');
+    is_subtitles || track == POSTER_TRACK
+}
+
+/// The form in which paths are compared, since USB disks ignore the case.
+pub(super) fn lower_case(path: &Path) -> String {
+    path.to_string_lossy().to_lowercase()
 }
 
 /// The id in a file name of the form `ID.json`.

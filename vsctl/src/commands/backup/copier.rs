@@ -24,11 +24,12 @@ use super::{
     access,
     added_tracks::AddedTracks,
     chat::SavedChat,
-    contents::{Backup, OwnSettings, Record, SavedSource, TrackFile},
+    contents::{Backup, OwnSettings, Record, SavedSource, TrackFile, lower_case},
     history::History,
     last_run::MissingVideo,
     medium::source::TrackSource,
     report::{Outcome, Report, Status},
+    sidecars,
 };
 use crate::{app::App, commands::download::names::paths_by_title};
 
@@ -44,7 +45,7 @@ pub(super) struct Copier<'a> {
     reads_all: bool,
     /// The videos that were copied without a failure.
     copied: BTreeSet<VideoId>,
-    /// The paths of the files of all runs, in lower case, since USB disks ignore the case.
+    /// The paths of the files of all runs, in lower case.
     taken: HashSet<String>,
 }
 
@@ -58,6 +59,22 @@ struct VideoCopy {
     bytes: u64,
     /// Why the first of its tracks that is damaged cannot be read.
     failure: Option<Failure>,
+}
+
+impl VideoCopy {
+    /// Keeps the files that the library has lost in a repair, so that a restore finds them.
+    fn keep_lost_files(&mut self) {
+        let lost = self.known_files.iter().filter(|file| self.added.is_lost(&file.sha256));
+        self.record.files.extend(lost.cloned());
+    }
+
+    /// Keeps the video and audio of the earlier record if only that has all of them, since it can
+    /// still repair the video.
+    fn keep_whole_media(&mut self, earlier: &Record) {
+        if earlier.has_all_media() && !self.record.has_all_media() {
+            self.record.keep_media_of(earlier);
+        }
+    }
 }
 
 /// The tracks that are copied. Video and audio are only if there is no original to make them from,
@@ -106,10 +123,6 @@ fn names_by_title(
         Some(first) => Box::new(paths_beside(&first.path, track)),
         None => Box::new(paths_by_title(Path::new(""), FOLDER_TAG, &manifest.video, track)),
     }
-}
-
-fn lower_case(path: &Path) -> String {
-    path.to_string_lossy().to_lowercase()
 }
 
 impl<'a> Copier<'a> {
@@ -207,57 +220,74 @@ impl<'a> Copier<'a> {
         id: VideoId,
         removed_accounts: &[String],
     ) -> Result<Outcome, Failure> {
-        let manifest = self.app.load_manifest(&id.to_string()).await?;
-        let reader = Arc::new(VideoReader::new(manifest, self.app.connection.stale.value));
-        let manifest = reader.manifest();
-        let has_original = manifest.track(ORIGINAL_TRACK).is_some();
-
         let known = self.backup.records.get(&id).cloned();
-        let mut copy = VideoCopy {
-            record: self.describe(&manifest).await?,
-            added: AddedTracks::of(&manifest, self.app).await?,
-            known_files: known.as_ref().map(|known| known.files.clone()).unwrap_or_default(),
-            reader,
-            bytes: 0,
-            failure: None,
-        };
-        if let Some(known) = &known {
-            copy.record.keep_removed_accounts(known, removed_accounts);
-            copy.record.first_run_ms = known.first_run_ms;
-        }
+        let mut copy = self.begin_copy(id, known.as_ref(), removed_accounts).await?;
+        let manifest = copy.reader.manifest();
 
-        // What the library has lost in a repair stays in the record, so that a restore finds it.
-        let is_lost = |file: &&TrackFile| copy.added.is_lost(&file.sha256);
-        let lost_files: Vec<_> = copy.known_files.iter().filter(is_lost).cloned().collect();
         if !self.app.dry_run {
             self.free_replaced_names(&manifest, &copy).await?;
         }
+        self.copy_tracks(&mut copy, &manifest).await?;
 
-        if let Some(original) = manifest.track(ORIGINAL_TRACK) {
-            self.copy_track(&mut copy, original).await?;
-        }
-        let has_saved_original = has_original && copy.record.original().is_some();
-        for track in needed_tracks(&manifest, has_saved_original) {
-            if track.kind != TrackKind::Original {
-                self.copy_track(&mut copy, track).await?;
-            }
-        }
-        if !has_saved_original {
-            for track in stand_ins(&manifest, &copy.record.unsaved_tracks) {
-                self.copy_track(&mut copy, track).await?;
-            }
-            describe_without_original(&mut copy.record, &manifest);
-        }
-        copy.record.files.extend(lost_files);
-
-        // A part of a video does not take the place of a whole one, which can still repair it.
-        if let Some(whole) = self.backup.records.get(&id).filter(|it| it.has_all_media())
-            && !copy.record.has_all_media()
-        {
-            copy.record.keep_media_of(whole);
+        copy.keep_lost_files();
+        // This is not `known`, because the files that have given up their names have new paths.
+        if let Some(earlier) = self.backup.records.get(&id) {
+            copy.keep_whole_media(earlier);
         }
 
         self.write_record(copy, known).await
+    }
+
+    /// Loads the manifest of a video and makes its new record. `known` is its present record.
+    async fn begin_copy(
+        &self,
+        id: VideoId,
+        known: Option<&Record>,
+        removed_accounts: &[String],
+    ) -> Result<VideoCopy, Failure> {
+        let manifest = self.app.load_manifest(&id.to_string()).await?;
+        let mut record = self.describe(&manifest).await?;
+        if let Some(known) = known {
+            record.keep_removed_accounts(known, removed_accounts);
+            record.first_run_ms = known.first_run_ms;
+        }
+
+        Ok(VideoCopy {
+            added: AddedTracks::of(&manifest, self.app).await?,
+            reader: Arc::new(VideoReader::new(manifest, self.app.connection.stale.value)),
+            record,
+            known_files: known.map(|known| known.files.clone()).unwrap_or_default(),
+            bytes: 0,
+            failure: None,
+        })
+    }
+
+    /// Copies the tracks that a restore needs.
+    async fn copy_tracks(
+        &mut self,
+        copy: &mut VideoCopy,
+        manifest: &VideoManifest,
+    ) -> Result<(), Failure> {
+        // The original comes first: if it cannot be read, video and audio are needed in its place.
+        let original = manifest.track(ORIGINAL_TRACK);
+        if let Some(original) = original {
+            self.copy_track(copy, original).await?;
+        }
+        let has_saved_original = original.is_some() && copy.record.original().is_some();
+
+        for track in needed_tracks(manifest, has_saved_original) {
+            if track.kind != TrackKind::Original {
+                self.copy_track(copy, track).await?;
+            }
+        }
+
+        if !has_saved_original {
+            for track in stand_ins(manifest, &copy.record.unsaved_tracks) {
+                self.copy_track(copy, track).await?;
+            }
+            describe_without_original(&mut copy.record, manifest);
+        }
+        Ok(())
     }
 
     /// The record is written last, when all the files that it names are durable.
@@ -295,9 +325,7 @@ impl<'a> Copier<'a> {
         copy: &VideoCopy,
     ) -> Result<(), Failure> {
         for old in &copy.known_files {
-            let is_there =
-                manifest.tracks.iter().any(|track| track.sha256.to_string() == old.sha256);
-            if !is_there && !copy.added.is_lost(&old.sha256) {
+            if !sidecars::is_among(old, &manifest.tracks) && !copy.added.is_lost(&old.sha256) {
                 self.history.free_name(&mut self.backup, manifest.id, old).await?;
                 self.taken.remove(&lower_case(&old.path));
             }

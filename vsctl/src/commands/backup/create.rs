@@ -116,6 +116,7 @@ async fn update(
     app: &App,
 ) -> anyhow::Result<Exit> {
     let cluster = find_cluster(app).await?;
+    // It is fetched again under the lock, since another run may have ended after the first check.
     let library = Knowledge::fetch(&medium.place, app).await?;
     let began = SystemTime::now();
     let videos = all_videos(&Default::default(), app).await?;

@@ -25,7 +25,7 @@ use vs_core::{
 use vs_wire::v1;
 
 use super::{
-    contents::{Backup, Record, TrackFile},
+    contents::{Backup, Record, TrackFile, lower_case},
     joined::join_tracks_of,
     medium::{folder::check_parent_exists, place::BackupPlace, scratch::Scratch, source::Content},
     report::{Outcome, Report, Status},
@@ -215,7 +215,7 @@ impl Extractor<'_> {
 
         let path = loop {
             let path = paths.next().expect("there is a path for every number");
-            if !self.taken.insert(path.to_string_lossy().to_lowercase()) {
+            if !self.taken.insert(lower_case(&path)) {
                 continue;
             }
             if path.symlink_metadata().is_err() {
