@@ -81,10 +81,11 @@ pub(super) async fn run(args: &ExtractArgs, app: &App) -> anyhow::Result<Exit> {
     let mut report = Report::new(app)?;
     check_parent_exists(&args.to)?;
     let backup = Backup::open(args.place.open().await?)?;
+    let selected = args.selection.of(&backup)?;
 
     let mut extractor =
         Extractor { backup: &backup, to: &args.to, app, taken: HashSet::new(), written_bytes: 0 };
-    for record in args.selection.records(&backup, app)? {
+    for record in selected.records(app)? {
         match Box::pin(extractor.extract(&record)).await {
             Err(failure) if failure.code == ErrorCode::NoSpace => {
                 let what = format!("there is no room in {}", args.to.display());
@@ -101,7 +102,7 @@ pub(super) async fn run(args: &ExtractArgs, app: &App) -> anyhow::Result<Exit> {
     if args.selection.videos.is_empty() {
         report.add_unreadable(&backup.unreadable);
     }
-    report.finish("written", Vec::from_iter(args.selection.incompleteness(&backup, app)))
+    report.finish("written", Vec::from_iter(selected.incompleteness(app)))
 }
 
 impl Extractor<'_> {

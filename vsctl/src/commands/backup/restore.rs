@@ -1,7 +1,7 @@
 //! `vsctl backup restore`: uploads the videos that are missing from the library or damaged in it,
 //! under the same ids.
 
-use std::path::Path;
+use std::{path::Path, sync::OnceLock};
 
 use clap::Args;
 use vs_client::rpc;
@@ -55,7 +55,8 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
     let RestoreArgs { place, selection, accounts } = args;
     let backup = Backup::open(place.open().await?)?;
     let mut report = Report::new(app)?;
-    let records = selection.records(&backup, app)?;
+    let selected = selection.of(&backup)?;
+    let records = selected.records(app)?;
 
     let version = check_release(&place.dir, app).await?;
     let current_settings = settings::fetch_settings(app).await?;
@@ -101,6 +102,7 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
             && selection.at.is_none()
             && (is_other_cluster || !accounts.is_empty()),
         restored_accounts: accounts,
+        last_run: OnceLock::new(),
         app,
     };
     for record in &records {
@@ -135,7 +137,7 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
         let place = &backup.medium.arguments;
         app.print_message(&format!("to back up there again: `vsctl backup claim {place}`"));
     }
-    other_failures.extend(selection.incompleteness(&backup, app));
+    other_failures.extend(selected.incompleteness(app));
     report.finish("uploaded", other_failures)
 }
 

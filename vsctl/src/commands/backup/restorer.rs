@@ -1,6 +1,6 @@
 //! Does for one video of a backup whatever its state in the library calls for.
 
-use std::time::Duration;
+use std::{sync::OnceLock, time::Duration};
 
 use vs_client::rpc;
 use vs_core::{
@@ -21,6 +21,7 @@ use super::{
     medium::scratch::Scratch,
     report::{Outcome, Status},
     reset::{Reset, confirm_viewers, is_wider},
+    runs::Run,
     sidecars,
     verify::{check_files, check_whole},
 };
@@ -70,6 +71,8 @@ pub(super) struct Restorer<'a> {
     pub(super) may_assign_accounts: bool,
     /// The names that were given with `--account`.
     pub(super) restored_accounts: &'a [String],
+    /// The last run of the backup, once it was needed.
+    pub(super) last_run: OnceLock<Run>,
     pub(super) app: &'a App,
 }
 
@@ -164,7 +167,7 @@ impl Restorer<'_> {
         }
 
         if reset.has_other_details() {
-            let last_run = History::read(self.backup)?.run_until(self.backup, u64::MAX)?;
+            let last_run = self.last_run()?;
             self.app.print_message(&sanitize(&format!(
                 "! {} was edited since the recovery, and keeps its details; for those of the backup: \
                  `vsctl backup restore {} {} --at {}`",
@@ -176,6 +179,15 @@ impl Restorer<'_> {
         }
         let is_narrowed = reset.narrow_viewers().await?;
         Ok(reset.add_missing().await? || is_narrowed)
+    }
+
+    /// The last run of the backup. Its history is read only for the first video that needs this.
+    fn last_run(&self) -> Result<Run, Failure> {
+        if let Some(run) = self.last_run.get() {
+            return Ok(*run);
+        }
+        let run = History::read(self.backup)?.run_until(self.backup, u64::MAX)?;
+        Ok(*self.last_run.get_or_init(|| run))
     }
 
     fn reset<'a>(&'a self, record: &'a Record, video: &'a v1::Video) -> Reset<'a> {

@@ -10,7 +10,7 @@ use vs_json::values::timestamp;
 use super::{
     contents::{Backup, Record},
     history::History,
-    runs::parse_until_ms,
+    runs::{Run, parse_until_ms},
 };
 use crate::app::App;
 
@@ -28,15 +28,47 @@ pub(super) struct Selection {
 }
 
 impl Selection {
+    /// Whether it stands for the whole library as the last run has left it.
+    pub(super) fn is_whole_backup(&self) -> bool {
+        self.videos.is_empty() && self.at.is_none()
+    }
+
+    /// Applies it to a backup. Fails if that has no run as old as `--at`.
+    pub(super) fn of<'a>(&'a self, backup: &'a Backup) -> Result<Selected<'a>, Failure> {
+        let earlier = self.at.map(|until_ms| EarlierRun::read(backup, until_ms)).transpose()?;
+        Ok(Selected { selection: self, backup, earlier })
+    }
+}
+
+/// The run that `--at` names, and the history that has its records.
+struct EarlierRun {
+    run: Run,
+    history: History,
+}
+
+impl EarlierRun {
+    fn read(backup: &Backup, until_ms: u64) -> Result<Self, Failure> {
+        let history = History::read(backup)?;
+        Ok(Self { run: history.run_until(backup, until_ms)?, history })
+    }
+}
+
+/// A selection from one backup.
+pub(super) struct Selected<'a> {
+    selection: &'a Selection,
+    backup: &'a Backup,
+    earlier: Option<EarlierRun>,
+}
+
+impl Selected<'_> {
     /// The records that are asked for, oldest first. Fails if a name matches none.
-    pub(super) fn records(&self, backup: &Backup, app: &App) -> Result<Vec<Record>, Failure> {
-        let mut records = match self.at {
-            Some(until_ms) => {
-                let history = History::read(backup)?;
-                let run = history.run_until(backup, until_ms)?;
+    pub(super) fn records(&self, app: &App) -> Result<Vec<Record>, Failure> {
+        let Self { selection, backup, earlier } = self;
+        let mut records = match earlier {
+            Some(EarlierRun { run, history }) => {
                 let at = timestamp(run.at_ms).map(|at| at.to_string()).unwrap_or_default();
                 app.print_message(&format!("using the run of {at}"));
-                history.records_of(backup, run)
+                history.records_of(backup, *run)
             }
             None => backup.records.values().cloned().collect(),
         };
@@ -45,18 +77,18 @@ impl Selection {
         let is_named = |record: &Record, name: &str| {
             record.is_named(name) || backup.records[&record.id].is_named(name)
         };
-        for name in &self.videos {
+        for name in &selection.videos {
             let named: Vec<_> = records.iter().filter(|record| is_named(record, name)).collect();
             match named.len() {
-                0 => return Err(self.not_found(name, backup, app)),
-                2.. if self.at.is_some() => return Err(ambiguous(name, &named)),
+                0 => return Err(self.not_found(name, app)),
+                2.. if earlier.is_some() => return Err(ambiguous(name, &named)),
                 _ => {}
             }
         }
 
-        if !self.videos.is_empty() {
-            records.retain(|record| self.videos.iter().any(|name| is_named(record, name)));
-        } else if !self.removed {
+        if !selection.videos.is_empty() {
+            records.retain(|record| selection.videos.iter().any(|name| is_named(record, name)));
+        } else if !selection.removed {
             let removed = records.extract_if(.., |record| record.is_removed).count();
             if removed > 0 {
                 let videos = counted(removed, "video");
@@ -69,40 +101,36 @@ impl Selection {
         Ok(records)
     }
 
-    fn not_found(&self, name: &str, backup: &Backup, app: &App) -> Failure {
-        let whole = if self.at.is_some() { "that run" } else { "the backup" };
+    fn not_found(&self, name: &str, app: &App) -> Failure {
+        let whole = if self.earlier.is_some() { "that run" } else { "the backup" };
         let mut failure =
             Failure::new(ErrorCode::NotFound, format!("{whole} has no video `{name}`"));
-        if let Err(incomplete) = self.check_complete(backup, app) {
+        if let Err(incomplete) = self.check_complete(app) {
             failure = failure.because(incomplete.what);
         }
         failure.hint("`vsctl backup verify DIR -o wide` lists them")
     }
 
-    /// Whether it stands for the whole library as the last run has left it.
-    pub(super) fn is_whole_backup(&self) -> bool {
-        self.videos.is_empty() && self.at.is_none()
-    }
-
     /// What to fail with at the end, if the backup is not complete. That is only worth a warning if
     /// it had all the videos that were named.
-    pub(super) fn incompleteness(&self, backup: &Backup, app: &App) -> Option<Failure> {
-        let failure = self.check_complete(backup, app).err()?;
-        if self.videos.is_empty() {
+    pub(super) fn incompleteness(&self, app: &App) -> Option<Failure> {
+        let failure = self.check_complete(app).err()?;
+        if self.selection.videos.is_empty() {
             return Some(failure);
         }
-        let place = &backup.medium.arguments;
+        let place = &self.backup.medium.arguments;
         app.print_message(&format!("! {}: see `vsctl backup verify {place}`", failure.what));
         None
     }
 
     /// Fails if videos are missing from the run that is asked for.
-    fn check_complete(&self, backup: &Backup, app: &App) -> Result<(), Failure> {
-        let Some(until_ms) = self.at else { return backup.check_complete(app) };
-        let history = History::read(backup)?;
+    fn check_complete(&self, app: &App) -> Result<(), Failure> {
+        let Some(EarlierRun { run, history }) = &self.earlier else {
+            return self.backup.check_complete(app);
+        };
 
         let what = match history.unreadable_videos().len() {
-            0 if history.run_until(backup, until_ms)?.is_complete => return Ok(()),
+            0 if run.is_complete => return Ok(()),
             0 => "that run could not copy every video".to_owned(),
             count => format!("the earlier records of {} are damaged", counted(count, "video")),
         };
