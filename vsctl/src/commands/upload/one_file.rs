@@ -363,8 +363,10 @@ fn open_resume_file(
 
     // All options are part of the key, because another title is another upload.
     let options = format!("{:?}", transfer.options.begin(String::new(), "", 0, Vec::new()));
-    // Empty fields that earlier builds did not have are left out, so that their records still
-    // match.
+
+    // The hash of this text names the record, so any other form would make an upload start over
+    // that was interrupted before an upgrade. That is why it stays `Debug` text, and why the empty
+    // fields that earlier builds did not have are cut out. Cut out a new field of the request too.
     let options = options.replace(r#", tus_metadata: """#, "");
     let options = options.replace(r#", private: false, owner: "", video: """#, "");
     let options = options.replace(r#", repairs: "", viewers: []"#, "");
