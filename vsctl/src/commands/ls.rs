@@ -20,7 +20,7 @@ use vs_json::{
 };
 use vs_wire::v1;
 
-use super::shelf::browse;
+use super::listing::browse;
 use crate::{
     app::App,
     output::{self, style::CLEAR},
@@ -183,11 +183,9 @@ async fn fetch_page(
     request: v1::ListVideosRequest,
     app: &App,
 ) -> Result<v1::ListVideosResponse, Failure> {
-    let list = rpc!(meta.list_videos);
     app.query(
-        "ListVideos",
         v1::ListVideosRequest { consistency: app.consistency(), ..request },
-        list,
+        rpc!(meta.list_videos),
     )
     .await
 }

@@ -25,7 +25,7 @@ use vs_core::{
 use vs_wire::v1;
 
 use super::{
-    contents::{Backup, Record, TrackFile},
+    contents::{Backup, Record, TrackFile, lower_case},
     joined::join_tracks_of,
     medium::{folder::check_parent_exists, place::BackupPlace, scratch::Scratch, source::Content},
     report::{Outcome, Report, Status},
@@ -81,10 +81,11 @@ pub(super) async fn run(args: &ExtractArgs, app: &App) -> anyhow::Result<Exit> {
     let mut report = Report::new(app)?;
     check_parent_exists(&args.to)?;
     let backup = Backup::open(args.place.open().await?)?;
+    let selected = args.selection.of(&backup)?;
 
     let mut extractor =
         Extractor { backup: &backup, to: &args.to, app, taken: HashSet::new(), written_bytes: 0 };
-    for record in args.selection.records(&backup, app)? {
+    for record in selected.records(app)? {
         match Box::pin(extractor.extract(&record)).await {
             Err(failure) if failure.code == ErrorCode::NoSpace => {
                 let what = format!("there is no room in {}", args.to.display());
@@ -101,7 +102,7 @@ pub(super) async fn run(args: &ExtractArgs, app: &App) -> anyhow::Result<Exit> {
     if args.selection.videos.is_empty() {
         report.add_unreadable(&backup.unreadable);
     }
-    report.finish("written", Vec::from_iter(args.selection.incompleteness(&backup, app)))
+    report.finish("written", Vec::from_iter(selected.incompleteness(app)))
 }
 
 impl Extractor<'_> {
@@ -215,7 +216,7 @@ impl Extractor<'_> {
 
         let path = loop {
             let path = paths.next().expect("there is a path for every number");
-            if !self.taken.insert(path.to_string_lossy().to_lowercase()) {
+            if !self.taken.insert(lower_case(&path)) {
                 continue;
             }
             if path.symlink_metadata().is_err() {

@@ -15,7 +15,7 @@ use vs_wire::v1;
 use super::medium::{folder::place_of, place::is_in_bucket};
 use crate::{
     app::App,
-    commands::s3::options::NewBucketOptions,
+    commands::tier::options::NewBucketOptions,
     output,
     tables::tier::{SCHEDULES, ScheduleRow},
 };
@@ -31,11 +31,11 @@ Examples:
 pub(crate) struct ScheduleArgs {
     /// s3://BUCKET/PREFIX, or a folder [default: show the schedule]
     place: Option<String>,
-    /// The node that has the folder; add --new if its backup is gone
+    /// The node with the folder, if there are several
     #[arg(long, value_name = "N", requires = "place")]
     node: Option<NodeId>,
-    /// Begin a backup although the one in the folder is gone
-    #[arg(long, hide = true, requires = "place")]
+    /// Begin again if the backup in the folder is gone
+    #[arg(long, requires = "place")]
     new: bool,
     /// The time of day, in UTC
     #[arg(long, value_name = "HH:MM", default_value = "03:00", value_parser = parse_minute_of_day, requires = "place")]
@@ -74,14 +74,7 @@ pub(super) async fn run(args: &ScheduleArgs, app: &App) -> anyhow::Result<Exit> 
             app.print_change("turn the nightly backup off", "turned the nightly backup off");
             schedule
         }
-        None => {
-            app.query(
-                "GetBackupSchedule",
-                v1::GetBackupScheduleRequest {},
-                rpc!(tiers.get_backup_schedule),
-            )
-            .await?
-        }
+        None => app.query(v1::GetBackupScheduleRequest {}, rpc!(tiers.get_backup_schedule)).await?,
     };
     if app.style.is_plain() && (args.place.is_some() || args.off) {
         return Ok(Exit::Ok);
@@ -115,8 +108,7 @@ async fn prepare_bucket(
     };
 
     // A mistake leaves no key behind, and nothing is encrypted with a key that is not saved.
-    app.query_long_running("SetBackupSchedule", trial.clone(), rpc!(tiers.set_backup_schedule))
-        .await?;
+    app.query_long_running(trial.clone(), rpc!(tiers.set_backup_schedule)).await?;
     if let Some(key) = key {
         key.save(place, app)?;
     }
@@ -185,5 +177,5 @@ async fn set(
     app: &App,
 ) -> Result<v1::BackupSchedule, Failure> {
     let request = v1::SetBackupScheduleRequest { dry_run: app.dry_run, ..request };
-    app.mutate_long_running("SetBackupSchedule", request, rpc!(tiers.set_backup_schedule)).await
+    app.mutate_long_running(request, rpc!(tiers.set_backup_schedule)).await
 }
