@@ -1924,11 +1924,11 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_su
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "give-up" -d 'Mark the videos of a store that is gone as damaged; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "rm" -d 'Remove a tier that has no videos'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and not __fish_seen_subcommand_from add ls check set snapshot claim give-up rm help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l key-file -d 'Encrypt with this key; a missing file gets a new one' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l key-file -d 'Encrypt with this key, which is made if missing' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -1949,9 +1949,9 @@ bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l encrypt -d 'Encrypt before sending [default: if nodes do at rest]'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l encrypt -d 'Encrypt [default: if the nodes encrypt at rest]'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l no-encrypt -d 'Do not encrypt, although the nodes do at rest'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l sse -d 'Ask the store to encrypt with its own keys (SSE-S3)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l sse -d 'Ask the store to encrypt with its keys (SSE-S3)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l default -d 'tier.auto sends videos here [default: the first]'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l claim -d 'Take the prefix from another library; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from add" -l stale -d 'Allow stale reads from the answering node'
@@ -2028,7 +2028,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcom
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from check" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from check" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from check" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from set" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from set" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from set" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from set" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand tier; and __fish_seen_subcommand_from set" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
@@ -2238,13 +2238,13 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "claim" -d 'Let a recovered library write to its backup; asks first'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "schedule" -d 'Have the cluster back itself up now, and each night'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and not __fish_seen_subcommand_from create verify ls restore extract claim schedule help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l key-file -d 'The key of an encrypted backup in a bucket' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-days -d 'Days that keep a run, 31 at first; --keep-months N, 12 at first' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-months -d 'Months that keep a run; the help names it with `--keep-days`' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-days -d 'Keep one run a day for N days [default: 31]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l keep-months -d 'Keep one run a month for N months [default: 12]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -2265,11 +2265,11 @@ bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l sse -d 'Ask the store to encrypt with its own keys (SSE-S3)'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l as-files -d 'Name files by title, for use without V-Stack; it is remembered'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l verify -d 'Read all files and not only a share, and replace damaged ones'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l sse -d 'Ask the store to encrypt with its keys (SSE-S3)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l as-files -d 'Name files by title, for use without V-Stack'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l verify -d 'Read every file, and replace damaged ones'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l prune -d 'Delete what has left the library; asks first'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l new -d 'Begin a backup although the one in this folder is gone'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l new -d 'Begin again if the backup in the folder is gone'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l stale -d 'Allow stale reads from the answering node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l json -d 'Same as -o json'
@@ -2281,7 +2281,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from create" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
@@ -2317,7 +2317,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from verify" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
@@ -2353,7 +2353,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from ls" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
@@ -2392,7 +2392,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from restore" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
@@ -2431,7 +2431,7 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from extract" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
@@ -2467,13 +2467,13 @@ complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subc
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -l dry-run -d 'Show what would be done, change nothing'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s q -l quiet -d 'Print ids only, and no messages'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from claim" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l node -d 'The node that has the folder; add --new if its backup is gone' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l node -d 'The node with the folder, if there are several' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l at -d 'The time of day, in UTC' -r
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l key-file -d 'Encrypt with this key; a missing file gets a new one' -r -F
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l key-file -d 'Encrypt with this key, which is made if missing' -r -F
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -s C -l context -d 'Use this context of the configuration file' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -s e -l endpoint -d 'Nodes to ask, HOST:PORT[,…]; the first to answer is used' -r
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l token-file -d 'Read the token from this file, - for stdin' -r -F
@@ -2494,11 +2494,11 @@ bar\t''
 plain\t'A line every five seconds'
 json\t'An object a second'
 none\t''"
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l new -d 'Begin a backup although the one in the folder is gone'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l new -d 'Begin again if the backup in the folder is gone'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l off -d 'Make no more backups; those that were made stay'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l encrypt -d 'Encrypt before sending [default: if nodes do at rest]'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l encrypt -d 'Encrypt [default: if the nodes encrypt at rest]'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l no-encrypt -d 'Do not encrypt, although the nodes do at rest'
-complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l sse -d 'Ask the store to encrypt with its own keys (SSE-S3)'
+complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l sse -d 'Ask the store to encrypt with its keys (SSE-S3)'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l stale -d 'Allow stale reads from the answering node'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -s v -l verbose -d 'Log to stderr: -v steps, -vv calls, -vvv everything'
 complete -c vsctl -n "__fish_vsctl_using_subcommand backup; and __fish_seen_subcommand_from schedule" -l json -d 'Same as -o json'

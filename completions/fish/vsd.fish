@@ -137,7 +137,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcom
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l data-dir -d 'Data directory of the node' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l json -d 'Write one JSON document'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from save" -s h -l help -d 'Print help'
-complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
@@ -147,7 +147,7 @@ complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcom
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l older -d 'Take the snapshot before the newest; twice for the one before'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -l dry-run -d 'Say what would be done, and change nothing'
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from load" -s h -l help -d 'Print help'
-complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from info" -l url -d 'The server, as http[s]://HOST[:PORT] [default: AWS]' -r
+complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from info" -l url -d 'Server: http[s]://HOST[:PORT] [default: AWS]' -r
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from info" -l region -d 'The bucket\'s region [default: us-east-1]' -r
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from info" -l credentials-file -d 'Keys in AWS\'s form [default: AWS_* variables]' -r -F
 complete -c vsd -n "__fish_vsd_using_subcommand snapshot; and __fish_seen_subcommand_from info" -l ca-file -d 'Trust the authorities in this PEM file for TLS' -r -F
