@@ -30,10 +30,8 @@ impl Options {
     /// Parses `[--quick] [--json FILE] [PART…]`.
     pub(crate) fn parse(args: &[String], parts: &[&str]) -> BenchResult<Self> {
         let is_set = |value: std::ffi::OsString| !value.is_empty() && value != "0";
-        let mut options = Self {
-            is_quick: std::env::var_os("BENCH_QUICK").is_some_and(is_set),
-            ..Self::default()
-        };
+        let mut options =
+            Self { is_quick: env::var_os("BENCH_QUICK").is_some_and(is_set), ..Self::default() };
         let mut args = args.iter();
         while let Some(arg) = args.next() {
             match arg.as_str() {
