@@ -41,7 +41,7 @@ RUN_TESTS = $(CARGO) run --quiet --profile test --package vs-test-runner --
 BLACK_BOX = test --workspace --exclude vs-sim --test black-box --
 # With the profile of the tests, the macros and the libraries in C are built once for both.
 CLIPPY = clippy --workspace --all-targets --profile test
-IN_ASSETS = cd vsd/src/gateway/assets && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
+IN_ASSETS = cd vsd/gateway/src/assets && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
 IN_LAB_SITE = cd vsctl/src/lab/site && PATH="$(CURDIR)/tests/browser/node_modules/.bin:$$PATH"
 BROWSER_TESTS = node --test --test-concurrency=2 --test-reporter=spec tests/browser/*.test.js
 
@@ -122,7 +122,7 @@ fix: need-lint
 	@$(IN_LAB_SITE) biome check --write
 	@cargo fmt --all
 	@$(CARGO) $(CLIPPY) --fix --allow-dirty --allow-staged
-	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd::gateway::routes:: vs-drift::generated:: vs-tests::formats:: \
+	@export VS_FIX=1; $(RUN_TESTS) --jobs 1 vs-wire:: vsd-gateway::routes:: vs-drift::generated:: vs-tests::formats:: \
 	  the_guide_lists_every_type
 
 long: test-build

@@ -1,5 +1,5 @@
 //! Lets `vsd` find a shared RocksDB library that is not in a system folder, such as the one that
-//! `.dev/env.sh` fetches.
+//! `.dev/env.sh` fetches. Every crate above `vsd-meta` has this script too, for its tests.
 
 use std::env;
 
@@ -11,7 +11,8 @@ fn main() {
     if is_shared && let Ok(folder) = env::var("ROCKSDB_LIB_DIR") {
         println!("cargo::rustc-link-arg=-Wl,-rpath,{folder}");
 
-        if env::var("PROFILE").is_ok_and(|profile| profile == "release") {
+        let is_release = env::var("PROFILE").is_ok_and(|profile| profile == "release");
+        if is_release && env!("CARGO_PKG_NAME") == "vsd" {
             println!(
                 "cargo::warning=this vsd needs {folder} when it runs; `make release` builds one \
                  that does not"

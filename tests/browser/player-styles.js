@@ -1,6 +1,6 @@
 // Prints the hashes of the style elements that the controls of the player create, for the Content-Security-Policy:
 //
-//   node tests/browser/player-styles.js URL-OF-A-VIDEO-PAGE > vsd/src/gateway/assets/vendor/media-chrome.styles
+//   node tests/browser/player-styles.js URL-OF-A-VIDEO-PAGE > vsd/gateway/src/assets/vendor/media-chrome.styles
 import { createHash } from 'node:crypto';
 import { launch } from './players.js';
 

@@ -5,6 +5,11 @@ use std::{net::SocketAddr, path::PathBuf, process::ExitCode};
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use vs_client::cli::{ColorWhen, flags::version, parse, print_failure};
 use vs_core::error::{Exit, Failure};
+use vsd_base::{
+    config::{Config, ConfigSources, environment},
+    system::{exit_now, print},
+};
+use vsd_cluster::join::first_start::StartMode;
 
 use crate::{
     commands::{
@@ -12,10 +17,7 @@ use crate::{
         config_flags::{ConfigFlags, host_port},
         fsck, healthcheck, init, inspect, lost_key, new_key, recover, serve, snapshot,
     },
-    config::{Config, ConfigSources, environment},
     dev,
-    join::first_start::StartMode,
-    system::{exit_now, print},
 };
 
 /// The V-Stack daemon: keeps and serves a video library.

@@ -23,7 +23,7 @@ pub(crate) enum Harness {
 /// What the pool runs as one process.
 #[derive(Clone, Debug)]
 pub(crate) struct Test {
-    /// The package and the path in it, as in `vsd-core::rate::tests::…`, or `browser::` and the
+    /// The package and the path in it, as in `vsd-meta::tls::…`, or `browser::` and the
     /// name of a file.
     pub(crate) name: String,
     pub(crate) harness: Harness,

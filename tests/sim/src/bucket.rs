@@ -13,16 +13,16 @@ use vs_core::{
     sync::lock,
     tier::{MARKER_KEY, ObjectKey},
 };
-use vsd_core::{
+use vsd_core_cluster::{
     cluster::{MetaState, io::OpenTier},
-    meta::{
-        TierCommand,
-        table::{
-            sealed::Sealed,
-            tiers::{BucketAccess, SealedKey},
-        },
-    },
     tier::marker::Marker,
+};
+use vsd_core_state::meta::{
+    TierCommand,
+    table::{
+        sealed::Sealed,
+        tiers::{BucketAccess, SealedKey},
+    },
 };
 
 use crate::{client::Client, invariant::tier1, random::Stream, world::World};

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use vs_core::mutant::Mutant;
-use vsd_core::meta::table::SettingName;
+use vsd_core_state::meta::table::SettingName;
 
 use crate::net::NetConditions;
 

@@ -8,14 +8,10 @@ use vs_core::{
     id::{NodeId, UploadId, VideoId},
     layout::DesiredState,
 };
-use vsd_core::{
-    cluster::MetaState,
-    meta::{
-        Command, TierCommand, UploadBegin,
-        table::{
-            OnDuplicate, Redundancy, Response, SettingName, TrackOptions, UploadEnd, UploadPhase,
-        },
-    },
+use vsd_core_cluster::cluster::MetaState;
+use vsd_core_state::meta::{
+    Command, TierCommand, UploadBegin,
+    table::{OnDuplicate, Redundancy, Response, SettingName, TrackOptions, UploadEnd, UploadPhase},
 };
 
 use crate::{

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use vsd_core::meta::table::SettingName;
+use vsd_core_state::meta::table::SettingName;
 
 use crate::{
     case::{Act, Case, Fault, MOMENTS, Shape, Trigger},

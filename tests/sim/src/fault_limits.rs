@@ -16,13 +16,11 @@ use vs_core::{
     layout::{Layout, Scheme},
     manifest::{MisplacedReplica, ORIGINAL_TRACK, Part, REST_TRACK},
 };
-use vsd_core::{
-    cluster::MetaState,
-    meta::{
-        View,
-        table::{AssetIdState, AssetRecord, AssetState, PendingVersion, UploadPhase},
-    },
-    storage::ChunkKey,
+use vsd_core_cluster::cluster::MetaState;
+use vsd_core_engine::storage::ChunkKey;
+use vsd_core_state::meta::{
+    View,
+    table::{AssetIdState, AssetRecord, AssetState, PendingVersion, UploadPhase},
 };
 
 use crate::{

@@ -2,10 +2,8 @@
 
 use std::{sync::Arc, time::Duration};
 
-use vsd_core::{
-    cluster::MetaState,
-    storage::{ChunkKey, EngineConfig, fix},
-};
+use vsd_core_cluster::cluster::MetaState;
+use vsd_core_engine::storage::{ChunkKey, EngineConfig, fix};
 
 use crate::{
     case::{Fault, Moment, Trigger},
@@ -306,7 +304,9 @@ impl World {
 
         for drive in machine.drives().iter() {
             if power {
-                drive.disk.power_cycle(&mut vsd_core::testing::disk::SimRng::new(rng.roll()));
+                drive
+                    .disk
+                    .power_cycle(&mut vsd_core_engine::testing::disk::SimRng::new(rng.roll()));
             } else {
                 drive.disk.with_faults(|faults| faults.killed_after = None);
             }

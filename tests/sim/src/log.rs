@@ -14,12 +14,10 @@ use std::{
 
 use futures::channel::oneshot;
 use vs_core::{id::NodeId, sync::lock};
-use vsd_core::{
-    cluster::MetaState as _,
-    meta::{
-        Command, CommandEntry, TierCommand,
-        table::{LeaderTerm, Response},
-    },
+use vsd_core_cluster::cluster::MetaState as _;
+use vsd_core_state::meta::{
+    Command, CommandEntry, TierCommand,
+    table::{LeaderTerm, Response},
 };
 
 use crate::{

@@ -12,7 +12,7 @@ use vs_core::{
     id::{DirId, NodeId, UploadId},
     sync::lock,
 };
-use vsd_core::{
+use vsd_core_engine::{
     maintenance,
     storage::{ChunkKey, EngineReader, Location},
     testing::disk::SimDisk,

@@ -8,7 +8,7 @@ use vs_core::{
     manifest::{ORIGINAL_TRACK, TrackKind},
     media::sample_mp4,
 };
-use vsd_core::upload::track_plan::{ConversionMode, TrackPlan};
+use vsd_core_media::upload::track_plan::{ConversionMode, TrackPlan};
 
 use crate::random::Stream;
 

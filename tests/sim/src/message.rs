@@ -11,13 +11,11 @@ use vs_core::{
     manifest::ManifestHead,
     state::ReplicaState,
 };
-use vsd_core::{
-    cluster::{ClusterNode, ClusterView, Unavailable},
-    meta::{
-        Command, UploadBegin,
-        table::{ClientId, LeaderTerm, Response, UploadRecord},
-    },
-    upload::state::UploadState,
+use vsd_core_cluster::cluster::{ClusterNode, ClusterView, Unavailable};
+use vsd_core_media::upload::state::UploadState;
+use vsd_core_state::meta::{
+    Command, UploadBegin,
+    table::{ClientId, LeaderTerm, Response, UploadRecord},
 };
 
 use crate::reader::Consistency;
@@ -42,7 +40,7 @@ pub enum Request {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        terms: vsd_core::cluster::PutTerms,
+        terms: vsd_core_cluster::cluster::PutTerms,
     },
     Get {
         to: NodeId,

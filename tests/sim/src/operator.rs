@@ -3,12 +3,10 @@
 use std::sync::Arc;
 
 use vs_core::limit::PAGE_ITEMS_MAX;
-use vsd_core::{
-    cluster::MetaState,
-    meta::{
-        Command, JobAction,
-        table::{JobRecord, JobState, SettingName},
-    },
+use vsd_core_cluster::cluster::MetaState;
+use vsd_core_state::meta::{
+    Command, JobAction,
+    table::{JobRecord, JobState, SettingName},
 };
 
 use crate::{client::Client, kernel::WORLD, run::CHECKERS, world::World};

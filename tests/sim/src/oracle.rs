@@ -16,7 +16,8 @@ use vs_core::{
     manifest::{Track, TrackKind},
     sync::lock,
 };
-use vsd_core::{meta::table::LeaderTerm, storage::ChunkKey};
+use vsd_core_engine::storage::ChunkKey;
+use vsd_core_state::meta::table::LeaderTerm;
 
 pub use crate::promise::{Level, Promise};
 use crate::{

@@ -7,9 +7,9 @@ use std::{
     sync::Arc,
 };
 
-use vsd_core::{
-    cluster::MetaState,
-    meta::{CommandEntry, MemKvStore, TableError, Txn, View, apply::apply, table::Response},
+use vsd_core_cluster::cluster::MetaState;
+use vsd_core_state::meta::{
+    CommandEntry, MemKvStore, TableError, Txn, View, apply::apply, table::Response,
 };
 
 /// What one entry has changed.

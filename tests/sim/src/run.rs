@@ -19,12 +19,10 @@ use vs_core::{
     mutant::{Mutant, inject},
     sync::lock,
 };
-use vsd_core::{
-    cluster::MetaState,
-    meta::{
-        Command,
-        table::{IngestStatus, UploadPhase},
-    },
+use vsd_core_cluster::cluster::MetaState;
+use vsd_core_state::meta::{
+    Command,
+    table::{IngestStatus, UploadPhase},
 };
 
 use crate::{

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use uuid::Uuid;
-use vsd_core::meta::{
+use vsd_core_state::meta::{
     Command,
     table::{ClientId, Rejection, Response},
 };

@@ -7,16 +7,19 @@ use bytes::Bytes;
 use futures::{StreamExt, stream};
 use uuid::Uuid;
 use vs_core::{error::Failure, hash::Hash, id::VideoId};
-use vsd_core::{
-    cluster::{MetaState, NodeHost},
-    frames::{AudioFormat, Format, Frame, FrameKind, VideoCodec, VideoFormat},
+use vsd_core_cluster::cluster::{MetaState, NodeHost};
+use vsd_core_media::{
+    frames::{Frame, FrameKind},
     live::{
         item::Unit,
         packager::Packager,
         recorder::{Recorder, Slice},
         sequencer::Sequencer,
     },
+};
+use vsd_core_state::{
     meta::{Command, NewStream, StreamCommand},
+    stream_format::{AudioFormat, Format, VideoCodec, VideoFormat},
 };
 
 use crate::{client::Client, invariant::live1::Picture, node::Node, random::Stream, world::World};

@@ -128,7 +128,7 @@ fn seed_of_row(row: &str) -> Option<u64> {
 #[test]
 fn the_model_finds_every_mutant_of_the_engine() {
     use vs_core::mutant::{Mutant, inject};
-    use vsd_core::testing::model;
+    use vsd_core_engine::testing::model;
 
     /// Cases within which each bug must be found.
     const CASES_MAX: u64 = 2_000;

@@ -16,7 +16,7 @@ use vs_core::{
     placement,
     sync::lock,
 };
-use vsd_core::meta::{Command, CommandEntry, MemKvStore, Txn, apply::apply};
+use vsd_core_state::meta::{Command, CommandEntry, MemKvStore, Txn, apply::apply};
 
 use crate::{
     bucket::Bucket,
@@ -325,7 +325,7 @@ fn founding(shape: &Shape, machines: &[Arc<Machine>]) -> Vec<Command> {
 }
 
 fn first_layout(truth: &Replica, machines: &[Arc<Machine>]) -> Layout {
-    use vsd_core::cluster::MetaState;
+    use vsd_core_cluster::cluster::MetaState;
     let state = truth.snapshot();
     let current = state.view().current_layout().ok().flatten();
     let node = |(id, machine): (u64, &Arc<Machine>)| LayoutNode {

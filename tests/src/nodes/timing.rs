@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-/// The long waits of a node, which `vsd/core/src/timing.rs` lists.
+/// The long waits of a node, which `vsd/core/state/src/timing.rs` lists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timing {
     /// Those of a real node, for tests of how long a failure is felt.

@@ -32,7 +32,7 @@ use vs_core::{
     tier::ObjectKey,
 };
 use vs_tests::{mutate::mutate, random::Rng, repo};
-use vsd_core::testing::fuzz::Decoder;
+use vsd_core_engine::testing::fuzz::Decoder;
 
 use super::publisher;
 

@@ -1,8 +1,8 @@
 //! Takes a publisher's bytes through all the code of a node that parses them (SEC-1).
 
 use vs_core::error::Failure;
-use vsd_core::{
-    frames::{Frame, Input, VideoFormat, mp4, nal},
+use vsd_core_media::{
+    frames::{Frame, Input, mp4},
     live::{
         packager::Packager,
         sequencer::{Sequencer, TrackTimes},
@@ -10,6 +10,7 @@ use vsd_core::{
     },
     rtmp::{Event, Session},
 };
+use vsd_core_state::stream_format::{VideoFormat, nal};
 
 const HANDSHAKE: [u8; 3_073] = [3; 3_073];
 /// It is odd, so that headers are cut at every place.

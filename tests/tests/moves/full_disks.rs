@@ -23,7 +23,7 @@ use vs_tests::{
     },
     wait::{poll_slowly, wait_for},
 };
-use vsd_core::timing::Timing;
+use vsd_core_state::timing::Timing;
 
 const MIB: u64 = 1 << 20;
 /// Videos are smaller than a small disk, and not so small that they make no difference.

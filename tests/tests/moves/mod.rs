@@ -1,7 +1,7 @@
 //! Data moves when a cluster grows, shrinks or fills up.
 
+mod blockers;
 mod full_disks;
-mod holdups;
 mod interrupted;
 mod rebalance;
 mod scaling;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use vs_tests::repo;
 
-const TABLES: &str = "vsd/core/src/meta/table/";
+const TABLES: &str = "vsd/core/state/src/meta/table/";
 /// What the last column may begin with, besides a file of the backup.
 const DERIVED: &str = "derived";
 

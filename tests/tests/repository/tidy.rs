@@ -5,29 +5,56 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_tests::repo;
 
-/// Crates of the workspace and those of them that each may use.
+/// The crates of the workspace. Each may use those beside it, and all that these may use.
 const MAY_USE: &[(&str, &[&str])] = &[
     ("vs-core", &[]),
     ("vs-wire", &["vs-core"]),
-    ("vs-json", &["vs-core", "vs-wire"]),
-    ("vs-client", &["vs-core", "vs-wire"]),
-    ("vsd-core", &["vs-core"]),
+    ("vs-json", &["vs-wire"]),
+    ("vs-client", &["vs-wire"]),
+    ("vsd-core-engine", &["vs-core"]),
+    ("vsd-core-state", &["vs-core"]),
+    ("vsd-core-cluster", &["vsd-core-engine", "vsd-core-state"]),
+    ("vsd-core-media", &["vsd-core-cluster"]),
+    ("vsd-base", &["vs-client", "vsd-core-engine", "vsd-core-state"]),
+    ("vsd-store", &["vsd-base", "vsd-core-cluster"]),
+    ("vsd-meta", &["vsd-base", "vsd-core-cluster"]),
+    ("vsd-cluster", &["vsd-meta", "vsd-store"]),
+    ("vsd-events", &["vs-json", "vsd-cluster"]),
+    ("vsd-library", &["vs-json", "vsd-cluster", "vsd-core-media"]),
+    ("vsd-access", &["vsd-library"]),
+    ("vsd-search", &["vsd-library"]),
+    ("vsd-live", &["vsd-library"]),
+    ("vsd-admin", &["vsd-access", "vsd-events", "vsd-live", "vsd-search"]),
+    ("vsd-gateway", &["vsd-admin"]),
+    ("vsd", &["vsd-gateway"]),
     ("vsplay-core", &["vs-core"]),
-    ("vsd", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsd-core"]),
-    ("vsctl", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsplay-core"]),
-    ("vsplay", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsplay-core"]),
-    ("vs-tests", &["vs-core", "vs-wire", "vs-json", "vs-client", "vsd-core"]),
-    ("vs-drift", &["vs-client", "vs-tests", "vsd", "vsctl", "vsplay"]),
-    ("vs-bench", &["vs-core", "vs-wire", "vs-client", "vsd-core", "vsd"]),
-    ("vs-sim", &["vs-core", "vsd-core", "vsplay-core"]),
+    ("vsctl", &["vs-json", "vs-client", "vsplay-core"]),
+    ("vsplay", &["vs-json", "vs-client", "vsplay-core"]),
+    ("vs-tests", &["vs-json", "vs-client", "vsd-core-media"]),
+    ("vs-drift", &["vs-tests", "vsd", "vsctl", "vsplay"]),
+    ("vs-bench", &["vsd-cluster", "vsd-core-media"]),
+    ("vs-sim", &["vsd-core-media", "vsplay-core"]),
     ("vs-test-runner", &[]),
 ];
 /// Planted mistakes: nobody enables them but the simulator.
 const MUTANTS: &str = "mutants";
-/// Databases and consensus are the daemon's business.
-const VSD_ONLY: &[&str] = &["openraft", "rocksdb"];
-/// Crates that decide and never act.
-const CORES: &[&str] = &["proto/core", "vsd/core", "vsplay/core"];
+/// Libraries that are slow to build, and the one crate that uses each.
+const OWNERS: &[(&str, &str)] = &[
+    ("openraft", "vsd-meta"),
+    ("rocksdb", "vsd-meta"),
+    ("rusqlite", "vsd-search"),
+    ("amqprs", "vsd-events"),
+    ("rskafka", "vsd-events"),
+];
+/// Crates that decide and never act, and their folders.
+const CORES: &[(&str, &str)] = &[
+    ("vs-core", "proto/core"),
+    ("vsd-core-engine", "vsd/core/engine"),
+    ("vsd-core-state", "vsd/core/state"),
+    ("vsd-core-cluster", "vsd/core/cluster"),
+    ("vsd-core-media", "vsd/core/media"),
+    ("vsplay-core", "vsplay/core"),
+];
 /// These would bring clocks, sockets and files in by the back door.
 const NOT_IN_CORES: &[&str] =
     &["tokio", "nix", "hyper", "tonic", "axum", "rand", "jiff", "tempfile"];
@@ -60,7 +87,7 @@ const GENERATED: &[&str] = &[
     "man/",
     "completions/",
     "Cargo.lock",
-    "vsd/src/gateway/assets/hls.",
+    "vsd/gateway/src/assets/hls.",
 ];
 
 /// The workspace's packages with the names of all that they depend on, for whatever purpose.
@@ -88,22 +115,25 @@ fn packages() -> BTreeMap<String, (BTreeSet<String>, BTreeSet<String>)> {
     packages.map(named).collect()
 }
 
+fn may_use(user: &str, used: &str) -> bool {
+    let beside = MAY_USE.iter().filter(|(name, _)| *name == user).flat_map(|(_, below)| *below);
+    beside.copied().any(|below| below == used || may_use(below, used))
+}
+
 #[test]
 fn dependencies_point_one_way() {
     let packages = packages();
     let known: BTreeSet<_> = MAY_USE.iter().map(|(name, _)| (*name).to_owned()).collect();
     assert_eq!(packages.keys().cloned().collect::<BTreeSet<_>>(), known, "the crates of the guide");
-    for (name, allowed) in MAY_USE {
+    for (name, _) in MAY_USE {
         let (all, _) = &packages[*name];
-        let own: Vec<_> = all
-            .iter()
-            .filter(|used| known.contains(*used) && !allowed.contains(&used.as_str()))
-            .collect();
+        let own: Vec<_> =
+            all.iter().filter(|used| known.contains(*used) && !may_use(name, used)).collect();
         assert!(own.is_empty(), "{name} must not use {own:?}");
-        for only in VSD_ONLY {
+        for (library, owner) in OWNERS {
             assert!(
-                *name == "vsd" || !all.contains(*only),
-                "{name} uses {only}: that is vsd's alone"
+                name == owner || !all.contains(*library),
+                "{name} uses {library}: that is {owner}'s alone"
             );
         }
     }
@@ -123,7 +153,7 @@ fn ring_is_the_one_provider_of_tls() {
 
 #[test]
 fn nobody_plants_mistakes_but_the_simulator() {
-    let defining = ["proto/core/Cargo.toml", "vsd/core/Cargo.toml", "tests/sim/Cargo.toml"];
+    let defining = ["proto/core/Cargo.toml", "tests/sim/Cargo.toml"];
     let names = repo::files().into_iter().filter(|name| name.ends_with("Cargo.toml"));
     let enabling = names.filter(|name| repo::text(name).is_some_and(|text| text.contains(MUTANTS)));
     assert_eq!(enabling.collect::<BTreeSet<_>>(), defining.map(str::to_owned).into());
@@ -132,13 +162,13 @@ fn nobody_plants_mistakes_but_the_simulator() {
 #[test]
 fn cores_decide_and_never_act() {
     let packages = packages();
-    for name in ["vs-core", "vsd-core", "vsplay-core"] {
-        let (_, normal) = &packages[name];
+    for (name, _) in CORES {
+        let (_, normal) = &packages[*name];
         let worldly: Vec<_> = NOT_IN_CORES.iter().filter(|name| normal.contains(**name)).collect();
         assert!(worldly.is_empty(), "{name} uses {worldly:?}");
     }
     let mut found = Vec::new();
-    for core in CORES {
+    for (_, core) in CORES {
         let below = format!("{core}/src/");
         let sources: Vec<_> =
             repo::files().into_iter().filter(|name| name.starts_with(&below)).collect();
@@ -300,6 +330,9 @@ fn sources_fit_a_screen() {
 /// The checks above find what they are there to find.
 #[test]
 fn checks_detect_violations() {
+    assert!(may_use("vsd-search", "vsd-base"));
+    assert!(!may_use("vsd-search", "vsd-access") && !may_use("vsd-meta", "vsd-core-media"));
+
     assert_eq!(
         worldly_uses("use std::{\n    fmt,\n    net::IpAddr,\n};\nlet x = std::fs::read();"),
         ["std::net", "std::fs"]

@@ -29,7 +29,7 @@ use vs_tests::{
     storage::{Video, list_chunks},
     wait::{TIMEOUT, wait_for},
 };
-use vsd_core::access::routes::{ROUTES, find_route};
+use vsd_core_state::access::routes::{ROUTES, find_route};
 
 /// Each may do all that those before it may.
 const CALLERS: [&str; 5] = ["nobody", "viewer", "uploader", "operator", "admin"];
@@ -226,7 +226,7 @@ fn every_route_is_in_the_table_and_serves_only_the_roles_that_it_names() {
         assert_eq!(
             need.is_none(),
             is_internal,
-            "{route} needs a line in vsd/core/src/access/routes.rs"
+            "{route} needs a line in vsd/core/state/src/access/routes.rs"
         );
         unused.remove(&line_of(&route).map_or("", |(line, _)| line));
         let lowest =

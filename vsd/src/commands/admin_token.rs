@@ -11,9 +11,11 @@ use vs_core::{
     token::{Secret, Token},
 };
 use vs_wire::v1;
+use vsd_base::system::print;
+use vsd_cluster::join::data_dir;
+use vsd_meta::tls::node::NodeTls;
 
 use super::config_flags::ConfigFlags;
-use crate::{join::data_dir, system::print, tls::node::NodeTls};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 

@@ -14,8 +14,7 @@ use vs_core::{
     error::Failure,
     text::{shell_quote, shell_quote_path},
 };
-
-use crate::config::{Config, ConfigSources, NodeConfig, environment};
+use vsd_base::config::{Config, ConfigSources, NodeConfig, environment};
 
 /// Commands that take all of [`ConfigFlags`].
 const NODE_COMMANDS: [&str; 5] =

@@ -9,8 +9,7 @@ use std::{
 use nix::unistd::{User, geteuid};
 use vs_client::cli::marker::NodeMarker;
 use vs_core::error::{ErrorCode, Failure};
-
-use crate::config::Config;
+use vsd_base::config::Config;
 
 /// Changes the owner when it is dropped, however the command ends.
 #[derive(Debug)]

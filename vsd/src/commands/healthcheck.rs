@@ -8,9 +8,9 @@ use std::{
 };
 
 use vs_core::error::{ErrorCode, Exit, Failure};
+use vsd_base::system::print;
 
 use super::config_flags::ConfigFlags;
-use crate::system::print;
 
 const TIMEOUT: Duration = Duration::from_secs(5);
 const ANSWER_BYTES_MAX: u64 = 64 << 10;

@@ -6,19 +6,17 @@ use std::time::Duration;
 use clap::Args;
 use vs_client::cli::complete_hint;
 use vs_core::error::{ErrorCode, Failure};
+use vsd_base::system::print;
+use vsd_cluster::join::{
+    data_dir::{self, DataDir, InitMode},
+    first_start::{StartMode, open_data_dir, owner_of_chunks},
+    marker::MarkerFile,
+    request::{Seeds, join_cluster, rejoin_cluster},
+};
 
 use super::{
     config_flags::{ConfigFlags, host_port},
     file_owner::FileOwner,
-};
-use crate::{
-    join::{
-        data_dir::{self, DataDir, InitMode},
-        first_start::{StartMode, open_data_dir, owner_of_chunks},
-        marker::MarkerFile,
-        request::{Seeds, join_cluster, rejoin_cluster},
-    },
-    system::print,
 };
 
 /// How long a person waits for the cluster to admit the node.

@@ -16,16 +16,17 @@ use vs_core::{
     id::AssetId,
     unit::human_bytes,
 };
-use vsd_core::storage::{
+use vsd_base::system::print;
+use vsd_core_engine::storage::{
     ChunkKey, FooterState, InspectError, OpenSuperblock, PayloadStatus, RecordInfo, RecordKind,
     SuperblockContents, find_records, newest_versions, open_superblock,
 };
+use vsd_store::storage::disk::ReadOnlyDisk;
 
 use super::stopped_node::{
     ChunkDir, ChunkDirs, NodeArgs, chunk_dirs, format_sequence, format_table, superblock_error,
     to_json,
 };
-use crate::{storage::disk::ReadOnlyDisk, system::print};
 
 /// Fewest hexadecimal digits that name a chunk.
 const PREFIX_DIGITS_MIN: usize = 8;

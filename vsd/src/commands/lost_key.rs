@@ -15,23 +15,21 @@ use vs_core::{
     error::{ErrorCode, Failure},
     text::shell_quote_path,
 };
-use vsd_core::storage::{InspectError, cipher::KeyRing, open_by_number, superblock_numbers};
+use vsd_base::{files::create_dir_synced, system::print};
+use vsd_cluster::join::data_dir;
+use vsd_core_engine::storage::{InspectError, cipher::KeyRing, open_by_number, superblock_numbers};
+use vsd_library::upload::spool::Spool;
+use vsd_store::storage::{
+    disk::RealDisk,
+    identity::{IDENTITY, IS_NEW, SET_ASIDE},
+    key_file::{key_file, read_keys},
+};
 
 use super::{
     config_flags::ConfigFlags,
     file_owner::FileOwner,
     new_key::add_key,
     stopped_node::{ChunkDir, chunk_dirs, lock_dir},
-};
-use crate::{
-    join::data_dir,
-    storage::{
-        disk::RealDisk,
-        identity::{IDENTITY, IS_NEW, SET_ASIDE, create_dir_synced},
-        key_file::{key_file, read_keys},
-    },
-    system::print,
-    upload::spool::Spool,
 };
 
 #[derive(Debug, Args)]

@@ -12,6 +12,8 @@ pub(crate) mod new_key;
 pub(crate) mod recover;
 pub(crate) mod routers;
 pub(crate) mod serve;
+mod services;
 pub(crate) mod snapshot;
 pub(crate) mod stopped_node;
 mod tier_snapshot;
+mod timing;

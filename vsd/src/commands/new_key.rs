@@ -6,9 +6,9 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
 };
-use vsd_core::storage::cipher::StorageKey;
-
-use crate::{storage::key_file::read_keys, system::print};
+use vsd_base::system::print;
+use vsd_core_engine::storage::cipher::StorageKey;
+use vsd_store::storage::key_file::read_keys;
 
 /// Runs `vsd new-key`.
 pub(crate) fn main(file: &Path) -> Result<(), Failure> {

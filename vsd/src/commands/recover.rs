@@ -22,20 +22,22 @@ use vs_core::{
     id::NodeId,
     unit::human_ago,
 };
-
-use super::{file_owner::FileOwner, stopped_node::NodeArgs};
-use crate::{
+use vsd_base::{
     config::Config,
-    join::data_dir::{self, DataDir, NodeIdentity},
+    system::{print, wall_ms},
+};
+use vsd_cluster::join::data_dir::{self, DataDir, NodeIdentity};
+use vsd_meta::{
     raft::{
         offline::{self, OfflineSummary},
         peers::{NewerIncarnation, PeerIdentity},
         quorum::{self, NodeProbe},
         rebuild::rebuild_state_if_damaged,
     },
-    system::{print, wall_ms},
     tls::node::NodeTls,
 };
+
+use super::{file_owner::FileOwner, stopped_node::NodeArgs};
 
 /// Characters of the cluster's id to type as confirmation.
 const TYPED_CHARS: usize = 8;

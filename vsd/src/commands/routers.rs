@@ -2,42 +2,44 @@
 
 use std::sync::{Arc, Weak};
 
-use vs_core::{error::Failure, id::NodeId};
-use vsd_core::{access::caller::Caller, meta::table::Role};
-
-use crate::{
-    access::{logins::Logins, service::AccessService, web_address::WebAddress},
-    admin::services::Services,
-    cluster::chunks::ChunkSender,
-    config::Config,
-    faults::injector::{FaultInjector, FaultService},
-    gateway::{routes, state::Gateway},
-    gc::collector::GarbageCollector,
-    grpc, logging,
-    metrics::Metrics,
-    operations::{
+use vs_core::error::Failure;
+use vsd_access::{logins::Logins, service::AccessService};
+use vsd_admin::{
+    doctor::{
         cluster_checks::problems,
         health::Health,
         probes::{self, Probes},
-        service::OperationsService,
-        upgrade::UpgradeTimer,
     },
-    port::gate::{Gate, Routers},
-    storage::{http, reserve::MetaReserve, store::ChunkStore},
+    node::Node,
+    nodes::upgrade::UpgradeTimer,
+    operations::OperationsService,
+};
+use vsd_base::{config::Config, logging, metrics::Metrics, web_address::WebAddress};
+use vsd_cluster::{cluster::chunks::ChunkSender, gc::collector::GarbageCollector};
+use vsd_core_state::{access::caller::Caller, meta::table::Role};
+use vsd_gateway::{routes, state::Gateway};
+use vsd_store::{
+    faults::injector::{FaultInjector, FaultService},
+    storage::{http, reserve::MetaReserve},
 };
 
-/// The parts of a node that have metrics and are not among its [`Services`].
+use crate::{
+    grpc,
+    port::gate::{Gate, Routers},
+};
+
+/// The parts of a node that have metrics and are not among its [`Node`].
 pub(super) struct NodeCounters {
     pub(super) reserve: Arc<MetaReserve>,
     pub(super) gc: Arc<GarbageCollector>,
     pub(super) repair_sender: ChunkSender,
-    /// It owns the routers.
+    /// The gate, which counts requests. It is weak because the gate owns the routers.
     pub(super) gate: Weak<Gate>,
 }
 
 struct Scrape {
     counters: NodeCounters,
-    services: Services,
+    node: Node,
     logins: Arc<Logins>,
     gateway: Option<Arc<Gateway>>,
 }
@@ -45,80 +47,69 @@ struct Scrape {
 /// The routers that the gate sends requests to.
 pub(super) fn routers(
     config: &Arc<Config>,
-    services: Services,
+    node: Node,
     logins: Arc<Logins>,
     upgrade: Arc<UpgradeTimer>,
     counters: NodeCounters,
     faults: Option<&Arc<FaultInjector>>,
 ) -> Result<Routers, Failure> {
     let access = AccessService {
-        meta: services.meta.clone(),
+        meta: node.meta.clone(),
         logins: logins.clone(),
-        library: services.library.clone(),
+        library: node.library.clone(),
         web_address: WebAddress::new(config),
     };
-    let operations =
-        OperationsService { config: config.clone(), services: services.clone(), upgrade };
-    let faults = FaultService::new(services.node, services.store.clone(), faults.cloned());
-    let grpc = grpc::router::router(services.clone(), access.clone(), operations.clone(), faults)?;
+    let operations = OperationsService { config: config.clone(), node: node.clone(), upgrade };
+    let faults = FaultService::new(node.id, node.store.clone(), faults.cloned());
+    let grpc = grpc::router(&node, access.clone(), operations.clone(), faults)?;
 
     let is_gateway = config.node.roles.contains(&Role::Gateway);
     let gateway = is_gateway.then(|| Arc::new(Gateway::new(access, operations)));
 
-    let scrape = Scrape { counters, services: services.clone(), logins, gateway: gateway.clone() };
-    let rebuilder = Arc::new(services.unstored_chunks.clone());
-    let mut http =
-        node_router(services.store.clone(), services.node, rebuilder, probes_of(services, scrape));
+    let scrape = Scrape { counters, node: node.clone(), logins, gateway: gateway.clone() };
+    let rebuilder = Arc::new(node.admin.unstored_chunks.clone());
+    let mut http = http::router(node.store.clone(), node.id, rebuilder)
+        .merge(probes::router(probes_of(node, scrape)));
     if let Some(gateway) = &gateway {
         http = http.merge(routes::router(gateway.clone()));
     }
     Ok(Routers { grpc, http, refusals: gateway.map(routes::refusals) })
 }
 
-fn probes_of(services: Services, scrape: Scrape) -> Probes {
-    let store = services.store.clone();
+fn probes_of(node: Node, scrape: Scrape) -> Probes {
+    let store = node.store.clone();
     let scrape = Arc::new(scrape);
     Probes {
         // The port is open only while the node can serve, so this only tells whether a chunk
         // directory takes writes.
         ready: Arc::new(move || store.ready()),
         problems: Arc::new(move |caller| {
-            let services = services.clone();
-            Box::pin(async move { Ok(problems(&Health::of(&services, &caller).await?)) })
+            let node = node.clone();
+            Box::pin(async move { Ok(problems(&Health::of(&node, &caller).await?)) })
         }),
         metrics: Arc::new(move || Box::pin(scrape.clone().metrics())),
     }
 }
 
-/// What every node answers over HTTP: chunks and probes.
-pub(crate) fn node_router(
-    store: Arc<ChunkStore>,
-    node: NodeId,
-    rebuilder: Arc<dyn http::ChunkRebuilder>,
-    probes: Probes,
-) -> axum::Router {
-    http::router(store, node, rebuilder).merge(probes::router(probes))
-}
-
 impl Scrape {
     async fn metrics(self: Arc<Self>) -> Metrics {
-        let Self { counters, services, logins, gateway } = &*self;
+        let Self { counters, node, logins, gateway } = &*self;
         // Metrics name no video, and count all of them whoever asks.
-        let health = Health::of(services, &Caller::Node(services.node)).await;
-        let index = services.search.index().await;
+        let health = Health::of(node, &Caller::Node(node.id)).await;
+        let index = node.search.index().await;
 
         Metrics::of(|to| {
-            services.store.metrics(to);
-            services.meta.metrics(to);
-            services.maintenance.metrics(to);
-            services.uploader.metrics(to);
-            services.reader.metrics(to);
-            services.library.positions.metrics(to);
-            services.thumbnails.metrics(to);
-            services.workshop.metrics(to);
-            services.library.piece_waits.metrics(to);
-            services.live.metrics(to);
-            services.search.metrics(&index, to);
+            node.store.metrics(to);
+            node.meta.metrics(to);
+            node.admin.maintenance.metrics(to);
+            node.uploader.metrics(to);
+            node.reader.metrics(to);
+            node.library.positions.metrics(to);
+            node.thumbnails.metrics(to);
+            node.encoder_host.metrics(to);
+            node.library.piece_waits.metrics(to);
+            node.live.metrics(to);
+            node.search.metrics(&index, to);
             counters.reserve.metrics(to);
             counters.gc.metrics(to);
             counters.repair_sender.metrics("repair", to);
@@ -138,11 +129,9 @@ impl Scrape {
             to.total(
                 "start_timestamp_seconds",
                 "When this node became ready.",
-                services.started_ms / 1_000,
+                node.admin.started_ms / 1_000,
             );
-            if let Some(at_s) =
-                services.meta.tls().public.as_ref().and_then(|own| own.expires_at_s())
-            {
+            if let Some(at_s) = node.meta.tls().public.as_ref().and_then(|own| own.expires_at_s()) {
                 to.total(
                     "certificate_expiry_timestamp_seconds",
                     "When gateway.certificate expires.",

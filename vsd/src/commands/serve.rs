@@ -9,7 +9,6 @@ use tokio::{
     task::JoinHandle,
 };
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
-
 use vs_client::{
     cli::file_system::file_system_of,
     connect::{chunk::ChunkClient, connection::reach_self_at},
@@ -17,29 +16,17 @@ use vs_client::{
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1;
-use vsd_core::{
-    encode::transcript::Transcriber,
-    meta::{Command, table::Role},
-    storage::cipher::{KeyRing, StorageKey},
-    timing::Timing,
-};
-
-use super::{
-    file_owner::FileOwner,
-    routers::{NodeCounters, routers},
-};
-use crate::{
-    access::{logins::Logins, switch},
-    admin::services::Services,
-    cluster::{chunks::ChunkSender, io::DaemonHost},
+use vsd_access::{logins::Logins, switch};
+use vsd_admin::{node::Node, nodes::upgrade::UpgradeTimer};
+use vsd_base::{
     config::{Config, node_spec},
-    encode::{EncodeTasks, original::WorkerTools, whisper::Whisper, workshop::NodeWorkshop},
-    events::{alarms, service::EventService, sinks::supervisor},
-    faults::{
-        faulty_disk::open_faulty,
-        injector::{FaultInjector, fault_injector},
-    },
-    gateway::state::{chunk_cache_bytes, small_cache_bytes},
+    logging::init_logging,
+    poll::next_poll,
+    system::{exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal},
+};
+use vsd_cluster::{
+    DaemonHost,
+    cluster::buckets::Buckets,
     gc::collector::GarbageCollector,
     join::{
         chunk_dirs::{NodeRegistration, open_storage_dirs},
@@ -49,27 +36,38 @@ use crate::{
         marker::MarkerFile,
         request::{Seeds, join_cluster, rejoin_cluster, source_ip},
     },
-    library::{reader::NodeReader, service::Library, unstored_chunks::UnstoredChunks},
-    live::{presence::Presence, service::LiveService},
-    logging::init_logging,
+    repair::executor::spawn_repairer,
+};
+use vsd_core_engine::storage::cipher::KeyRing;
+use vsd_core_media::encode::transcript::Transcriber;
+use vsd_core_state::{
+    meta::{Command, table::Role},
+    timing::Timing,
+};
+use vsd_events::{alarms, sinks::supervisor};
+use vsd_library::{
+    encode::{EncodeTasks, whisper::Whisper},
+    upload::sessions::{Uploader, UploaderOptions},
+};
+use vsd_live::presence::Presence;
+use vsd_meta::{
+    Meta,
+    meta::{
+        cluster_view::NodeInfoSource,
+        meta_node::{MetaOptions, OpenMode},
+    },
+    sealing::SealingKeys,
+    tls::node::NodeTls,
+};
+use vsd_store::{
+    faults::{
+        faulty_disk::open_faulty,
+        injector::{FaultInjector, fault_injector},
+    },
     maintenance::{
         service::MaintenanceService,
         worker::{MaintenanceWorker, maintenance_config},
     },
-    meta::{
-        cluster_view::NodeInfoSource,
-        handle::Meta,
-        meta_node::{MetaOptions, OpenMode},
-    },
-    operations::upgrade::UpgradeTimer,
-    poll::next_poll,
-    port::{
-        gate::{Gate, Routers},
-        listen,
-    },
-    repair::{executor::spawn_repairer, service::RepairService},
-    sealing::SealingKeys,
-    search::service::SearchService,
     storage::{
         disk::RealDisk,
         key_file::{key_file, load_keys},
@@ -77,14 +75,17 @@ use crate::{
         sorting,
         store::ChunkStore,
     },
-    system::{
-        exit_for_signal, extend_start_timeout, raise_fd_limit, sd_notify, stop_signal, wall_ms,
-    },
-    testing::timing::{heartbeat_interval, timing_from_environment},
-    thumbnails::{files::ThumbnailFiles, pictures::Pictures, service::Thumbnails},
-    tier::{reader::TierReader, service::TierService},
-    tls::node::NodeTls,
-    upload::sessions::{Uploader, UploaderOptions},
+};
+
+use super::{
+    file_owner::FileOwner,
+    routers::{NodeCounters, routers},
+    services::{Parts, start_services},
+    timing::{heartbeat_interval, timing_from_environment},
+};
+use crate::port::{
+    gate::{Gate, Routers},
+    listen,
 };
 
 /// How often a joining node checks whether it has the beginning of the log, and how often it warns
@@ -258,18 +259,7 @@ struct RunningNode {
     /// Notified when the cluster knows of a fault in a directory that this node opened as healthy.
     restart_needed: Arc<Notify>,
     background: Vec<AbortOnDropHandle<()>>,
-    services: Services,
-}
-
-fn thumbnails(
-    config: &Config,
-    meta: &Meta,
-    tools: &WorkerTools,
-    key: Option<StorageKey>,
-) -> Thumbnails {
-    let files = ThumbnailFiles::open(&config.node.data_dir, key);
-    let pictures = Pictures::new(tools.ffmpeg.clone(), small_cache_bytes(config));
-    Thumbnails::new(meta.clone(), tools.library.clone(), tools.reader.clone(), pictures, files)
+    node: Node,
 }
 
 impl RunningNode {
@@ -286,7 +276,7 @@ impl RunningNode {
         let meta = &gate.meta;
         become_member(config, data, meta).await?;
 
-        let node = data.identity.node;
+        let id = data.identity.node;
         let open_disk = |path: &Path, lock| match faults {
             Some(faults) => open_faulty(path, Some(lock), faults.clone()),
             None => RealDisk::new(path, Some(lock)),
@@ -298,70 +288,53 @@ impl RunningNode {
         let presence = Arc::new(Presence::default());
         meta.set_node_info_source(local_node_info(&store, reserve, presence.clone(), config));
 
+        let buckets = Arc::new(Buckets::new(meta.clone()));
+        let new_client = || ChunkClient::with_local_address(source_ip(config));
+        let new_host =
+            |chunks| DaemonHost::new(meta.clone(), store.clone(), buckets.clone(), chunks);
+        let host = Arc::new(new_host(new_client()));
+
         let key = keys.current().cloned();
-        let uploader =
-            Uploader::start(uploader_options(config, data, &store, keys), meta.clone()).await?;
+        let options = uploader_options(config, data, &store, host.clone(), keys);
+        let uploader = Uploader::start(options, meta.clone()).await?;
         let maintenance = MaintenanceService::start(
-            node,
+            id,
             store.dirs_shared(),
             maintenance_config(&config.storage),
         )?;
 
-        let chunks = ChunkClient::with_local_address(source_ip(config));
-        let sender = ChunkSender::new(chunks.clone(), meta.clone());
+        let chunks = new_client();
+        let repair_host = new_host(chunks.clone());
+        let repair_sender = repair_host.sender().clone();
         let repairer_stop = CancellationToken::new();
-        let buckets = uploader.shared_host().buckets.clone();
-        let host =
-            DaemonHost::new(meta.clone(), store.clone(), buckets, chunks.clone(), sender.clone());
-        let (repairer, repairer_task) = spawn_repairer(host, repairer_stop.clone());
-        let gc = Arc::new(GarbageCollector::start(meta.clone(), store.clone(), node));
+        let (repairer, repairer_task) = spawn_repairer(repair_host, repairer_stop.clone());
+        let gc = Arc::new(GarbageCollector::start(meta.clone(), store.clone(), id));
 
-        let library = Library::start(meta.clone(), uploader.shared_host());
-        let tiers = TierReader::new(config, uploader.shared_host(), key.clone());
-        let reader =
-            Arc::new(NodeReader::new(store.clone(), tiers, chunks, chunk_cache_bytes(config)));
-        let worker_tools = WorkerTools {
-            host: uploader.shared_host(),
-            ffmpeg: Arc::new(uploader.ffmpeg()),
-            library: library.clone(),
-            reader: reader.clone(),
-        };
-        let thumbnails = thumbnails(config, meta, &worker_tools, key);
-        let workshop =
-            Arc::new(NodeWorkshop::new(config, meta.clone(), worker_tools.ffmpeg.clone()));
-        let encoding = EncodeTasks::start(worker_tools, workshop.clone(), config);
-
-        let services = Services {
+        let parts = Parts {
             meta: meta.clone(),
             store: store.clone(),
             maintenance: maintenance.clone(),
-            repair: RepairService { meta: meta.clone(), node, repairer },
-            unstored_chunks: UnstoredChunks::new(library.clone(), reader.clone()),
-            thumbnails: Arc::new(thumbnails),
-            search: Arc::new(SearchService::new(config, meta, &library, &reader)?),
-            live: LiveService::new(config, meta.clone(), uploader.shared_host(), presence),
-            events: EventService { meta: meta.clone() },
-            tiers: TierService { meta: meta.clone(), host: uploader.shared_host() },
-            library,
-            workshop,
-            reader,
             uploader: uploader.clone(),
-            node,
-            started_ms: wall_ms(),
             shutdown: closed,
+            host,
+            chunks,
+            key,
+            repairer,
+            presence,
         };
+        let (node, encoding) = start_services(config, parts)?;
 
         let upgrade = UpgradeTimer::new(config, meta.clone());
         let config = Arc::new(config.clone());
         let counters = NodeCounters {
             reserve: reserve.clone(),
             gc: gc.clone(),
-            repair_sender: sender,
+            repair_sender,
             gate: Arc::downgrade(gate),
         };
-        let background = spawn_background(&config, &services, upgrade.clone());
+        let background = spawn_background(&config, &node, upgrade.clone());
         let routers =
-            routers(&config, services.clone(), gate.logins.clone(), upgrade, counters, faults)?;
+            routers(&config, node.clone(), gate.logins.clone(), upgrade, counters, faults)?;
 
         let (send_last_report, last_report) = watch::channel(false);
         let restart_needed = Arc::new(Notify::new());
@@ -384,7 +357,7 @@ impl RunningNode {
             fault_reporter: tokio::spawn(reporting),
             send_last_report,
             restart_needed,
-            services,
+            node,
             background,
         };
         Ok((running, routers))
@@ -393,7 +366,7 @@ impl RunningNode {
     /// Stops the roles, then the ports, the disks and the metadata.
     async fn stop(self, meta: &Meta, server: JoinHandle<Vec<()>>, closing: &watch::Sender<bool>) {
         drop(self.background);
-        tokio::join!(self.services.live.stop(), self.services.library.commit_before_stop());
+        tokio::join!(self.node.live.stop(), self.node.library.commit_before_stop());
         self.gc.stop();
         self.repairer_stop.cancel();
         if let Err(error) = self.repairer_task.await {
@@ -438,32 +411,32 @@ impl RunningNode {
 /// Starts the tasks that need no orderly stop.
 fn spawn_background(
     config: &Arc<Config>,
-    services: &Services,
+    node: &Node,
     upgrade: Arc<UpgradeTimer>,
 ) -> Vec<AbortOnDropHandle<()>> {
-    let meta = services.meta.clone();
+    let meta = node.meta.clone();
     let tasks = [
         tokio::spawn(switch::keep_following(config.clone(), meta.clone())),
         tokio::spawn(upgrade.run()),
-        tokio::spawn(services.search.clone().run()),
-        tokio::spawn(services.live.clone().run()),
-        tokio::spawn(alarms::keep_watching(meta.clone(), services.repair.repairer.clone())),
+        tokio::spawn(node.search.clone().run()),
+        tokio::spawn(node.live.clone().run()),
+        tokio::spawn(alarms::keep_watching(meta.clone(), node.admin.repair.repairer.clone())),
         tokio::spawn(supervisor::keep_delivering(meta.clone())),
         tokio::spawn(supervisor::keep_sealing_keys(meta.clone())),
-        tokio::spawn(services.tiers.clone().keep_applying_policy()),
-        tokio::spawn(services.tiers.clone().keep_snapshots()),
-        tokio::spawn(services.tiers.clone().keep_checking_versions()),
-        tokio::spawn(services.tiers.clone().keep_backing_up(config.clone())),
-        tokio::spawn(services.reader.tiers.clone().keep_cache_current()),
+        tokio::spawn(node.tiers.clone().keep_applying_policy()),
+        tokio::spawn(node.tiers.clone().keep_snapshots()),
+        tokio::spawn(node.tiers.clone().keep_checking_versions()),
+        tokio::spawn(node.backups.clone().keep_backing_up(config.clone())),
+        tokio::spawn(node.reader.tiers.clone().keep_cache_current()),
         tokio::spawn(sorting::keep_sorting(
-            services.store.clone(),
+            node.store.clone(),
             config.clone(),
             meta.timing().disk_sorting,
         )),
         // This builds the catalog before somebody waits for it.
         tokio::spawn(async move { drop(meta.catalog().await) }),
-        tokio::spawn(services.library.positions.clone().run()),
-        tokio::spawn(services.thumbnails.clone().run()),
+        tokio::spawn(node.library.positions.clone().run()),
+        tokio::spawn(node.thumbnails.clone().run()),
     ];
     tasks.map(AbortOnDropHandle::new).into()
 }
@@ -552,14 +525,14 @@ fn local_node_info(
 fn uploader_options(
     config: &Config,
     data: &DataDir,
-    store: &Arc<ChunkStore>,
+    store: &ChunkStore,
+    host: Arc<DaemonHost>,
     keys: KeyRing,
 ) -> UploaderOptions {
     UploaderOptions {
-        store: store.clone(),
+        host,
         keys,
         node: data.identity.node,
-        source_ip: source_ip(config),
         spool: data.spool(),
         roles: config.node.roles.clone(),
         concurrency: config.upload.concurrency,

@@ -24,20 +24,21 @@ use vs_core::{
     text::sanitize,
     unit::human_bytes,
 };
-use vsd_core::meta::table::Role;
+use vsd_base::{
+    config::{Config, NodeConfig, node_spec},
+    system::{print, rfc3339, wall_ms},
+};
+use vsd_cluster::{join::data_dir, tier::snapshot_objects::Head};
+use vsd_core_state::meta::table::Role;
+use vsd_meta::{
+    raft::{offline, rebuild::rebuild_state_if_damaged, snapshot_file::SnapshotInfo},
+    sealing::SealingKeys,
+};
 
 use super::{
     file_owner::FileOwner,
     stopped_node::{NodeArgs, to_json},
     tier_snapshot::TierArgs,
-};
-use crate::{
-    config::{Config, NodeConfig, node_spec},
-    join::data_dir,
-    raft::{offline, rebuild::rebuild_state_if_damaged, snapshot_file::SnapshotInfo},
-    sealing::SealingKeys,
-    system::{print, rfc3339, wall_ms},
-    tier::snapshot_objects::Head,
 };
 
 #[derive(Debug, Subcommand)]

@@ -14,15 +14,15 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::DirId,
 };
-use vsd_core::storage::InspectError;
-
-use super::config_flags::load_config;
-use crate::{
+use vsd_base::{
     config::{Config, ConfigSources, environment},
-    join::data_dir,
-    storage::identity::{ClaimError, DirIdentity, FsckMarker, flock_dir},
     system::wall_ms,
 };
+use vsd_cluster::join::data_dir;
+use vsd_core_engine::storage::InspectError;
+use vsd_store::storage::identity::{ClaimError, DirIdentity, FsckMarker, flock_dir};
+
+use super::config_flags::load_config;
 
 /// A directory of superblocks that is this node's.
 #[derive(Clone, Debug)]

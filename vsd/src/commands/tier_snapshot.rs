@@ -12,11 +12,8 @@ use vs_core::{
     cipher::StorageKey,
     error::{ErrorCode, Failure},
 };
-
-use crate::{
-    system::rfc3339,
-    tier::snapshot_objects::{Head, StoredSnapshot},
-};
+use vsd_base::system::rfc3339;
+use vsd_cluster::tier::snapshot_objects::{Head, StoredSnapshot};
 
 #[derive(Debug, Args)]
 pub(super) struct TierArgs {

@@ -19,11 +19,10 @@ use clap::Args;
 use nix::sys::signal::Signal;
 use vs_core::error::{ErrorCode, Exit, Failure};
 use vs_wire::v1;
+use vsd_base::system::{exit_for_signal, print, stop_signal};
 
 use node::{DevNode, Signals, stop_all};
 use supervisor::supervise;
-
-use crate::system::{exit_for_signal, print, stop_signal};
 
 const NODES_MAX: i64 = 16;
 /// How long the cluster may take to have its voters.

@@ -16,9 +16,9 @@ use vs_wire::{
         supervisor_server::{Supervisor, SupervisorServer},
     },
 };
+use vsd_base::system::exit_for_signal;
 
 use super::node::{DevNode, Signals, stop_all};
-use crate::system::exit_for_signal;
 
 /// How often the processes are checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);

@@ -1,10 +1,10 @@
 //! The entry of one request in the audit log. Changes and refusals get one.
 
 use tokio::sync::oneshot;
-use vsd_core::{access::caller::Caller, meta::table::AuditFacts};
+use vsd_base::call::Call;
+use vsd_core_state::{access::caller::Caller, meta::table::AuditFacts};
 
 use super::{pass::Pass, permissions::LOGIN_ROUTES};
-use crate::call::Call;
 
 /// An entry that is still to be written. It is also written if it is dropped, which happens when
 /// the caller hangs up.
@@ -34,7 +34,7 @@ impl<'a> PendingEntry<'a> {
         }
 
         let token = self.pass.credential.map(|credential| credential.hash().short());
-        Some(meta.inner.audit.record(AuditFacts {
+        Some(meta.audit_log().record(AuditFacts {
             who: self.who(),
             token: token.unwrap_or_default(),
             from: self.call.from.map(|from| from.to_string()).unwrap_or_default(),

@@ -18,7 +18,21 @@ use ipnet::IpNet;
 use tower::ServiceExt;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::{failure_from_status, status_from_failure};
-use vsd_core::access::limits::address_group;
+use vsd_access::logins::Logins;
+use vsd_base::{
+    at_once::{AtOnce, Counted},
+    call::Call,
+    config::{Config, parse_network},
+    http::{
+        problem::Problem,
+        request::{header_text, host_of, wants_page},
+    },
+    metrics::Metrics,
+};
+use vsd_core_state::access::limits::address_group;
+use vsd_gateway::{dav, tus};
+use vsd_meta::Meta;
+use vsd_store::storage::http::CACHE_FOR_EVER;
 
 use super::{
     audit_entry::PendingEntry,
@@ -29,20 +43,6 @@ use super::{
     permissions::DAV,
     service_levels::{Kind, Outcome, ServiceLevels},
     traced,
-};
-use crate::{
-    access::logins::Logins,
-    at_once::{AtOnce, Counted},
-    call::Call,
-    config::{Config, parse_network},
-    gateway::{dav, tus},
-    http::{
-        problem::Problem,
-        request::{header_text, host_of, wants_page},
-    },
-    meta::handle::Meta,
-    metrics::Metrics,
-    storage::http::CACHE_FOR_EVER,
 };
 
 /// How long the answer to a change waits for its entry in the audit log.

@@ -8,11 +8,8 @@ use axum::{
 };
 use ipnet::IpNet;
 use vs_core::error::{ErrorCode, Failure};
-
-use crate::{
-    http::request::{header_text, host_of, name_of},
-    tls::node::Transport,
-};
+use vsd_base::http::request::{header_text, host_of, name_of};
+use vsd_meta::tls::node::Transport;
 
 const FORWARDING_HEADERS: [&str; 6] =
     ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"];

@@ -9,12 +9,11 @@ use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
 };
-use vsd_core::access::limits::RateLimit;
-
-use crate::{
+use vsd_base::{
     at_once::{AtOnce, Counted},
     config::ByteRate,
 };
+use vsd_core_state::access::limits::RateLimit;
 
 /// Limits on requests, bandwidth and uploads, counted for each key.
 #[derive(Debug)]

@@ -25,12 +25,12 @@ use tokio::{
 };
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use vs_client::connect::connection::NodeStream;
-
-use super::{gate::Gate, identify::Connection};
-use crate::{
+use vsd_meta::{
     meta::{PREFACE, TLS_PREFACE},
     tls::node::{TLS_HANDSHAKE, Transport},
 };
+
+use super::{gate::Gate, identify::Connection};
 
 /// The least and the most for [`connections_max`].
 const CONNECTION_LIMITS: (usize, usize) = (4_096, 50_000);

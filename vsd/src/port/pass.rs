@@ -13,32 +13,27 @@ use vs_core::{
     hash::Hash,
     id::NodeId,
 };
-use vsd_core::{
+use vsd_access::{
+    basic::BasicLogins,
+    credential::{Credential, Shown},
+    logins::Logins,
+};
+use vsd_base::{at_once::Counted, call::Call, config::Config};
+use vsd_core_state::{
     access::{
         caller::{Caller, LOGIN_HINT},
         routes::Need,
     },
     meta::table::Grant,
 };
+use vsd_library::library::find::may_read_asset;
+use vsd_meta::{Meta, meta::memo::Memo, tls::node::Transport};
 
 use super::{
     identify::{Connection, check_not_proxied},
     limits::Limits,
     metered::Meter,
     permissions::{DAV, PROBES, ROUTES_OF_REMOVED_NODES, UPLOADS, WEBRTC, permission_for},
-};
-use crate::{
-    access::{
-        basic::BasicLogins,
-        credential::{Credential, Shown},
-        logins::Logins,
-    },
-    at_once::Counted,
-    call::Call,
-    config::Config,
-    library::find::may_read_asset,
-    meta::{handle::Meta, memo::Memo},
-    tls::node::Transport,
 };
 
 const NO_ROUTE: &str = "no route";
@@ -240,7 +235,7 @@ impl Pass {
     }
 
     fn check_member(&self, node: NodeId) -> Result<(), Failure> {
-        if self.rules.meta.inner.is_removed(node) {
+        if self.rules.meta.is_removed(node) {
             return Err(Failure::new(
                 ErrorCode::Denied,
                 format!("{node} was removed from the cluster"),

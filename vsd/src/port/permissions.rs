@@ -3,12 +3,11 @@
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
-use vsd_core::{
+use vsd_core_state::{
     access::routes::{Need, find_route, matches_route},
     meta::table::Scope,
 };
-
-use crate::gateway::{dav::is_dav_path, routes::all_specs};
+use vsd_gateway::{dav::is_dav_path, routes::all_specs};
 
 /// These answer plain connections too.
 pub(super) const PROBES: [&str; 4] =

@@ -4,10 +4,10 @@ use std::{collections::BTreeMap, sync::Mutex, time::Duration};
 
 use axum::response::Response;
 use vs_core::{error::ErrorCode, sync::lock};
-use vsd_core::access::caller::Caller;
+use vsd_base::metrics::{Histogram, Metrics, Value};
+use vsd_core_state::access::caller::Caller;
 
 use super::permissions::{INTERNAL, LONG, PROBES, UPLOADS};
-use crate::metrics::{Histogram, Metrics, Value};
 
 /// The alert for slow answers needs a bound at 1 s.
 const BOUNDS_S: [f64; 9] = [0.005, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0];

@@ -12,7 +12,7 @@ use vs_core::{
 
 use crate::{fake::TrackData, machine::Machine};
 
-/// As in `vsd/core/src/upload/ffmpeg_args.rs`.
+/// As in `vsd/core/media/src/upload/ffmpeg_args.rs`.
 const MUXER: &str = "-movflags +delay_moov+default_base_moof+frag_keyframe+skip_trailer \
                      -frag_duration 1900000 -f mp4";
 const H264: &str = "-c:v libx264 -preset veryfast -pix_fmt yuv420p -video_track_timescale 90000 \

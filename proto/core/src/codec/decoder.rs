@@ -2,7 +2,7 @@
 //!
 //! rmp-serde writes these bytes and could read them too. But its whole parser is generic, and was
 //! compiled again for each of 400 stored types and names of fields, which was more than half of the
-//! code of `vsd-core`. Here only the last step is generic, and a struct, a name and an enum are
+//! code of the daemon's cores. Here only the last step is generic, and a struct, a name and an enum are
 //! each accepted only in the form in which they are written. The tests compare the two readers.
 
 use std::fmt::Display;

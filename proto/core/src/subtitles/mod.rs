@@ -5,6 +5,7 @@ mod cue;
 pub mod file_name;
 mod subrip;
 mod substation;
+pub mod webvtt;
 
 pub use cue::{EMPTY_WEBVTT, escape};
 

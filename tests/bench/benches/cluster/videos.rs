@@ -19,14 +19,12 @@ use vs_core::{
     limit::{CHUNK_BYTES_MAX, SEGMENT_SECONDS},
     manifest::{ChunkRef, ORIGINAL_TRACK, Track, TrackKind},
 };
-use vsd::bench::LogClient;
-use vsd_core::{
-    meta::{
-        Command, UploadBegin,
-        table::{NodeSpec, OnDuplicate, Redundancy, Response, Role, SourceInfo, TrackOptions},
-    },
-    upload::manifest::{EncodedPart, GroupData, StoredGroup, TrackBuilder},
+use vsd_core_cluster::cluster::track_builder::{EncodedPart, GroupData, StoredGroup, TrackBuilder};
+use vsd_core_state::meta::{
+    Command, UploadBegin,
+    table::{NodeSpec, OnDuplicate, Redundancy, Response, Role, SourceInfo, TrackOptions},
 };
+use vsd_meta::bench::LogClient;
 
 use crate::{common::BenchResult, dialogue};
 

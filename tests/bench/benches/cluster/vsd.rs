@@ -9,7 +9,7 @@ use tonic::transport::Channel;
 use vs_client::connect::{Client, ClientSession, FailoverClient, channel::call};
 use vs_core::id::{ClusterId, NodeId, VideoId};
 use vs_wire::v1::{self, meta_client::MetaClient};
-use vsd_core::meta::Command;
+use vsd_core_state::meta::Command;
 
 use crate::{
     BenchContext,

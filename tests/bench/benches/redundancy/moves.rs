@@ -10,7 +10,7 @@ use std::{
 
 use serde_json::Value;
 use vs_core::{id::Epoch, layout::Scheme, placement};
-use vsd_core::layout::moves::{LayoutDiff, minimal_moved_bytes};
+use vsd_core_cluster::layout::moves::{LayoutDiff, minimal_moved_bytes};
 
 use crate::{
     BenchContext,

@@ -5,8 +5,8 @@ use std::{fs::File, os::unix::fs::FileExt, path::Path, sync::Arc};
 use bytes::Bytes;
 use tokio::runtime::Runtime;
 use vs_core::{hash::Hash, id::AssetId};
-use vsd::bench::{BenchDir, config};
-use vsd_core::storage::{ChunkKey, Location, Put, VerifiedChunk, pool::BufferPool};
+use vsd_core_engine::storage::{ChunkKey, Location, Put, VerifiedChunk, pool::BufferPool};
+use vsd_store::bench::{BenchDir, config};
 
 use crate::{
     CHUNK_BYTES, Effort,

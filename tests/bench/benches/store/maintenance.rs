@@ -12,8 +12,8 @@ use std::{
 use bytes::Bytes;
 use tokio::runtime::Runtime;
 use vs_core::{hash::Hash, id::AssetId};
-use vsd::bench::{BenchDir, config};
-use vsd_core::storage::{ChunkKey, Put, VerifiedChunk, WriteOp};
+use vsd_core_engine::storage::{ChunkKey, Put, VerifiedChunk, WriteOp};
+use vsd_store::bench::{BenchDir, config};
 
 use crate::{
     CHUNK_BYTES, Effort,

@@ -8,8 +8,8 @@ use nix::{
     unistd::{SysconfVar, sysconf},
 };
 use serde_json::{Value, json};
-use vsd::bench::{BenchDir, config};
-use vsd_core::testing::sparse;
+use vsd_core_engine::testing::sparse;
+use vsd_store::bench::{BenchDir, config};
 
 use crate::{
     CHUNK_BYTES, Effort,

@@ -8,11 +8,9 @@ use vs_core::{
     error::ErrorCode,
     id::{NodeId, VideoId},
 };
-use vsd_core::{
-    cluster::Unavailable,
-    meta::{Command, table::ClientId},
-    storage::ChunkKey,
-};
+use vsd_core_cluster::cluster::Unavailable;
+use vsd_core_engine::storage::ChunkKey;
+use vsd_core_state::meta::{Command, table::ClientId};
 
 use super::replicas::Replicas;
 use crate::{

@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use vs_core::id::{Epoch, NodeId, Version, VideoId};
-use vsd_core::meta::{View, table::AssetRecord};
+use vsd_core_state::meta::{View, table::AssetRecord};
 
 use super::replicas::{Replicas, groups, with_view};
 use crate::{case::Fault, machine::Machine, world::World};

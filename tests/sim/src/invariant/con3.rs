@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use vs_core::id::VideoId;
-use vsd_core::meta::table::Response;
+use vsd_core_state::meta::table::Response;
 
 use super::replicas::with_view;
 use crate::{replica::Replica, world::World};

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use vsd_core::{
+use vsd_core_engine::{
     storage::{ChunkKey, EngineReader},
     testing::disk::SimDisk,
 };

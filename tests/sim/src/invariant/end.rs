@@ -4,13 +4,13 @@
 use std::sync::Arc;
 
 use vs_core::limit::PAGE_ITEMS_MAX;
-use vsd_core::{
+use vsd_core_cluster::{
     derive::policy::{is_deriving_on, shrinkable_bytes},
-    meta::{
-        View,
-        table::{AssetRecord, UploadPhase, streams::StreamState},
-    },
     repair::scheme_policy::{RedundancyPolicy, desired_scheme, total_views},
+};
+use vsd_core_state::meta::{
+    View,
+    table::{AssetRecord, UploadPhase, streams::StreamState},
 };
 
 use super::{

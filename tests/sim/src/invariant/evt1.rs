@@ -12,7 +12,7 @@ use vs_core::{
     limit::PAGE_ITEMS_MAX,
     manifest::TrackKind,
 };
-use vsd_core::meta::{
+use vsd_core_state::meta::{
     TableError, View,
     table::{
         IngestStatus,

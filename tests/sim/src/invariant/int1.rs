@@ -8,7 +8,7 @@ use vs_core::{
     id::VideoId,
     manifest::{ORIGINAL_TRACK, Track},
 };
-use vsd_core::storage::ChunkKey;
+use vsd_core_engine::storage::ChunkKey;
 
 use crate::{
     machine::{Machine, Rot, RotKind},

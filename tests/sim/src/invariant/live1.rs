@@ -9,7 +9,8 @@ use vs_core::{
     id::{Ballot, VideoId},
     manifest::Part,
 };
-use vsd_core::{cluster::MetaState, meta::StoredSlice};
+use vsd_core_cluster::cluster::MetaState;
+use vsd_core_state::meta::StoredSlice;
 
 use super::dur1;
 use crate::{client::Client, reader::Consistency, replica::Replica, world::World};

@@ -5,12 +5,10 @@ use vs_core::{
     id::NodeId,
     manifest::{Part, REST_TRACK},
 };
-use vsd_core::{
-    meta::{
-        View,
-        table::{AssetRecord, PendingVersion},
-    },
-    storage::ChunkKey,
+use vsd_core_engine::storage::ChunkKey;
+use vsd_core_state::meta::{
+    View,
+    table::{AssetRecord, PendingVersion},
 };
 
 use super::replicas::with_view;

@@ -3,7 +3,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use vsd_core::meta::{Command, CommandEntry, StreamCommand, table::Response};
+use vsd_core_state::meta::{Command, CommandEntry, StreamCommand, table::Response};
 
 use crate::{replica::Replica, world::World};
 

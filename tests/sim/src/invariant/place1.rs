@@ -8,7 +8,7 @@ use vs_core::{
     id::{AssetId, Version},
     manifest::{MisplacedReplica, Part},
 };
-use vsd_core::meta::{View, table::AssetRecord};
+use vsd_core_state::meta::{View, table::AssetRecord};
 
 use super::replicas::{Replicas, groups, live, misplaced_rows, with_view};
 use crate::{replica::Replica, world::World};

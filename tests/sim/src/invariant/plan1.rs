@@ -2,7 +2,7 @@
 //! commands never decrease. PLAN-2: an asset does not move while a version is pending.
 
 use vs_core::id::AssetId;
-use vsd_core::meta::{Command, table::LeaderTerm};
+use vsd_core_state::meta::{Command, table::LeaderTerm};
 
 use super::replicas::with_view;
 use crate::{replica::Replica, world::World};

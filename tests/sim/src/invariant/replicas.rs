@@ -7,13 +7,11 @@ use vs_core::{
     hash::ChunkHash,
     id::{AssetId, NodeId},
 };
-use vsd_core::{
-    cluster::MetaState,
-    meta::{
-        View,
-        table::{AssetRecord, AssetState},
-    },
-    storage::ChunkKey,
+use vsd_core_cluster::cluster::MetaState;
+use vsd_core_engine::storage::ChunkKey;
+use vsd_core_state::meta::{
+    View,
+    table::{AssetRecord, AssetState},
 };
 
 use crate::{machine::Machine, world::World};

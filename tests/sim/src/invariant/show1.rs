@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use vs_core::limit::PAGE_ITEMS_MAX;
-use vsd_core::meta::table::AssetIdState;
+use vsd_core_state::meta::table::AssetIdState;
 
 use super::replicas::with_view;
 use crate::{replica::Replica, world::World};

@@ -3,7 +3,7 @@
 //! a sender with newer metadata.
 
 use vs_core::id::NodeId;
-use vsd_core::storage::ChunkKey;
+use vsd_core_engine::storage::ChunkKey;
 
 use crate::world::World;
 

@@ -2,7 +2,8 @@
 //! version is deleted, and all others are in the end.
 
 use vs_core::{id::AssetId, sync::lock, tier::ObjectKey};
-use vsd_core::{meta::table::AssetState, tier::objects::objects_of};
+use vsd_core_cluster::tier::objects::objects_of;
+use vsd_core_state::meta::table::AssetState;
 
 use super::replicas::with_view;
 use crate::{bucket::TIER, replica::Replica, world::World};

@@ -4,14 +4,12 @@
 use std::{sync::Arc, time::Duration};
 
 use vs_core::id::{DirId, NodeId};
-use vsd_core::{
-    cluster::{MetaState, NodeHost},
-    meta::{
-        Command,
-        table::{DirSpec, NodeSpec, Response, Role},
-    },
-    storage::{Engine, EngineConfig},
-    upload::index::keep_indexing,
+use vsd_core_cluster::cluster::{MetaState, NodeHost};
+use vsd_core_engine::storage::{Engine, EngineConfig};
+use vsd_core_media::upload::index::keep_indexing;
+use vsd_core_state::meta::{
+    Command,
+    table::{DirSpec, NodeSpec, Response, Role},
 };
 
 use super::{

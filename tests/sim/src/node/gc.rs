@@ -3,15 +3,15 @@
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use vs_core::id::AssetId;
-use vsd_core::{
+use vsd_core_cluster::{
     cluster::MetaState,
     gc::{
         needed::NodeRetention,
         planner::{GcPlanner, GcStep, SLICE_KEYS_MAX},
     },
-    meta::table::SettingName,
-    storage::ChunkKey,
 };
+use vsd_core_engine::storage::ChunkKey;
+use vsd_core_state::meta::table::SettingName;
 
 use super::Node;
 

@@ -11,19 +11,19 @@ use vs_core::{
     state::ReplicaState,
     sync::lock,
 };
-use vsd_core::{
+use vsd_core_cluster::{
     cluster::{
         ChunkQuery, ClusterView, FullNodeReport, MetaState, NodeHost, PutError, PutTerms,
         RepairEvent, Unavailable, io::OpenTier,
-    },
-    meta::{
-        Command, LayoutCache,
-        table::{ClientId, LeaderTerm, Response, tiers::TierRecord},
     },
     tier::{
         client::{SHORT_PATIENCE, TierClient},
         objects::objects_of,
     },
+};
+use vsd_core_state::meta::{
+    Command, LayoutCache,
+    table::{ClientId, LeaderTerm, Response, tiers::TierRecord},
 };
 
 use super::{KnownLeader, Node};

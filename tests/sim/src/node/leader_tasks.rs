@@ -3,16 +3,18 @@
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use vs_core::{id::NodeId, placement, state::NodeState, sync::lock};
-use vsd_core::{
+use vsd_core_cluster::{
     cluster::{MetaState, NodeHost, view::DiskUsage},
     layout::next_layout::{LayoutPlanner, NextLayout, NodeObservation},
+    repair::Repairer,
+};
+use vsd_core_state::{
     meta::{
         Command, TableError,
         apply::{has_pending_expiry, is_housekeeping_due, next_upgrade_step},
         table::{LeaderTerm, Response, Role, SettingName},
     },
     raft::voters::{self, ClusterMember, MembershipChange},
-    repair::Repairer,
     timing::Timing,
 };
 

@@ -5,8 +5,8 @@ use std::{collections::BTreeMap, pin::pin, sync::Arc, time::Duration};
 
 use futures::future::{Either, select};
 use vs_core::{id::NodeId, state::NodeState, sync::lock};
-use vsd_core::{
-    cluster::{ClusterNode, ClusterView, MetaState, health::FailureDetector},
+use vsd_core_cluster::cluster::{ClusterNode, ClusterView, MetaState, health::FailureDetector};
+use vsd_core_state::{
     meta::table::{LeaderTerm, NodeRecord},
     timing::Timing,
 };

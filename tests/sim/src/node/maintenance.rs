@@ -3,7 +3,7 @@
 use std::{sync::Arc, time::Duration};
 
 use vs_core::sync::lock;
-use vsd_core::{
+use vsd_core_engine::{
     maintenance::{
         CompactionConfig, MaintenanceAction, MaintenanceCheckpoint, MaintenanceConfig,
         MaintenanceEvent, MaintenanceHost, MaintenanceState, ScrubConfig, run_maintenance,

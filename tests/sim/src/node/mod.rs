@@ -22,11 +22,13 @@ use vs_core::{
     id::{NodeId, UploadId},
     sync::lock,
 };
-use vsd_core::{
-    cluster::{ClusterNode, ClusterView, FullNodeReport, health::FailureDetector},
+use vsd_core_cluster::cluster::{
+    ClusterNode, ClusterView, FullNodeReport, health::FailureDetector,
+};
+use vsd_core_media::upload::{host::ProcessingStage, lease::DeclinedUploads};
+use vsd_core_state::{
     meta::{LayoutCache, table::LeaderTerm},
     timing::Timing,
-    upload::{host::ProcessingStage, lease::DeclinedUploads},
 };
 
 pub use self::store::Store;
@@ -171,7 +173,7 @@ impl Node {
 
     /// The machine with a node's address.
     fn machine_of(&self, node: NodeId) -> Option<usize> {
-        use vsd_core::cluster::MetaState;
+        use vsd_core_cluster::cluster::MetaState;
         let record = self.snapshot().view().node(node).ok()??;
         machine_at(&record.spec.addr)
     }

@@ -9,14 +9,12 @@ use vs_core::{
     state::ReplicaState,
     sync::lock,
 };
-use vsd_core::{
-    cluster::{MetaState, NodeHost, Unavailable},
-    meta::{
-        Command, CommandEntry, UploadBegin,
-        table::{ClientId, Response},
-    },
-    storage::ChunkKey,
-    upload::state::UploadState,
+use vsd_core_cluster::cluster::{MetaState, NodeHost, Unavailable};
+use vsd_core_engine::storage::ChunkKey;
+use vsd_core_media::upload::state::UploadState;
+use vsd_core_state::meta::{
+    Command, CommandEntry, UploadBegin,
+    table::{ClientId, Response},
 };
 
 use super::{KnownLeader, Node};

@@ -10,15 +10,13 @@ use vs_core::{
     read::gather::{ChunkSource, FetchError},
     state::ReplicaState,
 };
-use vsd_core::{
-    cluster::{
-        ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutTerms, RepairEvent,
-        Unavailable, io::OpenTier,
-    },
-    meta::{
-        Command, LayoutCache,
-        table::{LeaderTerm, Response, tiers::TierRecord},
-    },
+use vsd_core_cluster::cluster::{
+    ChunkQuery, ClusterView, FullNodeReport, NodeHost, PutError, PutTerms, RepairEvent,
+    Unavailable, io::OpenTier,
+};
+use vsd_core_state::meta::{
+    Command, LayoutCache,
+    table::{LeaderTerm, Response, tiers::TierRecord},
 };
 
 use super::Node;

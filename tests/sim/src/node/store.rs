@@ -22,8 +22,8 @@ use vs_core::{
     state::ReplicaState,
     sync::lock,
 };
-use vsd_core::{
-    gc::fence::{DeleteDecision, GcFence},
+use vsd_core_cluster::gc::fence::{DeleteDecision, GcFence};
+use vsd_core_engine::{
     maintenance::MaintenanceState,
     storage::{
         ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, Engine, EngineReader, Put,

@@ -8,15 +8,13 @@ use vs_core::{
     id::UploadId,
     sync::lock,
 };
-use vsd_core::{
-    cluster::{MetaState, NodeHost},
-    upload::{
-        host::{MediaHost, ProcessError, Program, TrackHost, UploadEvent, UploadHost},
-        lease::scan_uploads,
-        process::{self, UploadOutcome},
-        sidecar::Sidecar,
-        track_plan::{MediaPlan, TrackPlan, plan_media},
-    },
+use vsd_core_cluster::cluster::{MetaState, NodeHost};
+use vsd_core_media::upload::{
+    host::{MediaHost, ProcessError, Program, TrackHost, UploadEvent, UploadHost},
+    lease::scan_uploads,
+    process::{self, UploadOutcome},
+    sidecar::Sidecar,
+    track_plan::{MediaPlan, TrackPlan, plan_media},
 };
 
 use super::Node;

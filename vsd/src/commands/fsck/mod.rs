@@ -26,30 +26,25 @@ use vs_core::{
     text::sanitize,
     unit::human_bytes,
 };
-use vsd_core::{
-    meta::{
-        TableError,
-        table::{DirState, VideoRecord},
-    },
-    storage::{
-        self, CheckOptions, CheckReport, ChunkKey, Disk, SuperblockIssue, check, cipher::KeyRing,
-        fix, open_by_number, superblock_numbers,
-    },
+use vsd_base::{config::StorageConfig, system::print};
+use vsd_cluster::join::data_dir;
+use vsd_core_engine::storage::{
+    self, CheckOptions, CheckReport, ChunkKey, Disk, SuperblockIssue, check, cipher::KeyRing, fix,
+    open_by_number, superblock_numbers,
+};
+use vsd_core_state::meta::{
+    TableError,
+    table::{DirState, VideoRecord},
+};
+use vsd_meta::raft::offline::OfflineMeta;
+use vsd_store::storage::{
+    disk::{ReadOnlyDisk, RealDisk},
+    key_file::{keys_of_dir, load_keys},
 };
 
 use super::{
     file_owner::FileOwner,
     stopped_node::{ChunkDir, NodeArgs, chunk_dirs, lock_dir, write_fsck_marker},
-};
-use crate::{
-    config::StorageConfig,
-    join::data_dir,
-    raft::offline::OfflineMeta,
-    storage::{
-        disk::{ReadOnlyDisk, RealDisk},
-        key_file::{keys_of_dir, load_keys},
-    },
-    system::print,
 };
 use report::{DirReport, Finding, MetaReport, Report, Severity};
 

@@ -4,7 +4,7 @@ use std::{fmt, path::Path};
 
 use serde::Serialize;
 use vs_core::{error::Failure, id::DirId, text::sanitize, unit::human_bytes};
-use vsd_core::storage::{self, CheckReport, ChunkKey, SuperblockIssue};
+use vsd_core_engine::storage::{self, CheckReport, ChunkKey, SuperblockIssue};
 
 use crate::commands::stopped_node::{ChunkDir, format_table, to_json};
 

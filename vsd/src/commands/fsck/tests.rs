@@ -7,25 +7,23 @@ use vs_core::{
     hash::Hash,
     id::{AssetId, ClusterId, DirId},
 };
-use vsd_core::{
+use vsd_cluster::join::data_dir::{DataDir, InitMode};
+use vsd_core_engine::storage::{self, Engine, Put, VerifiedChunk, WriteOp};
+use vsd_core_state::{
     meta::{
         Command,
         table::{DirSpec, NodeSpec, Role},
     },
-    storage::{self, Engine, Put, VerifiedChunk, WriteOp},
     timing::Timing,
 };
+use vsd_meta::{
+    Meta,
+    meta::meta_node::{MetaOptions, OpenMode},
+    raft::elections::RAFT_HEARTBEAT_INTERVAL,
+};
+use vsd_store::storage::identity::DirOwner;
 
 use super::*;
-use crate::{
-    join::data_dir::{DataDir, InitMode},
-    meta::{
-        handle::Meta,
-        meta_node::{MetaOptions, OpenMode},
-    },
-    raft::elections::RAFT_HEARTBEAT_INTERVAL,
-    storage::identity::DirOwner,
-};
 
 fn chunk(name: u8) -> Put {
     let bytes = Bytes::from(vec![name; 10_000]);

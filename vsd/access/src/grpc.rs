@@ -1,0 +1,114 @@
+//! The gRPC service `Access`, as an adapter over [`AccessService`].
+
+use tonic::{Request, service::Routes};
+use vs_wire::v1::{
+    self,
+    access_server::{Access, AccessServer},
+};
+use vsd_base::rpc::{Reply, reply, split};
+
+use crate::{
+    accounts::{self, AccountAction},
+    audit,
+    service::AccessService,
+    tokens,
+};
+
+/// Strangers can call `Access/Login`, so the requests of this service are kept short.
+const REQUEST_BYTES_MAX: usize = 128 << 10;
+
+/// Adds the service to the routes of the node.
+pub fn add_routes(routes: Routes, access: AccessService) -> Routes {
+    routes.add_service(AccessServer::new(access).max_decoding_message_size(REQUEST_BYTES_MAX))
+}
+
+#[tonic::async_trait]
+impl Access for AccessService {
+    async fn secure(&self, request: Request<v1::SecureRequest>) -> Reply<v1::Identity> {
+        let (call, request) = split(request)?;
+        reply(self.secure_cluster(&call, request).await)
+    }
+
+    async fn get_identity(&self, request: Request<v1::GetIdentityRequest>) -> Reply<v1::Identity> {
+        let (call, _) = split(request)?;
+        reply(self.identity(&call, None))
+    }
+
+    async fn login(&self, request: Request<v1::LoginRequest>) -> Reply<v1::Identity> {
+        let (call, request) = split(request)?;
+        reply(self.log_in(&call, request).await)
+    }
+
+    async fn change_password(
+        &self,
+        request: Request<v1::ChangePasswordRequest>,
+    ) -> Reply<v1::Account> {
+        let (call, request) = split(request)?;
+        reply(self.change_own_password(&call, request).await)
+    }
+
+    async fn list_accounts(
+        &self,
+        _: Request<v1::ListAccountsRequest>,
+    ) -> Reply<v1::ListAccountsResponse> {
+        let items = accounts::list(&self.meta).await;
+        reply(items.map(|items| v1::ListAccountsResponse { items }))
+    }
+
+    async fn add_account(&self, request: Request<v1::AccountRequest>) -> Reply<v1::Account> {
+        let (call, request) = split(request)?;
+        reply(accounts::change_account(&self.meta, &call, AccountAction::Add, request).await)
+    }
+
+    async fn set_account(&self, request: Request<v1::AccountRequest>) -> Reply<v1::Account> {
+        let (call, request) = split(request)?;
+        reply(accounts::change_account(&self.meta, &call, AccountAction::Set, request).await)
+    }
+
+    async fn remove_account(&self, request: Request<v1::AccountRequest>) -> Reply<v1::Account> {
+        let (call, request) = split(request)?;
+        reply(accounts::change_account(&self.meta, &call, AccountAction::Remove, request).await)
+    }
+
+    async fn create_token(&self, request: Request<v1::CreateTokenRequest>) -> Reply<v1::TokenInfo> {
+        let (call, request) = split(request)?;
+        reply(tokens::create(&self.meta, &self.library, &call, request).await)
+    }
+
+    async fn list_tokens(
+        &self,
+        request: Request<v1::ListTokensRequest>,
+    ) -> Reply<v1::ListTokensResponse> {
+        let (call, _) = split(request)?;
+        let items = tokens::list(&self.meta, &call.caller).await;
+        reply(items.map(|items| v1::ListTokensResponse { items }))
+    }
+
+    async fn revoke_token(&self, request: Request<v1::RevokeTokenRequest>) -> Reply<v1::TokenInfo> {
+        let (call, request) = split(request)?;
+        reply(tokens::revoke(&self.meta, &call, &request).await)
+    }
+
+    async fn set_viewers(
+        &self,
+        request: Request<v1::SetViewersRequest>,
+    ) -> Reply<v1::SetViewersResponse> {
+        let (call, request) = split(request)?;
+        reply(accounts::set_viewers(&self.meta, &call, request).await)
+    }
+
+    async fn set_owner(
+        &self,
+        request: Request<v1::SetOwnerRequest>,
+    ) -> Reply<v1::SetOwnerResponse> {
+        let (call, request) = split(request)?;
+        reply(accounts::set_owner(&self.meta, &call, request).await)
+    }
+
+    async fn list_audit(
+        &self,
+        request: Request<v1::ListAuditRequest>,
+    ) -> Reply<v1::ListAuditResponse> {
+        reply(audit::list(&self.meta, request.get_ref()).await)
+    }
+}

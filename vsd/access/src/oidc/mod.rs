@@ -1,0 +1,6 @@
+//! Single sign-on with OpenID Connect (`single-sign-on.md`).
+
+mod client;
+pub mod flow;
+pub(crate) mod person;
+pub mod provider;

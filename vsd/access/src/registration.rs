@@ -1,0 +1,151 @@
+//! People who get an account, or its password, without an admin typing it.
+
+use std::{
+    net::IpAddr,
+    sync::{
+        Mutex,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
+    time::{Duration, Instant},
+};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    sync::lock,
+    unit::human_duration,
+};
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, metrics::Metrics, rpc::find_account};
+use vsd_core_state::{
+    access::limits::{RateLimit, address_group},
+    meta::{
+        View,
+        table::{
+            AccountRecord, Reason, Rejection, SettingName,
+            accounts::{ACCOUNTS_MAX, FIRST_ACCOUNT},
+            settings::Registration,
+        },
+    },
+};
+use vsd_meta::Meta;
+
+use crate::{
+    accounts::{AccountAction, change_account},
+    invitations::Invitation,
+};
+
+/// Failed attempts count too, since each takes a hash and tells whether a name is taken.
+const ATTEMPTS_PER_HOUR: u64 = 20;
+/// Strangers must leave room for the accounts that an admin adds.
+const OPEN_ACCOUNTS_MAX: usize = ACCOUNTS_MAX - 100;
+
+#[derive(Debug)]
+pub struct Registrations {
+    began: Instant,
+    attempts: Mutex<RateLimit<Option<IpAddr>>>,
+    open: AtomicU64,
+    invited: AtomicU64,
+    signed_on: AtomicU64,
+}
+
+pub fn registration_in(view: &View<'_>) -> Result<Registration, Failure> {
+    Ok(view.setting(SettingName::AccountsRegistration)?.into())
+}
+
+fn denied(what: &str) -> Failure {
+    Failure::new(ErrorCode::Denied, what)
+        .hint("ask the person who runs this library for an invitation")
+}
+
+/// Fails unless `accounts.registration` lets somebody register who has an invitation, or has none.
+pub fn check_may_register(view: &View<'_>, is_invited: bool) -> Result<(), Failure> {
+    match registration_in(view)? {
+        Registration::Closed => Err(denied("registration is closed")),
+        Registration::ByInvitation if !is_invited => {
+            Err(denied("registration needs an invitation"))
+        }
+        Registration::ByInvitation | Registration::Open => Ok(()),
+    }
+}
+
+impl Registrations {
+    pub(crate) fn new() -> Self {
+        Self {
+            began: Instant::now(),
+            attempts: RateLimit::new(ATTEMPTS_PER_HOUR, Duration::from_secs(3_600)).into(),
+            open: 0.into(),
+            invited: 0.into(),
+            signed_on: 0.into(),
+        }
+    }
+
+    /// Adds an account with the role `viewer`, if registration is open.
+    #[boxed]
+    pub async fn register(
+        &self,
+        meta: &Meta,
+        call: &Call,
+        name: &str,
+        password: String,
+    ) -> Result<AccountRecord, Failure> {
+        let state = meta.read().await?;
+        check_may_register(&state.view(), false)?;
+        self.count_attempt(call)?;
+        if state.view().accounts()?.len() >= OPEN_ACCOUNTS_MAX {
+            return Err(denied("this library has no room for more accounts"));
+        }
+
+        let name = name.trim().to_ascii_lowercase();
+        if name == FIRST_ACCOUNT {
+            return Err(Rejection::from(Reason::AccountExists { name }).into());
+        }
+        let request = v1::AccountRequest { name, password: Some(password), ..Default::default() };
+        let added = change_account(meta, call, AccountAction::Add, request).await?;
+
+        self.open.fetch_add(1, Relaxed);
+        find_account(&meta.local().view(), &added.name)
+    }
+
+    /// Sets the password of the account that the invitation is for.
+    #[boxed]
+    pub async fn accept(
+        &self,
+        meta: &Meta,
+        call: &Call,
+        invitation: &Invitation,
+        password: String,
+    ) -> Result<AccountRecord, Failure> {
+        let account = invitation.accept(meta, call, password).await?;
+
+        // An invitation also replaces a forgotten password.
+        if invitation.account.password_hash.is_none() {
+            self.invited.fetch_add(1, Relaxed);
+        }
+        Ok(account)
+    }
+
+    pub(crate) fn count_first_sign_on(&self) {
+        self.signed_on.fetch_add(1, Relaxed);
+    }
+
+    fn count_attempt(&self, call: &Call) -> Result<(), Failure> {
+        let taken =
+            lock(&self.attempts).try_take(&call.from.map(address_group), self.began.elapsed());
+        taken.map_err(|wait| {
+            Failure::new(ErrorCode::Limited, "too many registrations from this address")
+                .hint(format!("try again in {}", human_duration(wait)))
+        })
+    }
+
+    pub fn metrics(&self, to: &mut Metrics) {
+        let counts =
+            [("open", &self.open), ("invitation", &self.invited), ("oidc", &self.signed_on)];
+        let help = "People who have registered, taken their first invitation, or signed on for the first time.";
+        to.by(
+            "via",
+            "registrations_total",
+            help,
+            counts.map(|(via, count)| (via, count.load(Relaxed))),
+        );
+    }
+}

@@ -1,0 +1,154 @@
+//! Who a caller is, logging in, and giving a library its first account.
+
+use std::{sync::Arc, time::Duration};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    token::Secret,
+};
+use vs_wire::v1::{self, create_token_request::Grant};
+use vsd_base::{
+    boxed,
+    call::{Call, CommandOrigin},
+    system::as_millis,
+    web_address::{LinkBase, WebAddress},
+};
+use vsd_core_state::meta::table::TlsStage;
+use vsd_library::Library;
+use vsd_meta::Meta;
+
+use crate::{
+    accounts::{AccountAction, change_account},
+    logins::Logins,
+    switch,
+    tokens::{self, secret_hash},
+};
+
+/// The operations of `access` that need more than the metadata.
+#[derive(Clone, Debug)]
+pub struct AccessService {
+    pub meta: Meta,
+    pub library: Library,
+    pub logins: Arc<Logins>,
+    pub web_address: WebAddress,
+}
+
+impl AccessService {
+    /// What the links begin with that this caller hands to others.
+    pub fn link_base(&self, call: &Call) -> LinkBase {
+        self.web_address.link_base(call, self.meta.tls().authority().is_some())
+    }
+
+    /// Makes a link or an invitation for a page, which cannot draw a secret itself.
+    #[boxed]
+    pub async fn issue(
+        &self,
+        call: &Call,
+        grant: Grant,
+        lifetime: Option<Duration>,
+        label: String,
+    ) -> Result<(v1::TokenInfo, Secret), Failure> {
+        let secret = Secret(rand::random());
+        let request = v1::CreateTokenRequest {
+            secret_sha256: secret.hash().0.to_vec(),
+            lifetime_ms: lifetime.map(as_millis),
+            grant: Some(grant),
+            label,
+            ..Default::default()
+        };
+        Ok((tokens::create(&self.meta, &self.library, call, request).await?, secret))
+    }
+
+    /// The cluster, how far it is with TLS, and the caller's token. `new_token` is one that this
+    /// call has made, and takes the place of that.
+    pub fn identity(&self, call: &Call, new_token: Option<Hash>) -> Result<v1::Identity, Failure> {
+        let state = self.meta.local();
+        let view = state.view();
+        let LinkBase { url, caveat } = self.link_base(call);
+        let mut identity = v1::Identity {
+            cluster_id: self.meta.cluster_id().to_string(),
+            tls: "off".to_owned(),
+            web_url: url,
+            web_warning: caveat.map(|caveat| caveat.to_string()).unwrap_or_default(),
+            ..Default::default()
+        };
+
+        let token = match new_token {
+            Some(hash) => view.token(hash)?,
+            None => call.caller.holder().map(|holder| holder.token.clone()),
+        };
+        identity.token = token.map(|token| tokens::to_wire(&view, &token)).transpose()?;
+
+        if let Some(security) = view.security()? {
+            identity.authority = security.authority.0.to_vec();
+            identity.tls = stage_name(security.stage).to_owned();
+            identity.waiting_for =
+                view.nodes_behind(&security)?.iter().map(|node| node.0).collect();
+        }
+        Ok(identity)
+    }
+
+    /// Begins the move to TLS and accounts. A caller without a token becomes the admin, with the
+    /// secret whose hash it sends.
+    #[boxed]
+    pub(crate) async fn secure_cluster(
+        &self,
+        call: &Call,
+        request: v1::SecureRequest,
+    ) -> Result<v1::Identity, Failure> {
+        let admin_token = match call.caller.holder() {
+            Some(_) => None,
+            None => Some(secret_hash(&request.secret_sha256)?),
+        };
+        call.audit(
+            admin_token.map_or("TLS".to_owned(), |hash| format!("admin token {}", hash.short())),
+        );
+
+        let goal = if request.prepare { TlsStage::Dialing } else { TlsStage::Required };
+        switch::secure(&self.meta, admin_token, goal).await?;
+        self.identity(call, admin_token)
+    }
+
+    /// Opens a session of `vsctl`, for the secret whose hash it sends.
+    #[boxed]
+    pub(crate) async fn log_in(
+        &self,
+        call: &Call,
+        request: v1::LoginRequest,
+    ) -> Result<v1::Identity, Failure> {
+        let hash = secret_hash(&request.secret_sha256)?;
+        self.logins
+            .passwords
+            .login(&self.meta, call, &request.name, request.password, hash, "vsctl")
+            .await?;
+        self.identity(call, Some(hash))
+    }
+
+    /// Gives the caller's account a new password, if the caller knows the current one.
+    #[boxed]
+    pub async fn change_own_password(
+        &self,
+        call: &Call,
+        request: v1::ChangePasswordRequest,
+    ) -> Result<v1::Account, Failure> {
+        let Some(holder) = call.caller.holder() else {
+            return Err(Failure::new(ErrorCode::Unauthenticated, "this needs a log-in"));
+        };
+        let name = holder.account.name.clone();
+        self.logins.passwords.verify(&self.meta, call, &name, request.current).await?;
+
+        let change =
+            v1::AccountRequest { name, password: Some(request.password), ..Default::default() };
+        let call = call.with_origin(CommandOrigin::Anonymous);
+        change_account(&self.meta, &call, AccountAction::Set, change).await
+    }
+}
+
+fn stage_name(stage: TlsStage) -> &'static str {
+    match stage {
+        TlsStage::Accepting => "accepting",
+        TlsStage::Dialing => "dialing",
+        TlsStage::Required => "required",
+    }
+}

@@ -1,0 +1,386 @@
+//! Makes, lists and revokes tokens. Invariant: only an admin gets a token that can do more than the
+//! one that asks for it.
+
+use std::{cmp::Reverse, collections::BTreeSet};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::AccountId,
+    library::folder::FolderPath,
+    limit::ID_PREFIX_MIN,
+    token::{Secret, Token},
+};
+use vs_wire::v1::{self, create_token_request::Grant as Asked};
+use vsd_base::{boxed, call::Call, rpc::find_account, system::wall_ms};
+use vsd_core_state::{
+    access::{
+        caller::{Caller, TokenHolder},
+        routes::Need,
+        visibility::Visibility,
+    },
+    meta::{
+        AccessCommand, View,
+        table::{AccountRecord, Grant, Reason, Rejection, Scope, TokenRecord, VideoRecord},
+    },
+};
+use vsd_library::{
+    Library,
+    library::{browse::no_folder, find::find_own_video},
+};
+use vsd_meta::Meta;
+
+use crate::change::change;
+
+/// Parses the hash of a secret, as a client has sent it.
+pub(crate) fn secret_hash(sent: &[u8]) -> Result<Hash, Failure> {
+    vs_wire::hash_from_wire(sent)
+        .map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))
+}
+
+/// A token as lists show it, with its kind, its scopes and its present state.
+pub(crate) fn to_wire(view: &View<'_>, token: &TokenRecord) -> Result<v1::TokenInfo, Failure> {
+    let account = token.account.map(|id| view.account(id)).transpose()?.flatten();
+    let names = |scopes: &BTreeSet<Scope>| scopes.iter().map(Scope::to_string).collect();
+    let (kind, scopes) = match &token.grant {
+        Grant::Api { scopes } => ("api", names(scopes)),
+        Grant::Session => (
+            "session",
+            account.as_ref().map(|account| names(&account.role.scopes())).unwrap_or_default(),
+        ),
+        Grant::Invitation => ("invitation", vec!["password".to_owned()]),
+        Grant::Join { is_reusable, .. } => {
+            ("join", vec![if *is_reusable { "reusable" } else { "once" }.to_owned()])
+        }
+        Grant::Link { may_download, .. } | Grant::FolderLink { may_download, .. } => {
+            ("link", vec![if *may_download { "download" } else { "play" }.to_owned()])
+        }
+    };
+
+    let state = match token.ended_ms(wall_ms()) {
+        Some(_) if token.revoked_ms.is_some() => "revoked",
+        _ if matches!(token.grant, Grant::Join { used_by: Some(_), .. }) => "used",
+        Some(_) => "expired",
+        None if is_suspended(view, token)? => "suspended",
+        None => "valid",
+    };
+
+    Ok(v1::TokenInfo {
+        id: token.hash.short(),
+        kind: kind.to_owned(),
+        state: state.to_owned(),
+        account: account.map(|account| account.name).unwrap_or_default(),
+        label: token.label.clone(),
+        scopes,
+        created_at_ms: token.created_ms,
+        expires_at_ms: token.expires_ms,
+        video: if let Grant::Link { video, .. } = token.grant {
+            video.to_string()
+        } else {
+            String::new()
+        },
+        ended_links: Vec::new(),
+        folder: match &token.grant {
+            Grant::FolderLink { folder, .. } => folder.to_string(),
+            _ => String::new(),
+        },
+    })
+}
+
+/// Whether a link that is still open would play `video`.
+pub(crate) fn link_plays(
+    view: &View<'_>,
+    link: &TokenRecord,
+    video: &VideoRecord,
+) -> Result<bool, Failure> {
+    let Some(account) = link.account.map(|id| view.account(id)).transpose()?.flatten() else {
+        return Ok(false);
+    };
+    let link = TokenHolder { token: link.clone(), account };
+    Ok(Visibility::of_link(&link, &view.folder_rules()?).sees(video))
+}
+
+/// Whether it is a link whose video is in the trash, or no longer its account's to share.
+fn is_suspended(view: &View<'_>, token: &TokenRecord) -> Result<bool, Failure> {
+    let Grant::Link { video, .. } = token.grant else { return Ok(false) };
+    match view.video(video)? {
+        Some(video) => Ok(!link_plays(view, token, &video)?),
+        None => Ok(false),
+    }
+}
+
+/// Admins and those who know their password manage tokens. An API token cannot create tokens,
+/// because they would survive its revocation.
+fn manages_tokens(caller: &Caller) -> bool {
+    caller.has(Scope::Admin)
+        || caller.holder().is_some_and(|holder| holder.token.grant == Grant::Session)
+}
+
+/// The hash of the token that the caller has shown, if any.
+pub(crate) fn token_in_use(caller: &Caller) -> Option<Hash> {
+    caller.holder().map(|holder| holder.token.hash)
+}
+
+fn check_not_from_provider(caller: &Caller, action: &str) -> Result<(), Failure> {
+    if caller.holder().is_some_and(TokenHolder::is_from_provider) {
+        return Err(Failure::new(
+            ErrorCode::Denied,
+            format!("a token of the provider cannot {action}"),
+        )
+        .because("this library cannot revoke it")
+        .hint("use a session or a token of this library"));
+    }
+    Ok(())
+}
+
+/// Makes a token, a link or an invitation. The client has chosen the secret and sends its hash.
+#[boxed]
+pub(crate) async fn create(
+    meta: &Meta,
+    library: &Library,
+    call: &Call,
+    request: v1::CreateTokenRequest,
+) -> Result<v1::TokenInfo, Failure> {
+    let caller = &call.caller;
+    let state = meta.read().await?;
+    let view = state.view();
+    view.security()?.ok_or(Rejection::from(Reason::NotSecured))?;
+
+    let Some(asked) = request.grant else {
+        return Err(Failure::new(ErrorCode::Invalid, "the kind of token is missing"));
+    };
+    let mut label = request.label;
+    let (grant, account) = match asked {
+        Asked::Join(join) => {
+            caller.require(Need::Scope(Scope::Admin))?;
+            (Grant::Join { is_reusable: join.reusable, used_by: None }, caller.account())
+        }
+        Asked::Invitation(invitation) => {
+            caller.require(Need::Scope(Scope::Admin))?;
+            check_not_from_provider(caller, "make an invitation")?;
+            (Grant::Invitation, Some(find_account(&view, &invitation.account)?.id))
+        }
+        Asked::Link(link) => {
+            let video = find_own_video(&view, caller, &link.video)?;
+            if video.trashed.is_some() {
+                return Err(Rejection::from(Reason::VideoTrashed).into());
+            }
+            if label.is_empty() {
+                label = video.naming().title;
+            }
+            let grant = Grant::Link { video: video.id, may_download: link.download };
+            (grant, Some(own_account(caller)?.id))
+        }
+        Asked::FolderLink(link) => {
+            let folder = folder_to_share(library, caller, &link.folder).await?;
+            if label.is_empty() {
+                label = folder.to_string();
+            }
+            let grant = Grant::FolderLink { folder, may_download: link.download };
+            (grant, Some(own_account(caller)?.id))
+        }
+        Asked::Api(api) => {
+            let account = account_of_api_token(&view, caller, &api.account)?;
+            (Grant::Api { scopes: scopes_for(&account, &api.scopes)? }, Some(account.id))
+        }
+    };
+
+    // A link or an invitation ends with the token that has made it.
+    let maker = caller.holder().filter(|holder| !holder.is_from_provider());
+    let notes_maker =
+        (grant.is_link() || grant == Grant::Invitation) && view.upgrade()?.has_link_makers();
+    let now_ms = wall_ms();
+    let token = TokenRecord {
+        expires_ms: request.lifetime_ms.map(|ms| now_ms.saturating_add(ms)),
+        made_by: maker.map(|maker| maker.token.hash).filter(|_| notes_maker),
+        created_ms: now_ms,
+        ..TokenRecord::new(secret_hash(&request.secret_sha256)?, grant, account, &label)
+    };
+
+    let info = to_wire(&view, &token)?;
+    let add = AccessCommand::TokenAdd(token);
+    change(meta, &call.repeatable(), add, subject(&info), request.dry_run).await?;
+    Ok(info)
+}
+
+/// Makes a join token together with its secret, for a client that cannot make one.
+#[boxed]
+pub async fn create_for_node(
+    meta: &Meta,
+    library: &Library,
+    call: &Call,
+    grant: v1::JoinGrant,
+    lifetime_ms: u64,
+) -> Result<(Token, v1::TokenInfo), Failure> {
+    let authority = meta.tls().authority().ok_or(Rejection::from(Reason::NotSecured))?;
+    let token = Token { cluster: meta.cluster_id(), authority, secret: Secret(rand::random()) };
+
+    let request = v1::CreateTokenRequest {
+        secret_sha256: token.secret.hash().0.to_vec(),
+        lifetime_ms: Some(lifetime_ms),
+        grant: Some(Asked::Join(grant)),
+        ..Default::default()
+    };
+    Ok((token, create(meta, library, call, request).await?))
+}
+
+async fn folder_to_share(
+    library: &Library,
+    caller: &Caller,
+    typed: &str,
+) -> Result<FolderPath, Failure> {
+    // The link reaches what its account may share, so the token that makes it must be able to too.
+    let is_operator = own_account(caller)?.role >= Scope::Operate.lowest_role();
+    caller.require(Need::Scope(if is_operator { Scope::Operate } else { Scope::Upload }))?;
+
+    let typed = FolderPath::parse(typed)?;
+    if typed.is_top() {
+        return Err(Failure::new(ErrorCode::Invalid, "a link cannot be for the whole library")
+            .hint("name a folder, or give that person an account"));
+    }
+    library.find_folder(caller, &typed).await?.ok_or_else(|| no_folder(&typed))
+}
+
+fn own_account(caller: &Caller) -> Result<&AccountRecord, Failure> {
+    caller.holder().map(|holder| &holder.account).ok_or_else(|| {
+        Failure::new(ErrorCode::Unauthenticated, "this needs a log-in").hint("vsctl login")
+    })
+}
+
+/// The account with this name, or without a name the caller's. Only an admin names another one.
+fn account_of_api_token(
+    view: &View<'_>,
+    caller: &Caller,
+    name: &str,
+) -> Result<AccountRecord, Failure> {
+    if !manages_tokens(caller) {
+        return Err(Failure::new(ErrorCode::Denied, "this token cannot make another")
+            .hint("use your password: `vsctl login --user NAME`"));
+    }
+
+    let own = own_account(caller);
+    if name.is_empty() || own.as_ref().is_ok_and(|own| own.name == name) {
+        return own.cloned();
+    }
+
+    caller.require(Need::Scope(Scope::Admin))?;
+    find_account(view, name)
+}
+
+/// The scopes with these names, or without names all that the account's role has.
+fn scopes_for(account: &AccountRecord, names: &[String]) -> Result<BTreeSet<Scope>, Failure> {
+    let scopes = names.iter().map(|name| name.parse()).collect::<Result<BTreeSet<Scope>, _>>()?;
+
+    if let Some(scope) = scopes.iter().find(|scope| scope.lowest_role() > account.role) {
+        let AccountRecord { name, role, .. } = account;
+        let needed = scope.lowest_role();
+        let what = format!("the scope {scope} needs the role {needed}, and {name} is {role}");
+        return Err(Failure::new(ErrorCode::Denied, what));
+    }
+    Ok(if scopes.is_empty() { account.role.scopes() } else { scopes })
+}
+
+/// A token as the audit log names it.
+fn subject(info: &v1::TokenInfo) -> String {
+    let target = [&info.video, &info.folder]
+        .into_iter()
+        .find(|shared| !shared.is_empty())
+        .unwrap_or(&info.account);
+    format!("{} {} {target}", info.kind, info.id)
+}
+
+/// The tokens and links that the caller may see and revoke, newest first.
+#[boxed]
+pub async fn list(meta: &Meta, caller: &Caller) -> Result<Vec<v1::TokenInfo>, Failure> {
+    let state = meta.read().await?;
+    let mut tokens = state.view().tokens()?;
+    tokens.retain(|token| may_manage(caller, token));
+    tokens.sort_by_key(|token| Reverse(token.created_ms));
+
+    tokens.iter().map(|token| to_wire(&state.view(), token)).collect()
+}
+
+/// Whether the caller may see and revoke a token.
+fn may_manage(caller: &Caller, token: &TokenRecord) -> bool {
+    if caller.has(Scope::Admin) {
+        return true;
+    }
+
+    let is_own = token.account == caller.account();
+    let is_link_of_uploader = token.grant.is_link() && caller.has(Scope::Upload);
+    let is_in_use = token_in_use(caller) == Some(token.hash);
+    is_own && (manages_tokens(caller) || is_link_of_uploader || is_in_use)
+}
+
+/// The links of an account that still play their videos, oldest first.
+pub(crate) fn open_links_of(
+    view: &View<'_>,
+    account: AccountId,
+) -> Result<Vec<v1::TokenInfo>, Failure> {
+    let mut links = view.tokens()?;
+    links.retain(|token| token.account == Some(account) && token.is_open_link(wall_ms()));
+    links.sort_by_key(|link| link.created_ms);
+    links.iter().map(|link| to_wire(view, link)).collect()
+}
+
+/// Revokes a token or a link. Unless it is a log-out, the links that the token has made end too.
+#[boxed]
+pub async fn revoke(
+    meta: &Meta,
+    call: &Call,
+    request: &v1::RevokeTokenRequest,
+) -> Result<v1::TokenInfo, Failure> {
+    let state = meta.read().await?;
+    let token = &find_token(&state.view(), &call.caller, &request.id)?;
+    let mut info =
+        to_wire(&state.view(), &TokenRecord { revoked_ms: Some(wall_ms()), ..token.clone() })?;
+
+    // Before version 9 no link names the token that has made it.
+    let hash = token.hash;
+    let knows_makers = state.view().upgrade()?.has_link_makers();
+    let command = if knows_makers && request.ends_links.unwrap_or(!is_logout(&call.caller, token)) {
+        let all = state.view().tokens()?;
+        let links =
+            all.iter().filter(|link| link.made_by == Some(hash) && link.is_open_link(wall_ms()));
+        info.ended_links = links.map(|link| link.hash.short()).collect();
+        AccessCommand::TokenRevokeWithLinks { hash }
+    } else {
+        AccessCommand::TokenRevoke { hash }
+    };
+
+    change(meta, &call.repeatable(), command, subject(&info), request.dry_run).await?;
+    Ok(info)
+}
+
+/// Ends the token that the caller has shown, if any. Its links stay.
+#[boxed]
+pub async fn log_out(meta: &Meta, call: &Call) -> Result<(), Failure> {
+    check_not_from_provider(&call.caller, "log out here")?;
+    let Some(hash) = token_in_use(&call.caller) else { return Ok(()) };
+    let request =
+        v1::RevokeTokenRequest { id: hash.to_string(), dry_run: false, ends_links: Some(false) };
+    revoke(meta, call, &request).await.map(drop)
+}
+
+/// The one token whose id begins with `prefix`, among those that the caller manages.
+fn find_token(view: &View<'_>, caller: &Caller, prefix: &str) -> Result<TokenRecord, Failure> {
+    let is_named = |token: &TokenRecord| {
+        prefix.len() >= ID_PREFIX_MIN && token.hash.to_string().starts_with(prefix)
+    };
+    let mut found = view.tokens()?;
+    found.retain(|token| may_manage(caller, token) && is_named(token));
+
+    // The error does not repeat what was typed, since that may be the secret itself.
+    let (code, count) = match &found[..] {
+        [token] => return Ok(token.clone()),
+        [] => (ErrorCode::NotFound, "no"),
+        _ => (ErrorCode::Ambiguous, "more than one"),
+    };
+    Err(Failure::new(code, format!("{count} token or link of yours has this id"))
+        .hint("`vsctl token ls` and `vsctl share ls` show the ids"))
+}
+
+/// Whether a session ends itself.
+fn is_logout(caller: &Caller, token: &TokenRecord) -> bool {
+    token_in_use(caller) == Some(token.hash) && token.grant == Grant::Session
+}

@@ -1,0 +1,47 @@
+//! What the library remembers of its backups, so that `vsctl` notices one that is gone, and `vsctl
+//! doctor` one that is damaged.
+
+use vs_core::error::Failure;
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call};
+use vsd_core_state::meta::{Command, table::notes::KnownBackup};
+use vsd_meta::Meta;
+
+#[boxed]
+pub(crate) async fn list(meta: &Meta) -> Result<v1::BackupList, Failure> {
+    // A backup is most needed when there is no quorum.
+    let state = meta.freshest().await;
+    let notes = state.view().notes()?;
+    let cluster = state.view().cluster()?;
+
+    let to_wire = |backup: KnownBackup| v1::KnownBackup {
+        place: backup.place,
+        run_at_ms: backup.run_ms.unwrap_or(0),
+        all_read_at_ms: backup.all_read_ms.unwrap_or(0),
+        damaged_videos: backup.damaged_videos,
+        keeps_versions: backup.keeps_versions,
+    };
+    Ok(v1::BackupList {
+        items: notes.backups.into_iter().map(to_wire).collect(),
+        incarnation: cluster.map_or(0, |cluster| cluster.incarnation.into()),
+        recovered_at_ms: cluster.and_then(|cluster| cluster.recovered_ms).unwrap_or(0),
+        completed_at_ms: notes.backup_ms.unwrap_or(0),
+    })
+}
+
+/// Keeps nothing before the cluster version that has room for it.
+#[boxed]
+pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> Result<(), Failure> {
+    if !meta.read().await?.view().upgrade()?.has_recovery() {
+        return Ok(());
+    }
+
+    let known = KnownBackup {
+        place: backup.place,
+        run_ms: Some(backup.run_at_ms).filter(|ms| *ms > 0),
+        all_read_ms: Some(backup.all_read_at_ms).filter(|ms| *ms > 0),
+        damaged_videos: backup.damaged_videos,
+        keeps_versions: backup.keeps_versions,
+    };
+    meta.change(&call.repeatable(), Command::BackupNote(known), false).await.map(drop)
+}

@@ -1,0 +1,353 @@
+//! What only a backup needs: accounts, links, and the details of a video that an upload cannot say.
+//!
+//! Invariant: a restore replaces no account and no link, and brings none back that was removed from
+//! this library, unless an admin names the account. A library remembers revoked links only for a
+//! while, so it goes by dates: it has had all that its own backups hold, and all that was made
+//! before the last backup that it has restored.
+
+mod folders;
+pub(crate) mod known;
+pub mod nightly;
+mod nightly_child;
+pub(crate) mod watching;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use argon2::password_hash::phc::PasswordHash;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::{AccountId, ClusterId},
+    library::folder::FolderPath,
+    limit::PAGE_ITEMS_MAX,
+};
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, rpc::page_start, system::wall_ms};
+use vsd_core_state::meta::{
+    AccountChanges, Command, RestoreCommand, RestoredMedia, RestoredVideo, View,
+    table::{AccountRecord, Grant, Reason, Rejection, TokenRecord, accounts::ExternalId},
+};
+use vsd_library::library::find::find_own_video;
+use vsd_meta::Meta;
+
+/// Saves and restores what a backup holds besides the videos' bytes.
+#[derive(Debug)]
+pub(crate) struct BackupService {
+    pub(crate) meta: Meta,
+}
+
+fn save_access(
+    view: &View<'_>,
+    request: &v1::SaveAccessRequest,
+) -> Result<v1::SaveAccessResponse, Failure> {
+    let after: Option<Hash> = page_start(&request.page_token)?;
+    let saved_at_ms = wall_ms();
+    let accounts = view.accounts()?;
+    let names: BTreeMap<_, _> =
+        accounts.iter().map(|account| (account.id, &account.name)).collect();
+
+    // The table is in the order of the hashes.
+    let mut tokens = view.tokens()?;
+    tokens.retain(|token| token.is_open_link(saved_at_ms) && Some(token.hash) > after);
+    let is_last_page = tokens.len() <= PAGE_ITEMS_MAX as usize;
+    tokens.truncate(PAGE_ITEMS_MAX as usize);
+
+    let last = tokens.last().filter(|_| !is_last_page);
+    Ok(v1::SaveAccessResponse {
+        accounts: if after.is_none() {
+            accounts.iter().map(saved_account).collect()
+        } else {
+            Vec::new()
+        },
+        links: tokens
+            .iter()
+            .filter_map(|token| saved_link(token, names.get(&token.account?)?))
+            .filter(|link| link.folder.is_empty() || request.with_folder_links)
+            .collect(),
+        next_page_token: last.map(|last| last.hash.to_string()).unwrap_or_default(),
+        saved_at_ms,
+        folders: if after.is_none() { folders::save(view)? } else { Vec::new() },
+    })
+}
+
+fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
+    let external_id = account.external_id.as_ref();
+    v1::SavedAccount {
+        name: account.name.clone(),
+        role: account.role.to_string(),
+        password_hash: account.password_hash.clone(),
+        quota_bytes: account.quota_bytes,
+        created_at_ms: account.created_ms,
+        issuer: external_id.map(|id| id.issuer.clone()).unwrap_or_default(),
+        subject: external_id.map(|id| id.subject.clone()).unwrap_or_default(),
+    }
+}
+
+fn saved_link(token: &TokenRecord, account: &str) -> Option<v1::SavedLink> {
+    let (video, folder) = match &token.grant {
+        Grant::Link { video, .. } => (video.to_string(), String::new()),
+        Grant::FolderLink { folder, .. } => (String::new(), folder.to_string()),
+        _ => return None,
+    };
+    Some(v1::SavedLink {
+        secret_sha256: token.hash.0.to_vec(),
+        account: account.to_owned(),
+        video,
+        folder,
+        download: token.grant.is_link_with_downloads(),
+        label: token.label.clone(),
+        created_at_ms: token.created_ms,
+        expires_at_ms: token.expires_ms,
+    })
+}
+
+impl BackupService {
+    /// A page of the open links. The first one also has the accounts.
+    #[boxed]
+    pub(crate) async fn save_accounts_and_links(
+        &self,
+        call: &Call,
+        request: &v1::SaveAccessRequest,
+    ) -> Result<v1::SaveAccessResponse, Failure> {
+        call.audit("accounts and links");
+        save_access(&self.meta.read().await?.view(), request)
+    }
+
+    /// Adds those of the saved accounts and links that this library has never had.
+    #[boxed]
+    pub(crate) async fn restore_accounts_and_links(
+        &self,
+        call: &Call,
+        mut request: v1::RestoreAccessRequest,
+    ) -> Result<v1::RestoreAccessResponse, Failure> {
+        if request.accounts.len().max(request.links.len()).max(request.folders.len())
+            > PAGE_ITEMS_MAX as usize
+        {
+            return Err(invalid(format!(
+                "one call restores at most {PAGE_ITEMS_MAX} each of accounts, links and folders"
+            )));
+        }
+        let source: ClusterId =
+            request.cluster_id.parse().map_err(|_| invalid("the backup names no cluster"))?;
+
+        let state = self.meta.read().await?;
+        state.view().security()?.ok_or(Rejection::from(Reason::NotSecured))?;
+        let known_until_ms = self.known_until_ms(&state.view(), source)?;
+        let mut ids = account_ids(&state.view())?;
+        let mut answer = v1::RestoreAccessResponse::default();
+        let mut commands: Vec<Command> = Vec::new();
+
+        let present = state.view().accounts()?;
+        for account in request.accounts {
+            if account.created_at_ms > known_until_ms {
+                check_same_person(&present, &account)?;
+            }
+
+            let name = account.name.clone();
+            if ids.contains_key(&name) {
+                answer.accounts_present.push(name);
+            } else if account.created_at_ms <= known_until_ms
+                && !request.removed_accounts.contains(&name)
+            {
+                answer.accounts_removed.push(name);
+            } else {
+                let id = AccountId::from_random(rand::random());
+                commands.push(account_command(id, account)?.into());
+                ids.insert(name.clone(), id);
+                answer.accounts_added.push(name);
+            }
+        }
+
+        // A cluster that is not upgraded yet gets the rest. Its videos then keep the viewers of their
+        // folders as their own.
+        if !state.view().upgrade()?.has_library_commands() {
+            request.folders.clear();
+            request.links.retain(|link| link.folder.is_empty());
+        }
+
+        // The viewers come before the links, which they keep out of subfolders.
+        let rules = state.view().folder_rules()?;
+
+        // A recovery may have lost those that were saved before it.
+        let recovered_ms = state.view().cluster()?.and_then(|cluster| cluster.recovered_ms);
+        let may_be_lost = recovered_ms.is_some_and(|at_ms| request.saved_at_ms < at_ms);
+        request.folders.retain(|saved| may_be_lost || saved.set_at_ms > known_until_ms);
+        for saved in &request.folders {
+            if let Some(command) = folders::restore_command(saved, &rules, &ids) {
+                commands.push(command.into());
+                answer.folders_added += 1;
+            }
+        }
+
+        for link in request.links.iter().filter(|link| link.created_at_ms > known_until_ms) {
+            let Some(account) = ids.get(&link.account) else { continue };
+            let token = link_record(link, *account)?;
+            if token.is_open_link(wall_ms()) && state.view().token(token.hash)?.is_none() {
+                commands.push(RestoreCommand::Link(token).into());
+                answer.links_added += 1;
+            }
+        }
+
+        // It comes last, so that a restore that was interrupted adds the rest.
+        if request.is_last && request.saved_at_ms > known_until_ms {
+            commands
+                .push(RestoreCommand::AccessDone { source, saved_ms: request.saved_at_ms }.into());
+        }
+
+        if !request.dry_run && !commands.is_empty() {
+            call.audit(format!(
+                "accounts {}; {} links",
+                answer.accounts_added.join(","),
+                answer.links_added
+            ));
+            for command in commands {
+                self.meta.change(&call.repeatable(), command, false).await?;
+            }
+        }
+        Ok(answer)
+    }
+
+    /// This library has had every account and link that `source` had made until then.
+    fn known_until_ms(&self, view: &View<'_>, source: ClusterId) -> Result<u64, Failure> {
+        if source == self.meta.cluster_id() {
+            return Ok(u64::MAX);
+        }
+        Ok(view.notes()?.access_restored_ms.get(&source).copied().unwrap_or(0))
+    }
+
+    /// Gives a restored video its dates, views, owner and viewers.
+    #[boxed]
+    pub(crate) async fn restore_video(
+        &self,
+        call: &Call,
+        request: v1::RestoreVideoDetailsRequest,
+    ) -> Result<v1::RestoreVideoDetailsResponse, Failure> {
+        let state = self.meta.read().await?;
+        let video = find_own_video(&state.view(), &call.caller, &request.video)?;
+        let mut ids = account_ids(&state.view())?;
+
+        let named = std::iter::once(&request.owner)
+            .filter(|owner| !owner.is_empty())
+            .chain(&request.viewers);
+        let missing_accounts: BTreeSet<_> =
+            named.filter(|name| !ids.contains_key(*name)).cloned().collect();
+
+        // The video keeps the ids of removed accounts, and so does not pass to a new account that
+        // has one of their names.
+        let is_removed = |id: &AccountId| ids.values().all(|known| known != id);
+        let removed_owner = video.access.owner.filter(is_removed);
+        let mut viewers: BTreeSet<_> =
+            video.access.viewers.iter().flatten().copied().filter(is_removed).collect();
+        if removed_owner.is_some() || !viewers.is_empty() {
+            let has_access = |id: &AccountId| {
+                video.access.owner == Some(*id)
+                    || video.access.viewers.iter().any(|all| all.contains(id))
+            };
+            ids.retain(|name, id| has_access(id) || request.restored_accounts.contains(name));
+        }
+        viewers.extend(request.viewers.iter().filter_map(|name| ids.get(name)));
+
+        let owner = ids.get(&request.owner).copied().or(removed_owner);
+        let mut viewers = request.private.then_some(viewers);
+        if let Some(settings) = &request.settings {
+            let of_folders = state.view().folder_rules()?.viewers(&video.folder(), owner);
+            viewers = folders::own_viewers(viewers, settings, of_folders, &ids);
+        }
+
+        let restored = RestoredVideo {
+            video: video.id,
+            created_ms: request.created_at_ms,
+            file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
+            views: request.views,
+            viewed_ms: Some(request.viewed_at_ms).filter(|ms| *ms > 0),
+            owner,
+            viewers,
+            media: request.media.map(restored_media),
+        };
+        call.audit(format!("{} {}", video.id, request.owner));
+        self.meta.change(&call.repeatable(), RestoreCommand::Video(restored), false).await?;
+        Ok(v1::RestoreVideoDetailsResponse {
+            missing_accounts: missing_accounts.into_iter().collect(),
+        })
+    }
+}
+
+fn restored_media(saved: v1::SavedMedia) -> Box<RestoredMedia> {
+    Box::new(RestoredMedia {
+        chapters: saved.chapters.iter().map(Into::into).collect(),
+        recorded_ms: Some(saved.recorded_at_ms).filter(|ms| *ms > 0),
+        audio: saved.audio.into_iter().map(Into::into).collect(),
+    })
+}
+
+fn account_ids(view: &View<'_>) -> Result<BTreeMap<String, AccountId>, Failure> {
+    Ok(view.accounts()?.into_iter().map(|account| (account.name, account.id)).collect())
+}
+
+fn external_id_of(saved: &v1::SavedAccount) -> Option<ExternalId> {
+    (!saved.issuer.is_empty())
+        .then(|| ExternalId { issuer: saved.issuer.clone(), subject: saved.subject.clone() })
+}
+
+/// A backup names the owners of videos. People choose their names at a provider, so whoever has logged in
+/// before the restore must not inherit the videos of a namesake.
+fn check_same_person(present: &[AccountRecord], saved: &v1::SavedAccount) -> Result<(), Failure> {
+    let external_id = external_id_of(saved);
+    let mut signed_on = present.iter().filter(|account| account.external_id.is_some());
+    let Some(other) =
+        signed_on.find(|it| (it.name == saved.name) != (it.external_id == external_id))
+    else {
+        return Ok(());
+    };
+
+    let what =
+        format!("the account `{}` does not match `{}` of the backup", other.name, saved.name);
+    Err(Failure::new(ErrorCode::Conflict, what)
+        .because("single sign-on has made it for another person, or under another name")
+        .hint(format!("remove it with `vsctl user rm {}`, and restore again", other.name)))
+}
+
+fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreCommand, Failure> {
+    if saved.password_hash.as_ref().is_some_and(|hash| PasswordHash::new(hash).is_err()) {
+        return Err(invalid(format!("the password of `{}` is not a hash", saved.name)));
+    }
+
+    let external_id = external_id_of(&saved);
+    let changes = AccountChanges {
+        role: Some(saved.role.parse()?),
+        password_hash: saved.password_hash,
+        quota_bytes: saved.quota_bytes,
+    };
+    Ok(RestoreCommand::Account {
+        account: id,
+        external_id,
+        name: saved.name,
+        changes,
+        created_ms: saved.created_at_ms,
+    })
+}
+
+fn link_record(saved: &v1::SavedLink, account: AccountId) -> Result<TokenRecord, Failure> {
+    let hash = vs_wire::hash_from_wire(&saved.secret_sha256)
+        .map_err(|error| invalid(error.to_string()))?;
+
+    let may_download = saved.download;
+    let grant = if saved.folder.is_empty() {
+        let video = saved
+            .video
+            .parse()
+            .map_err(|_| invalid(format!("`{}` is not a video's id", saved.video)))?;
+        Grant::Link { video, may_download }
+    } else {
+        Grant::FolderLink { folder: FolderPath::parse(&saved.folder)?, may_download }
+    };
+    Ok(TokenRecord {
+        created_ms: saved.created_at_ms,
+        expires_ms: saved.expires_at_ms,
+        ..TokenRecord::new(hash, grant, Some(account), &saved.label)
+    })
+}
+
+fn invalid(what: impl Into<String>) -> Failure {
+    Failure::new(ErrorCode::Invalid, what.into())
+}

@@ -1,0 +1,127 @@
+//! Runs `vsctl backup create` as a child, so that a backup is made in only one way, and reads the
+//! library as any client does.
+//!
+//! Invariants:
+//! - The child [ends with this process](vs_client::cli::supervised).
+//! - Its secrets are on no disk. They are files in memory, which it inherits.
+
+use std::{
+    env,
+    fs::{File, Permissions},
+    io::{self, Write},
+    os::{fd::RawFd, unix::fs::PermissionsExt},
+    path::PathBuf,
+    process::Stdio,
+};
+
+use command_fds::{CommandFdExt, FdMapping};
+use nix::sys::memfd::{MFdFlags, memfd_create};
+use tokio::process::Command;
+use vs_client::{
+    cli::supervised::{SUPERVISOR_VARIABLE, decode_failure},
+    s3::credentials::{KEY_ID_VARIABLE, SECRET_VARIABLE, TOKEN_VARIABLE},
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    token::Token,
+};
+use vsd_base::config::Config;
+use vsd_cluster::tier::service::TierService;
+use vsd_core_state::meta::table::tiers::{BackupSchedule, BucketAccess};
+
+const PROGRAM: &str = "vsctl";
+/// In the data directory. With a home of its own, the child reads no configuration of the daemon's
+/// user. Earlier releases kept the secrets of a run there.
+pub(crate) const HOME_FOLDER: &str = "nightly-backup";
+/// The first descriptor after the three standard ones.
+const FIRST_SECRET_FD: RawFd = 3;
+
+/// A flag of the child, and the content of the file that it names.
+type SecretFile = (&'static str, String);
+
+/// Makes one backup, and returns the child's own failure if it has one.
+pub(crate) async fn run_child(
+    tiers: &TierService,
+    config: &Config,
+    schedule: &BackupSchedule,
+    token: Option<&Token>,
+) -> Result<(), Failure> {
+    let home = std::path::absolute(config.node.data_dir.join(HOME_FOLDER));
+    let inherited = ["PATH", "SSL_CERT_FILE", "SSL_CERT_DIR"];
+    let mut command = Command::new(program());
+    command
+        .args(["backup", "create", &schedule.place(), "--quiet"])
+        .arg(format!("--endpoint={}", config.node.local_addr()))
+        .env_clear()
+        .envs(inherited.into_iter().filter_map(|name| Some((name, env::var_os(name)?))))
+        .env("HOME", home.map_err(|error| not_started(&error))?)
+        .env(SUPERVISOR_VARIABLE, tiers.meta.cluster_id().to_string());
+
+    let mut secrets = Vec::from_iter(token.map(|token| ("--token-file", token.reveal())));
+    if schedule.folder.is_none() {
+        secrets.extend(name_bucket(tiers, &mut command, &schedule.access).await?);
+    }
+    pass_in_memory(&mut command, secrets).map_err(|error| not_started(&error))?;
+
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut child = command.kill_on_drop(true).spawn().map_err(|error| not_started(&error))?;
+    // The child ends when this is closed, and waiting for it would do that.
+    let _input = child.stdin.take();
+    let output = child.wait_with_output().await.map_err(|error| not_started(&error))?;
+    if output.status.success() {
+        return Ok(());
+    }
+
+    Err(decode_failure(&output.stdout).unwrap_or_else(|| {
+        let said = String::from_utf8_lossy(&output.stderr);
+        tracing::warn!(%said, "{PROGRAM} has reported no failure");
+        Failure::new(ErrorCode::Partial, format!("{PROGRAM} has ended with {}", output.status))
+            .hint(format!("see what it said in the log of {}", tiers.meta.node()))
+    }))
+}
+
+/// Tells the child how to reach a bucket. Returns what it has to get as files.
+async fn name_bucket(
+    tiers: &TierService,
+    command: &mut Command,
+    access: &BucketAccess,
+) -> Result<Vec<SecretFile>, Failure> {
+    let spec = &access.spec;
+    let credentials = tiers.host.buckets.credentials(access).await?;
+    command
+        .args([format!("--url={}", spec.url), format!("--region={}", spec.region)])
+        .args(spec.asks_server_to_encrypt.then_some("--sse"))
+        .envs([(KEY_ID_VARIABLE, credentials.key_id), (SECRET_VARIABLE, credentials.secret)])
+        .envs(credentials.token.map(|token| (TOKEN_VARIABLE, token)));
+
+    let key = tiers.host.buckets.key(access).await?;
+    let mut files = Vec::from_iter(key.map(|key| ("--key-file", key.to_string())));
+    if !spec.authorities_pem.is_empty() {
+        files.push(("--ca-file", spec.authorities_pem.clone()));
+    }
+    Ok(files)
+}
+
+/// The one beside this program, or else the one in `PATH`.
+fn program() -> PathBuf {
+    let beside = env::current_exe().map(|own| own.with_file_name(PROGRAM));
+    beside.ok().filter(|path| path.is_file()).unwrap_or_else(|| PROGRAM.into())
+}
+
+fn pass_in_memory(command: &mut Command, secrets: Vec<SecretFile>) -> io::Result<()> {
+    let mut mappings = Vec::new();
+    for ((flag, text), child_fd) in secrets.into_iter().zip(FIRST_SECRET_FD..) {
+        let mut file = File::from(memfd_create(flag, MFdFlags::MFD_CLOEXEC)?);
+        file.set_permissions(Permissions::from_mode(0o600))?;
+        file.write_all(text.as_bytes())?;
+
+        command.arg(format!("{flag}=/proc/self/fd/{child_fd}"));
+        mappings.push(FdMapping { parent_fd: file.into(), child_fd });
+    }
+    command.fd_mappings(mappings).map(drop).map_err(io::Error::other)
+}
+
+fn not_started(error: &io::Error) -> Failure {
+    let what = format!("cannot start {PROGRAM}, which has to be installed beside each vsd");
+    Failure::new(ErrorCode::Config, what).because(error)
+}

@@ -1,0 +1,148 @@
+//! The checks of the ways back: whether backups are intact, whether tiers have snapshots, and
+//! whether buckets free what is deleted.
+
+use std::time::Duration;
+
+use vs_client::s3::versions::{EXPIRE_VERSIONS, KEEPS_VERSIONS};
+use vs_core::{
+    limit::RECOVERY_VERSION,
+    text::{counted, shell_quote},
+    unit::human_ago,
+};
+use vs_wire::v1;
+use vsd_core_state::meta::table::notes::KnownBackup;
+
+use super::check::Check;
+
+const DAY_MS: u64 = 86_400_000;
+/// A place without a run for this long counts as given up, unless it is the last one that was used.
+const IN_USE_MS: u64 = 60 * DAY_MS;
+/// Nightly runs read everything within a month, so this leaves room for some that fail.
+const ALL_READ_AGE_MAX_MS: u64 = 90 * DAY_MS;
+
+/// `backups` has the one that was noted last at its end.
+pub(crate) fn run(
+    tiers: &[v1::Tier],
+    backups: &[KnownBackup],
+    cluster_version: u32,
+    now_ms: u64,
+) -> Vec<Check> {
+    let is_in_use = |backup: &&KnownBackup| {
+        let is_recent = |run_ms: u64| now_ms.saturating_sub(run_ms) < IN_USE_MS;
+        backup.run_ms.is_some_and(|run_ms| is_recent(run_ms) || Some(*backup) == backups.last())
+    };
+    let in_use: Vec<_> = backups.iter().filter(is_in_use).collect();
+
+    let checks = [
+        backup_files(&in_use, now_ms),
+        tier_snapshots(tiers, cluster_version, now_ms),
+        bucket_versions(tiers, &in_use),
+    ];
+    checks.into_iter().flatten().collect()
+}
+
+fn ago(at_ms: u64, now_ms: u64) -> String {
+    human_ago(Duration::from_millis(now_ms.saturating_sub(at_ms)))
+}
+
+fn backup_files(backups: &[&KnownBackup], now_ms: u64) -> Option<Check> {
+    let details: Vec<_> = backups.iter().map(|backup| state_of_files(backup, now_ms)).collect();
+    let check = (!details.is_empty()).then(|| Check::new("backup-files", details.join("; ")))?;
+
+    let is_overdue = |at_ms: u64| now_ms.saturating_sub(at_ms) > ALL_READ_AGE_MAX_MS;
+    let damaged = backups.iter().find(|backup| backup.damaged_videos > 0);
+    let unread = backups.iter().find(|backup| backup.all_read_ms.is_some_and(is_overdue));
+    let remedy = damaged
+        .or(unread)
+        .map(|backup| format!("vsctl backup create {} --verify", shell_quote(&backup.place)));
+    Some(check.warn_if(remedy.is_some(), remedy.unwrap_or_default()))
+}
+
+fn state_of_files(backup: &KnownBackup, now_ms: u64) -> String {
+    let place = &backup.place;
+    match (backup.damaged_videos, backup.all_read_ms) {
+        (0, Some(at_ms)) => format!("all files of {place} were last read {}", ago(at_ms, now_ms)),
+        (0, None) => format!("not all files of {place} have been read yet"),
+        (videos, _) => format!("files of {} are damaged in {place}", counted(videos, "video")),
+    }
+}
+
+/// A video in a tier survives the loss of all nodes only if a snapshot there knows of it.
+fn tier_snapshots(tiers: &[v1::Tier], cluster_version: u32, now_ms: u64) -> Option<Check> {
+    let mut details = Vec::new();
+    let mut remedy = None;
+    for tier in tiers {
+        let name = &tier.name;
+        let v1::TierSnapshots { key_id, taken_at_ms, uncovered_videos, error, .. } =
+            tier.snapshots.clone().unwrap_or_default();
+        if uncovered_videos == 0 && error.is_empty() {
+            details.push(match taken_at_ms {
+                0 => format!("tier {name} needs none yet"),
+                at_ms => format!("the last in tier {name} was taken {}", ago(at_ms, now_ms)),
+            });
+            continue;
+        }
+
+        let (why, command) = if cluster_version < RECOVERY_VERSION {
+            ("the upgrade is not finished", "vsctl cluster upgrade status".to_owned())
+        } else if !tier.is_claimed {
+            ("it is not claimed", format!("vsctl tier claim {name}"))
+        } else if key_id.is_empty() {
+            ("it has no key for snapshots", format!("vsctl tier snapshot {name}"))
+        } else if error.is_empty() {
+            ("the next one is due soon", format!("vsctl tier snapshot {name}"))
+        } else {
+            (error.as_str(), format!("vsctl tier snapshot {name}"))
+        };
+        let videos = counted(uncovered_videos, "video");
+        details.push(format!("{videos} in tier {name} without a snapshot there: {why}"));
+        remedy.get_or_insert(command);
+    }
+
+    let check = (!details.is_empty()).then(|| Check::new("tier-snapshots", details.join("; ")))?;
+    Some(check.warn_if(remedy.is_some(), remedy.unwrap_or_default()))
+}
+
+fn bucket_versions(tiers: &[v1::Tier], backups: &[&KnownBackup]) -> Option<Check> {
+    let of_tiers = tiers.iter().filter(|tier| tier.keeps_versions);
+    let of_backups = backups.iter().filter(|backup| backup.keeps_versions);
+    let findings: Vec<_> = of_tiers
+        .map(|tier| format!("the bucket of tier {} {KEEPS_VERSIONS}", tier.name))
+        .chain(of_backups.map(|backup| format!("the bucket of {} {KEEPS_VERSIONS}", backup.place)))
+        .collect();
+
+    (!findings.is_empty())
+        .then(|| Check::new("bucket-versions", findings.join("; ")).warn_if(true, EXPIRE_VERSIONS))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOW_MS: u64 = 1_000 * DAY_MS;
+
+    fn backup(place: &str, run_days_ago: u64, read_days_ago: u64, damaged: u64) -> KnownBackup {
+        KnownBackup {
+            place: place.to_owned(),
+            run_ms: Some(NOW_MS - run_days_ago * DAY_MS),
+            all_read_ms: Some(NOW_MS - read_days_ago * DAY_MS),
+            damaged_videos: damaged,
+            keeps_versions: false,
+        }
+    }
+
+    fn remedies(backups: &[KnownBackup]) -> Vec<String> {
+        let checks = run(&[], backups, RECOVERY_VERSION, NOW_MS).into_iter().map(Check::into_wire);
+        checks.map(|check| check.remedy).collect()
+    }
+
+    #[test]
+    fn a_backup_in_use_is_reported_if_it_is_damaged_or_was_not_read_for_long() {
+        let verify = ["vsctl backup create /usb --verify"];
+        assert_eq!(remedies(&[backup("/usb", 1, 30, 0)]), [""]);
+        assert_eq!(remedies(&[backup("/usb", 1, 91, 0)]), verify);
+        assert_eq!(remedies(&[backup("/usb", 1, 1, 2), backup("/nas", 1, 1, 0)]), verify);
+        assert_eq!(remedies(&[backup("/usb", 61, 99, 2), backup("/nas", 1, 1, 0)]), [""]);
+        assert_eq!(remedies(&[backup("/usb", 61, 61, 2)]), verify, "it is the only one");
+    }
+}

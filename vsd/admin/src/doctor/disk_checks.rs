@@ -1,0 +1,205 @@
+//! The checks of a node's disks. They may block.
+
+use std::{
+    fs,
+    io::Write,
+    os::unix::fs::MetadataExt,
+    path::{Path, PathBuf},
+    process::Command,
+    time::{Duration, Instant},
+};
+
+use nix::sys::{
+    stat::{major, minor},
+    statvfs::statvfs,
+};
+use vs_core::unit::{human_bytes, human_duration};
+use vsd_base::config::Config;
+
+use super::check::{Check, list_or};
+
+const MEMORY_FILE_SYSTEMS: [&str; 2] = ["tmpfs", "ramfs"];
+const NETWORK_FILE_SYSTEMS: [&str; 8] =
+    ["nfs", "nfs4", "cifs", "smb3", "9p", "ceph", "fuse.sshfs", "fuse.glusterfs"];
+const INODES_MIN: u64 = 1_000;
+const SYNC_SAMPLES: usize = 5;
+/// A vote takes a sync on both sides, and has to fit into the shortest election timeout several
+/// times.
+const SYNCS_PER_ELECTION_TIMEOUT: u32 = 8;
+
+/// Checks the data directory and the chunk directories that exist.
+pub(crate) fn run(config: &Config) -> Vec<Check> {
+    let root = &config.node.data_dir;
+    let dirs: Vec<_> =
+        std::iter::once(root).chain(&config.storage.dirs).filter(|dir| dir.is_dir()).collect();
+
+    let kinds: Vec<_> =
+        dirs.iter().map(|dir| (dir, file_system(dir).unwrap_or_default())).collect();
+    let on = |wanted: &[&str]| -> Vec<_> {
+        kinds
+            .iter()
+            .filter(|(_, kind)| wanted.contains(&kind.as_str()))
+            .map(|(dir, kind)| format!("{} is on {kind}", dir.display()))
+            .collect()
+    };
+    let in_memory = on(&MEMORY_FILE_SYSTEMS);
+    let remote = on(&NETWORK_FILE_SYSTEMS);
+
+    let few_inodes = dirs.iter().filter(|dir| {
+        statvfs(dir.as_path())
+            .is_ok_and(|disk| disk.files() > 0 && disk.files_available() < INODES_MIN)
+    });
+    let few_inodes: Vec<_> =
+        few_inodes.map(|dir| format!("{} can take few more files", dir.display())).collect();
+
+    let spins = block_device(root).and_then(|device| {
+        Some(fs::read_to_string(device.join("queue/rotational")).ok()?.trim() == "1")
+    });
+    let (sync, is_slow) = sync_check(config);
+    let kind = match spins {
+        Some(true) => "a hard disk, or a virtual one",
+        Some(false) => "an SSD",
+        None => "a disk of unknown type",
+    };
+
+    vec![
+        space(config, &dirs),
+        Check::new("disk-inodes", list_or(&few_inodes, "there are enough"))
+            .fail_if(!few_inodes.is_empty(), "remove small files from that disk: `df -i`"),
+        Check::new("disk-type", format!("the metadata is on {kind}")).warn_if(
+            spins == Some(true) && is_slow,
+            "put node.data_dir on an SSD, and the hard disks into storage.dirs",
+        ),
+        sync.warn_if(
+            is_slow,
+            "elections may time out: give node.data_dir a faster disk, or one of its own",
+        ),
+        smart(&dirs),
+        Check::new("memory-file-system", list_or(&in_memory, "no directory is in memory")).fail_if(
+            !in_memory.is_empty(),
+            "a reboot empties it: stop vsd, and move the directory to a disk",
+        ),
+        Check::new("network-file-system", list_or(&remote, "all directories are local")).warn_if(
+            !remote.is_empty(),
+            "its server may lose synced data and be shared by nodes: run vsd on the machine with \
+             the disks",
+        ),
+    ]
+}
+
+/// The check of how long a sync in the data directory takes, and whether that is too slow.
+fn sync_check(config: &Config) -> (Check, bool) {
+    let root = &config.node.data_dir;
+    match time_sync(root) {
+        Ok(took) => {
+            let detail = format!("a sync of the metadata's disk takes {}", human_duration(took));
+            let is_slow = took > config.metadata.election_timeout.0 / SYNCS_PER_ELECTION_TIMEOUT;
+            (Check::new("disk-sync", detail), is_slow)
+        }
+        Err(error) => {
+            let detail = format!("cannot write to {}: {error}", root.display());
+            let check = Check::new("disk-sync", detail);
+            (check.fail_if(true, "free some space, or see `dmesg`"), false)
+        }
+    }
+}
+
+/// Judges the fullest of the disks.
+fn space(config: &Config, dirs: &[&PathBuf]) -> Check {
+    let usage = |dir: &&PathBuf| {
+        let disk = statvfs(dir.as_path()).ok()?;
+        let used = disk.blocks().saturating_sub(disk.blocks_free());
+        let percent = (used * 100).checked_div(used + disk.blocks_available())?;
+        Some((
+            percent,
+            format!(
+                "{} is {percent} % full, {} free",
+                dir.display(),
+                human_bytes(disk.blocks_available() * disk.fragment_size())
+            ),
+        ))
+    };
+
+    let (percent, fullest) = dirs.iter().filter_map(usage).max().unwrap_or_default();
+    let remedy = "add a disk or a node, or empty the trash: `vsctl df`";
+    Check::new("disk-space", fullest)
+        .fail_if(percent >= u64::from(config.storage.full_percent), remedy)
+        .warn_if(percent >= u64::from(config.storage.warn_percent), remedy)
+}
+
+/// The type of the innermost mount that holds a path.
+fn file_system(path: &Path) -> Option<String> {
+    let path = path.canonicalize().ok()?;
+    let mounts = fs::read_to_string("/proc/self/mounts").ok()?;
+
+    let holding = mounts.lines().filter_map(|line| {
+        let mut fields = line.split(' ').skip(1);
+        let point = fields.next()?.replace("\\040", " ");
+        Some((point.len(), fields.next()?)).filter(|_| path.starts_with(point))
+    });
+    holding.max_by_key(|(length, _)| *length).map(|(_, kind)| kind.to_owned())
+}
+
+/// The whole disk in `/sys`, also for a partition.
+fn block_device(path: &Path) -> Option<PathBuf> {
+    let id = fs::metadata(path).ok()?.dev();
+    let device = fs::canonicalize(format!("/sys/dev/block/{}:{}", major(id), minor(id))).ok()?;
+    if device.join("partition").exists() {
+        device.parent().map(Path::to_owned)
+    } else {
+        Some(device)
+    }
+}
+
+/// The median time of a few small writes with a sync each.
+fn time_sync(dir: &Path) -> std::io::Result<Duration> {
+    let path = dir.join("doctor.tmp");
+    let mut file = fs::File::create(&path)?;
+    fs::remove_file(path)?;
+
+    let mut times = [Duration::ZERO; SYNC_SAMPLES];
+    for took in &mut times {
+        let began = Instant::now();
+        file.write_all(&[1; 4096]).and_then(|()| file.sync_data())?;
+        *took = began.elapsed();
+    }
+    times.sort_unstable();
+    Ok(times[SYNC_SAMPLES / 2])
+}
+
+/// Asks `smartctl` about each disk. A disk for which it gives no verdict is left out.
+fn smart(dirs: &[&PathBuf]) -> Check {
+    let mut devices: Vec<_> = dirs
+        .iter()
+        .filter_map(|dir| Some(Path::new("/dev").join(block_device(dir)?.file_name()?)))
+        .collect();
+    devices.sort();
+    devices.dedup();
+
+    let has_passed = |device: &PathBuf| {
+        let output = Command::new("timeout")
+            .args(["5", "smartctl", "--health", "--json"])
+            .arg(device)
+            .output()
+            .ok()?;
+        serde_json::from_slice::<serde_json::Value>(&output.stdout).ok()?["smart_status"]["passed"]
+            .as_bool()
+    };
+
+    let known: Vec<_> =
+        devices.iter().filter_map(|device| Some((device, has_passed(device)?))).collect();
+    let lines: Vec<_> = known
+        .iter()
+        .map(|(device, passed)| {
+            format!("{} {}", device.display(), if *passed { "has passed" } else { "is failing" })
+        })
+        .collect();
+    Check::new(
+        "disk-smart",
+        list_or(&lines, "not checked: vsd cannot read SMART here; let smartd watch the disks"),
+    )
+    .fail_if(
+        known.iter().any(|(_, passed)| !passed),
+        "replace the disk, or move its videos away: `vsctl node drain NODE`",
+    )
+}

@@ -1,0 +1,250 @@
+//! The state of the whole cluster as this node sees it, for `/healthz`, `/metrics` and `vsctl
+//! doctor`.
+
+use std::time::Duration;
+
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX, state::NodeState};
+use vs_wire::{WorkStatus, v1};
+use vsd_base::{
+    boxed,
+    metrics::{Metrics, Value},
+    system::wall_ms,
+};
+use vsd_cluster::tier;
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::table::{JobRecord, JobState, notes::KnownBackup},
+};
+use vsd_events::sinks;
+
+use super::check::Check;
+use crate::{
+    backup::nightly,
+    node::Node,
+    status::{
+        problems::{Problem, REPLICAS, Subject},
+        report::Survey,
+    },
+};
+
+const NIGHTLY_BACKUP_AGE_MAX: Duration = Duration::from_secs(2 * 86_400);
+/// Uploads of this time tell how fast the disks fill.
+const GROWTH_WINDOW: Duration = Duration::from_secs(30 * 86_400);
+/// A younger library counts its own age, but no less than this: its first import is not a daily
+/// rate.
+const GROWTH_WINDOW_MIN: Duration = Duration::from_secs(7 * 86_400);
+
+/// What the checks and the metrics of the cluster are computed from.
+#[derive(Debug)]
+pub struct Health {
+    pub status: v1::StatusResponse,
+    pub cluster: v1::ClusterState,
+    /// None without a leader that answers.
+    pub(crate) moves: Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)>,
+    problems: Vec<Problem>,
+    /// None if nothing was uploaded lately.
+    pub(crate) disk_left: Option<Duration>,
+    pub(crate) backup_ms: Option<u64>,
+    pub backups: Vec<KnownBackup>,
+    /// When an original was last given up, if no snapshot was saved since.
+    pub(crate) shrunk_ms: Option<u64>,
+    pub version: u32,
+    /// The newest ones.
+    pub jobs: Vec<JobRecord>,
+    pub(crate) sinks: Vec<v1::Sink>,
+    pub(crate) nightly_backup: v1::BackupSchedule,
+    events: u64,
+}
+
+impl Health {
+    /// Surveys the cluster. Problems name only videos that the caller may see.
+    #[boxed]
+    pub async fn of(node: &Node, caller: &Caller) -> Result<Self, Failure> {
+        let Survey { mut status, work: moves, problems } = node.admin.survey(caller).await?;
+        status.nodes.retain(|node| !node.is_removed());
+        let cluster = status.cluster.take().unwrap_or_default();
+
+        let (state, catalog) = node.meta.catalog().await?;
+        let view = state.view();
+        let notes = view.notes()?;
+        let now = view.cluster_time()?;
+
+        // The rate of growth is the size of the recent assets, divided by the window.
+        let mut window = GROWTH_WINDOW_MIN;
+        let mut grown_bytes = 0_u64;
+        for (_, asset, _) in catalog.assets() {
+            let age = Duration::from_millis(now.0.saturating_sub(asset.facts.created_at.0));
+            window = window.max(age.min(GROWTH_WINDOW));
+            grown_bytes += if age < GROWTH_WINDOW { asset.physical_bytes } else { 0 };
+        }
+
+        // The time left is the room on the nodes that take chunks, divided by that rate.
+        let is_away =
+            |node: &v1::NodeInfo| matches!(node.status(), NodeState::Down | NodeState::Draining);
+        let storing = status.nodes.iter().filter(|node| node.weight_milli > 0 && !is_away(node));
+        let room_bytes =
+            usable_room_bytes(storing.filter_map(|node| node.disk_room_bytes).collect());
+        let left_s = room_bytes.and_then(|room| {
+            (u128::from(room) * u128::from(window.as_secs())).checked_div(grown_bytes.into())
+        });
+
+        Ok(Self {
+            disk_left: left_s
+                .map(|seconds| Duration::from_secs(seconds.try_into().unwrap_or(u64::MAX))),
+            backup_ms: notes.backup_ms,
+            backups: notes.backups,
+            shrunk_ms: notes.shrunk_ms,
+            version: view.upgrade()?.version,
+            jobs: view.jobs(None, PAGE_ITEMS_MAX)?,
+            sinks: sinks::status::describe_all(&view)?,
+            nightly_backup: nightly::describe(&view)?,
+            events: view.journal_bounds()?.last.number,
+            status,
+            cluster,
+            moves,
+            problems,
+        })
+    }
+
+    /// `detail` is for when the subject has no problem.
+    pub fn check(&self, subject: Subject, detail: impl Into<String>) -> Check {
+        Check::of(subject, &self.problems, detail)
+    }
+
+    pub(crate) fn is_nightly_backup_old(&self) -> bool {
+        let v1::BackupSchedule { bucket, last_run_ms, set_ms, .. } = &self.nightly_backup;
+        let age = Duration::from_millis(wall_ms().saturating_sub(*last_run_ms.max(set_ms)));
+        bucket.is_some() && age > NIGHTLY_BACKUP_AGE_MAX
+    }
+
+    /// The members that are in this state.
+    pub fn nodes(&self, state: NodeState) -> impl Iterator<Item = &v1::NodeInfo> {
+        self.status.nodes.iter().filter(move |node| node.status() == state)
+    }
+
+    /// Adds the metrics whose names begin with `cluster_`, and those of sinks and tiers.
+    pub fn metrics(&self, to: &mut Metrics) {
+        let states = [
+            ("up", NodeState::Up),
+            ("draining", NodeState::Draining),
+            ("suspect", NodeState::Suspect),
+            ("down", NodeState::Down),
+            ("unknown", NodeState::Unknown),
+        ];
+        to.by(
+            "state",
+            "cluster_nodes",
+            "Members of the cluster.",
+            states.map(|(name, state)| (name, self.nodes(state).count() as u64)),
+        );
+
+        to.total(
+            "cluster_version",
+            "The command version that all nodes apply.",
+            self.version.into(),
+        );
+        to.total("cluster_logical_bytes", "Bytes of all tracks.", self.status.logical_bytes);
+        to.total(
+            "cluster_physical_bytes",
+            "The same with copies and parity.",
+            self.status.physical_bytes,
+        );
+        to.total(
+            "cluster_open_uploads",
+            "Uploads that have not ended.",
+            self.status.open_sessions.into(),
+        );
+
+        let videos = |name| (name, self.status.videos_by_status.get(name).copied().unwrap_or(0));
+        to.by("status", "cluster_videos", "Videos.", vs_json::video::status_names().map(videos));
+
+        let states = [
+            ("waiting", JobState::Waiting),
+            ("running", JobState::Running),
+            ("paused", JobState::Paused),
+            ("failed", JobState::Failed),
+        ];
+        let jobs = states.map(|(name, state)| {
+            (name, self.jobs.iter().filter(|job| job.state == state).count() as u64)
+        });
+        to.by("state", "cluster_jobs", "Of the newest jobs: renditions, repairs and moves.", jobs);
+
+        let left = Value::Fraction(self.disk_left.map_or(f64::INFINITY, |left| left.as_secs_f64()));
+        to.push(
+            "cluster_disk_left_seconds",
+            "Until the disks are full, at the recent rate.",
+            Vec::new(),
+            left,
+        );
+        to.total(
+            "cluster_backup_timestamp_seconds",
+            "When the last backup was completed; 0 if none was.",
+            self.backup_ms.unwrap_or(0) / 1_000,
+        );
+
+        to.total(
+            "cluster_backup_damaged_videos",
+            "Videos with a damaged file in the backup that was last written or verified.",
+            self.backups.last().map_or(0, |backup| backup.damaged_videos),
+        );
+
+        to.total("cluster_events_total", "Events of the stream.", self.events);
+        sinks::status::metrics(&self.sinks, to);
+        tier::status::metrics(&self.status.tiers, to);
+        let nightly = &self.nightly_backup;
+        to.total(
+            "cluster_nightly_backup_late",
+            "1 if the nightly backup has failed, or none has ended for two days.",
+            (!nightly.error.is_empty() || self.is_nightly_backup_old()).into(),
+        );
+
+        if let Some((repair, rebalance)) = &self.moves {
+            let chunks = [
+                ("healthy", repair.chunks_healthy),
+                ("degraded", repair.chunks_degraded),
+                ("missing", repair.chunks_missing),
+            ];
+            to.by("state", "cluster_chunks", "Chunks, as repair found them last.", chunks);
+            if let Some(losses) = self.status.survivable_losses {
+                let about = "How many more storage nodes every video survives.";
+                to.total("cluster_survivable_losses", about, losses.into());
+            }
+            to.total(
+                "cluster_videos_at_risk",
+                "Videos that survive fewer than their scheme promises.",
+                repair.videos_at_risk,
+            );
+            let paused = [("repair", repair.status()), ("rebalance", rebalance.status())]
+                .map(|(name, status)| (name, u64::from(status == WorkStatus::Paused)));
+            to.by("work", "cluster_paused", "1 while an operator has paused it.", paused);
+        }
+    }
+}
+
+/// The room that replicas can fill, given that of each node. No node takes two replicas of a chunk.
+fn usable_room_bytes(mut rooms: Vec<u64>) -> Option<u64> {
+    rooms.sort_unstable();
+    let copies = rooms.len().min(REPLICAS);
+
+    // Whatever the largest nodes take, the others have to hold the remaining replicas.
+    let without = |largest: usize| {
+        let others = rooms[..rooms.len() - largest].iter().copied().fold(0, u64::saturating_add);
+        (others / (copies - largest) as u64).saturating_mul(copies as u64)
+    };
+    (0..copies).map(without).min()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_node_adds_only_the_room_that_the_others_can_match() {
+        let usable =
+            [&[][..], &[7], &[8_000, 100, 8_000], &[300, 300, 300, 300], &[9_000, 100, 100, 100]];
+        assert_eq!(
+            usable.map(|rooms| usable_room_bytes(rooms.to_vec())),
+            [None, Some(7), Some(300), Some(1_200), Some(450)]
+        );
+    }
+}

@@ -1,0 +1,13 @@
+//! The checks of `vsctl doctor`, and the probes and metrics that report the same health.
+
+mod backup_checks;
+pub(crate) mod check;
+pub mod cluster_checks;
+pub(crate) mod disk_checks;
+pub mod health;
+pub(crate) mod node_checks;
+pub mod probes;
+pub mod safety;
+mod search_checks;
+mod sign_on_check;
+mod sink_check;

@@ -1,0 +1,348 @@
+//! The checks of one node: its storage, its machine, ffmpeg, its secrets, and its lines to the
+//! others.
+
+use std::{fs, os::unix::fs::PermissionsExt, path::Path, time::Duration};
+
+use futures::future::join_all;
+use nix::sys::resource::{Resource, getrlimit};
+use vs_core::{
+    id::NodeId,
+    text::{counted, shell_quote_path},
+    unit::{human_bytes, human_duration},
+};
+use vs_wire::v1;
+use vsd_access::first_login::{ADMIN_LINK_FILE, ADMIN_TOKEN_FILE};
+use vsd_base::{call::Call, config::Config, system::wall_ms};
+use vsd_core_engine::{maintenance::RunState, storage::Stats};
+use vsd_core_state::meta::table::{Role, renditions::EncoderKind};
+use vsd_library::{
+    encode::trials::{Outcome, Trial},
+    ffmpeg::child::{output_of, program_exists},
+};
+use vsd_meta::{
+    sealing::SEALING_FILE,
+    tls::{browser::BROWSER_FILE, node::TLS_FILE},
+};
+use vsd_store::storage::key_file::key_file;
+
+use super::{
+    check::{Check, list_or},
+    search_checks, sign_on_check,
+};
+use crate::{node::Node, status::problems::STORAGE_FAULT_REMEDY};
+
+/// For connections and the metadata, besides one for each superblock.
+const SPARE_FILES_MIN: u64 = 8_192;
+const MEMORY_BYTES_MIN: u64 = 1 << 30;
+const CERTIFICATE_DAYS_MIN: u64 = 14;
+const ENCODERS: [&str; 4] = ["libx264", "aac", "mjpeg", "webvtt"];
+/// An election takes two round trips, and should fit into the shortest timeout twice.
+const ROUND_TRIPS_PER_ELECTION_TIMEOUT: u32 = 4;
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The checks of this node, except those of its disks. With `fix`, it starts an overdue or paused
+/// scrub and restricts access to secret files.
+pub(crate) async fn run(config: &Config, node: &Node, call: &Call, fix: bool) -> Vec<Check> {
+    let mut checks = Vec::from(storage(config, node));
+    checks.push(scrub(config, node, call, fix).await);
+    checks.extend(machine(node));
+    checks.extend(media(config).await);
+    if config.node.roles.contains(&Role::Worker) {
+        checks.push(encoder(&node.encoder_host.trials().await));
+    }
+    checks.extend(search_checks::run(config, node).await);
+    for failure in node.live.port_failures() {
+        checks
+            .push(Check::new("live", failure.what).warn_if(true, failure.hint.unwrap_or_default()));
+    }
+    checks.extend(security(config, node, call, fix).await);
+    checks.push(election_timing(config, node).await);
+    checks.extend(sign_on_check::run(config, node).await);
+    checks
+}
+
+fn sum(node: &Node, of: fn(&Stats) -> u64) -> u64 {
+    node.store.stats().iter().map(|(_, stats)| of(stats)).sum()
+}
+
+fn storage(config: &Config, node: &Node) -> [Check; 3] {
+    let unusable = node.store.faults();
+    let damaged = sum(node, |stats| stats.damaged);
+
+    let spool = node.uploader.spool();
+    let spooled = spool.uploads();
+    let old_uploads =
+        spooled.iter().flatten().filter(|upload| spool.needs_old_key(**upload)).count() as u64;
+    let old_files = sum(node, |stats| stats.superblocks_to_reencrypt) + old_uploads;
+    let is_on = key_file(&config.storage).is_some();
+    let is_unknown = is_on && (!unusable.is_empty() || spooled.is_err());
+    let encryption = match old_files {
+        0 if !is_on => "off".to_owned(),
+        0 if is_unknown => "on; a directory that cannot be used may need an earlier key".to_owned(),
+        0 => "on; no file needs an earlier key".to_owned(),
+        files => format!("{} not written with the current key", counted(files, "file")),
+    };
+
+    [
+        Check::new("storage-dirs", list_or(&unusable, "all take writes"))
+            .fail_if(!unusable.is_empty(), STORAGE_FAULT_REMEDY),
+        Check::new(
+            "damaged-copies",
+            format!("{} found damaged and not yet repaired", counted(damaged, "chunk")),
+        )
+        .warn_if(damaged > 0, "`vsctl repair start`; if it happens again, replace the disk"),
+        Check::new("encryption", encryption).warn_if(
+            old_files > 0 || is_unknown,
+            "keep the earlier keys until this is done: `vsctl compact status`",
+        ),
+    ]
+}
+
+async fn scrub(config: &Config, node: &Node, call: &Call, fix: bool) -> Check {
+    let all: Vec<_> =
+        node.admin.maintenance.workers().iter().map(|worker| worker.scrub_status()).collect();
+    let is_paused = all.iter().any(|status| status.state == RunState::Paused);
+    let oldest = all
+        .iter()
+        .filter_map(|status| status.last.as_ref())
+        .map(|last| Duration::from_millis(wall_ms().saturating_sub(last.ended_at_ms)))
+        .max();
+    let detail = match oldest {
+        _ if is_paused => "it is paused".to_owned(),
+        Some(age) => format!("the last pass ended {} ago", human_duration(age)),
+        None => "no pass has ended yet".to_owned(),
+    };
+
+    let start = async {
+        call.audit("start scrub");
+        let request = v1::OrderCareRequest {
+            job: v1::CareJob::Scrub.into(),
+            action: v1::CareAction::Start.into(),
+            ..Default::default()
+        };
+        node.admin.maintenance.control(request).await.map(drop)
+    };
+
+    let is_overdue =
+        oldest.is_some_and(|age| age > config.storage.scrub_interval.0.saturating_mul(3));
+    Check::new("scrub", detail)
+        .warn_if(is_paused || is_overdue, format!("vsctl scrub start --node {}", node.id))
+        .fix(fix, start)
+        .await
+}
+
+fn machine(node: &Node) -> [Check; 3] {
+    let files = getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft);
+    let needed = sum(node, |stats| stats.superblocks);
+
+    let number = |path: &str, nth: usize| {
+        fs::read_to_string(path).ok()?.split_whitespace().nth(nth)?.parse::<u64>().ok()
+    };
+    let limits =
+        [number("/proc/meminfo", 1).map(|kib| kib << 10), number("/sys/fs/cgroup/memory.max", 0)];
+    let memory = limits.into_iter().flatten().min();
+    let user = nix::unistd::geteuid();
+
+    [
+        Check::new("open-files", format!("the limit is {files}, and superblocks take {needed}"))
+            .warn_if(
+                files < needed + SPARE_FILES_MIN,
+                "raise it: LimitNOFILE=1048576 in the unit, or `ulimit -Hn`",
+            ),
+        Check::new("memory", memory.map_or("not known".to_owned(), human_bytes)).warn_if(
+            memory.is_some_and(|bytes| bytes < MEMORY_BYTES_MIN),
+            "give it 1 GiB, or lower gateway.cache and upload.concurrency",
+        ),
+        Check::new("user", format!("vsd runs as user {user}")).warn_if(
+            user.is_root(),
+            "ffmpeg reads hostile files as root: use `vsd init --user vsd` and the systemd unit",
+        ),
+    ]
+}
+
+async fn media(config: &Config) -> [Check; 3] {
+    let media = &config.media;
+    let is_needed =
+        config.node.roles.iter().any(|role| !matches!(role, Role::Metadata | Role::Storage));
+    let missing = |programs: &[&Path]| -> Vec<_> {
+        programs
+            .iter()
+            .filter(|program| !program_exists(program))
+            .map(|program| format!("{} is missing", program.display()))
+            .collect()
+    };
+
+    // If ffmpeg fails, its output counts as empty, which the checks below report.
+    let ask = async |flag| {
+        String::from_utf8_lossy(
+            &output_of(media, &media.ffmpeg, &[flag], flag).await.unwrap_or_default(),
+        )
+        .into_owned()
+    };
+    let (version, encoders, filters) =
+        tokio::join!(ask("-version"), ask("-encoders"), ask("-filters"));
+
+    let programs = missing(&[&media.ffmpeg, &media.ffprobe]);
+    let wrappers = missing(&["setpriv", "prlimit", "nice"].map(Path::new));
+
+    let if_missing = |list: &str, name: &str| {
+        (!list.split_whitespace().any(|word| word == name)).then(|| format!("no {name}"))
+    };
+    let mut codecs: Vec<_> =
+        ENCODERS.iter().filter_map(|name| if_missing(&encoders, name)).collect();
+    let is_encoder_missing = !codecs.is_empty();
+    codecs.extend(if_missing(&filters, "zscale").map(|text| text + ", which HDR videos need"));
+
+    let full_build = "install a full build: `apt-get install ffmpeg`";
+    let version = version.split(" Copyright").next().filter(|line| !line.is_empty());
+
+    [
+        Check::new("ffmpeg", list_or(&programs, version.unwrap_or("it does not run")))
+            .fail_if(is_needed && (version.is_none() || !programs.is_empty()), full_build),
+        Check::new("ffmpeg-codecs", list_or(&codecs, "it has all that are used"))
+            .fail_if(is_needed && is_encoder_missing, full_build)
+            .warn_if(is_needed && !codecs.is_empty(), full_build),
+        Check::new(
+            "ffmpeg-limits",
+            list_or(&wrappers, "its memory, time and files can be limited"),
+        )
+        .fail_if(is_needed && !wrappers.is_empty(), "apt-get install util-linux coreutils"),
+    ]
+}
+
+/// Which encoder makes renditions, and why those before it do not.
+fn encoder(trials: &[Trial]) -> Check {
+    let used = trials.iter().find_map(Trial::passed).map(|encoder| encoder.kind);
+    let passed_over = || trials.iter().take_while(|trial| trial.passed().is_none());
+
+    let mut lines =
+        Vec::from_iter(used.map(|kind| format!("{kind} has passed its trial and is used")));
+    lines.extend(passed_over().filter_map(|Trial { kind, outcome }| match outcome {
+        Outcome::NoDevice(device) => Some(format!("{kind} needs {device}")),
+        Outcome::Failed(why) => Some(format!("{kind} has failed ({why})")),
+        Outcome::Works(_) => None,
+    }));
+
+    let has_failed = passed_over().any(|trial| matches!(trial.outcome, Outcome::Failed(_)));
+    Check::new("encoder", lines.join("; "))
+        .fail_if(used.is_none(), "install a full build: `apt-get install ffmpeg`")
+        .warn_if(
+            has_failed && used == Some(EncoderKind::X264),
+            "install the driver, let vsd open the device, and restart it; or set worker.encoder to x264",
+        )
+}
+
+async fn security(config: &Config, node: &Node, call: &Call, fix: bool) -> [Check; 4] {
+    let tls = node.meta.tls();
+    let root = &config.node.data_dir;
+    let ports = [
+        Some(config.node.listen),
+        config.gateway.http_listen.parse().ok().filter(|_| config.node.insecure),
+    ];
+    let is_exposed = tls.is_open() && ports.iter().flatten().any(|addr| !addr.ip().is_loopback());
+    let who = match tls.is_open() {
+        true if is_exposed => "anybody on the network can change the library",
+        true => "only this machine can connect",
+        false => "TLS and accounts are required",
+    };
+
+    let days = tls
+        .public
+        .as_ref()
+        .and_then(|own| own.expires_at_s())
+        .map(|at_s| at_s.saturating_sub(wall_ms() / 1_000) / 86_400);
+    let certificate = match days {
+        Some(days) => format!("gateway.certificate is valid for {}", counted(days, "day")),
+        None => match tls.browser_fingerprint() {
+            Some(fingerprint) => {
+                format!("browsers get the one with the SHA-256 fingerprint {fingerprint}")
+            }
+            None => "there is none".to_owned(),
+        },
+    };
+    let renew = "renew it; the files are read again when they change";
+
+    let secrets = [
+        root.join(TLS_FILE),
+        root.join(SEALING_FILE),
+        root.join(BROWSER_FILE),
+        root.join(ADMIN_TOKEN_FILE),
+        root.join(ADMIN_LINK_FILE),
+        config.node.token_file.clone(),
+        config.storage.key_file.clone(),
+        config.gateway.key.clone(),
+        config.search.password_file.clone(),
+        config.oidc.client_secret_file.clone(),
+    ];
+    let open: Vec<_> = secrets
+        .iter()
+        .filter_map(|file| Some((file, fs::metadata(file).ok()?.permissions().mode())))
+        .filter(|(_, mode)| mode & 0o007 != 0)
+        .collect();
+    let names: Vec<_> = open.iter().map(|(file, _)| shell_quote_path(file)).collect();
+    let close = async {
+        call.audit("close secret files");
+        open.iter().try_for_each(|(file, mode)| {
+            fs::set_permissions(file, fs::Permissions::from_mode(mode & !0o007))
+        })
+    };
+    let readable = if open.is_empty() {
+        "other users cannot read them".to_owned()
+    } else {
+        format!("every user can read {}", names.join(", "))
+    };
+    let token = root.join(ADMIN_TOKEN_FILE);
+
+    [
+        Check::new("exposure", who).fail_if(is_exposed, "vsctl cluster secure"),
+        Check::new("certificate", certificate)
+            .fail_if(days == Some(0), renew)
+            .warn_if(days.is_some_and(|days| days < CERTIFICATE_DAYS_MIN), renew),
+        Check::new("secret-files", readable)
+            .fail_if(!open.is_empty(), format!("chmod o= {}", names.join(" ")))
+            .fix(fix, close)
+            .await,
+        Check::new(
+            "admin-token",
+            if token.exists() { "the first one is still in its file" } else { "none is on disk" },
+        )
+        .warn_if(
+            token.exists(),
+            format!("once you have logged in: `rm {}`", shell_quote_path(&token)),
+        ),
+    ]
+}
+
+/// Whether the round trip to the slowest voter suits the election timeout.
+async fn election_timing(config: &Config, node: &Node) -> Check {
+    let time = async |voter: NodeId| {
+        let mut best = None;
+        // The best of three counts, since the first call may have to connect.
+        for _ in 0..3 {
+            let Some(took) = node.meta.round_trip(voter, PROBE_TIMEOUT).await else { break };
+            best = Some(took.min(best.unwrap_or(Duration::MAX)));
+        }
+        Some((best?, voter))
+    };
+
+    let members = node.meta.cluster_state().members;
+    let voters = members
+        .iter()
+        .filter(|member| member.voter && member.id != node.id.0)
+        .map(|member| time(NodeId(member.id)));
+    let slowest = join_all(voters).await.into_iter().flatten().max();
+
+    let timeout = human_duration(node.meta.election_timeout());
+    let round_trip_max = config.metadata.election_timeout.0 / ROUND_TRIPS_PER_ELECTION_TIMEOUT;
+    let detail = slowest.map_or("no other voter answers".to_owned(), |(took, node)| {
+        format!(
+            "a round trip to {node} takes {}; elections begin after {timeout}",
+            human_duration(took)
+        )
+    });
+    Check::new("election-timing", detail).warn_if(
+        slowest.is_some_and(|(took, _)| took > round_trip_max),
+        "raise metadata.election_timeout on all nodes, or take `metadata` out of node.roles on \
+         distant machines",
+    )
+}

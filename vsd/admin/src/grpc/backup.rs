@@ -1,0 +1,70 @@
+//! The gRPC service `Backup`, as an adapter over [`BackupService`].
+
+use tonic::{Request, service::Routes};
+use vs_wire::v1::{
+    self,
+    backup_server::{Backup, BackupServer},
+};
+use vsd_base::rpc::{Reply, reply, split};
+
+use crate::backup::{BackupService, known, watching};
+
+/// Adds the service to the routes of the node.
+pub(crate) fn add_routes(routes: Routes, backup: BackupService) -> Routes {
+    routes.add_service(BackupServer::new(backup))
+}
+
+#[tonic::async_trait]
+impl Backup for BackupService {
+    async fn save_access(
+        &self,
+        request: Request<v1::SaveAccessRequest>,
+    ) -> Reply<v1::SaveAccessResponse> {
+        let (call, request) = split(request)?;
+        reply(self.save_accounts_and_links(&call, &request).await)
+    }
+
+    async fn restore_access(
+        &self,
+        request: Request<v1::RestoreAccessRequest>,
+    ) -> Reply<v1::RestoreAccessResponse> {
+        let (call, request) = split(request)?;
+        reply(self.restore_accounts_and_links(&call, request).await)
+    }
+
+    async fn save_watching(
+        &self,
+        request: Request<v1::SaveWatchingRequest>,
+    ) -> Reply<v1::SavedWatching> {
+        let (call, request) = split(request)?;
+        reply(watching::save(&self.meta, &call, request).await)
+    }
+
+    async fn restore_watching(
+        &self,
+        request: Request<v1::SavedWatching>,
+    ) -> Reply<v1::RestoreWatchingResponse> {
+        let (call, request) = split(request)?;
+        reply(watching::restore(&self.meta, &call, request).await)
+    }
+
+    async fn list_backups(&self, _: Request<v1::ListBackupsRequest>) -> Reply<v1::BackupList> {
+        reply(known::list(&self.meta).await)
+    }
+
+    async fn note_backup(
+        &self,
+        request: Request<v1::KnownBackup>,
+    ) -> Reply<v1::NoteBackupResponse> {
+        let (call, backup) = split(request)?;
+        reply(known::note(&self.meta, &call, backup).await.map(|()| v1::NoteBackupResponse {}))
+    }
+
+    async fn restore_video_details(
+        &self,
+        request: Request<v1::RestoreVideoDetailsRequest>,
+    ) -> Reply<v1::RestoreVideoDetailsResponse> {
+        let (call, request) = split(request)?;
+        reply(self.restore_video(&call, request).await)
+    }
+}

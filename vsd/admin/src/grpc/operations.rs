@@ -1,0 +1,80 @@
+//! The gRPC service `Operations`, as an adapter over [`OperationsService`].
+
+use futures::{StreamExt, stream::BoxStream};
+use tonic::{Request, Response, Status, service::Routes};
+use vs_core::id::NodeId;
+use vs_wire::v1::{
+    self,
+    operations_server::{Operations, OperationsServer},
+};
+use vsd_base::{
+    logging::recent_lines,
+    rpc::{Reply, check_limit, reply, split, status},
+    system::wall_ms,
+};
+
+use crate::operations::OperationsService;
+
+/// Adds the service to the routes of the node.
+pub(crate) fn add_routes(routes: Routes, operations: OperationsService) -> Routes {
+    routes.add_service(OperationsServer::new(operations))
+}
+
+#[tonic::async_trait]
+impl Operations for OperationsService {
+    type SaveSnapshotStream = BoxStream<'static, Result<v1::SnapshotBytes, Status>>;
+
+    async fn list_logs(&self, request: Request<v1::TailRequest>) -> Reply<v1::Lines> {
+        let v1::TailRequest { after, limit } = request.into_inner();
+        reply(check_limit(limit).map(|limit| v1::Lines { items: recent_lines(after, limit) }))
+    }
+
+    async fn list_events(&self, request: Request<v1::TailRequest>) -> Reply<v1::Lines> {
+        let v1::TailRequest { after, limit } = request.into_inner();
+        reply(self.events(after, limit).map(|items| v1::Lines { items }))
+    }
+
+    async fn check_node(&self, request: Request<v1::CheckRequest>) -> Reply<v1::Checks> {
+        let (call, request) = split(request)?;
+        let items = self.check_this_node(&call, request.fix).await;
+        reply(Ok(v1::Checks { items, now_ms: wall_ms() }))
+    }
+
+    async fn check_cluster(&self, request: Request<v1::CheckRequest>) -> Reply<v1::Checks> {
+        let (call, request) = split(request)?;
+        let items = self.check_whole_cluster(&call, request.fix).await;
+        reply(items.map(|items| v1::Checks { items, now_ms: wall_ms() }))
+    }
+
+    async fn get_upgrade(&self, _: Request<v1::GetUpgradeRequest>) -> Reply<v1::UpgradeStatus> {
+        reply(self.upgrade.status().await)
+    }
+
+    async fn finish_upgrade(
+        &self,
+        request: Request<v1::GetUpgradeRequest>,
+    ) -> Reply<v1::UpgradeStatus> {
+        let (call, _) = split(request)?;
+        reply(self.upgrade.finish(&call).await)
+    }
+
+    async fn save_snapshot(
+        &self,
+        request: Request<v1::SaveSnapshotRequest>,
+    ) -> Reply<Self::SaveSnapshotStream> {
+        let (call, _) = split(request)?;
+        let bytes = self.take_snapshot(&call).await.map_err(status)?;
+        Ok(Response::new(bytes.map(|data| Ok(v1::SnapshotBytes { data: data? })).boxed()))
+    }
+
+    async fn record_backup(&self, request: Request<v1::RecordBackupRequest>) -> Reply<v1::Done> {
+        let (call, request) = split(request)?;
+        reply(self.note_backup(&call, request.took_ms).await.map(|()| v1::Done {}))
+    }
+
+    async fn hide_node(&self, request: Request<v1::HideNodeRequest>) -> Reply<v1::Done> {
+        let (call, request) = split(request)?;
+        let hidden = self.hide_removed_node(&call, NodeId(request.node), request.dry_run).await;
+        reply(hidden.map(|()| v1::Done {}))
+    }
+}

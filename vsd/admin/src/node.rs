@@ -1,0 +1,40 @@
+//! [`Node`]: the parts of a running node that requests are answered from.
+
+use std::sync::Arc;
+
+use tokio::sync::watch;
+use vs_core::id::NodeId;
+use vsd_cluster::tier::service::TierService;
+use vsd_events::service::EventService;
+use vsd_library::{
+    Library, encode::encoder_host::NodeEncoderHost, library::reader::NodeReader,
+    thumbnails::service::Thumbnails, upload::sessions::Uploader,
+};
+use vsd_live::service::LiveService;
+use vsd_meta::Meta;
+use vsd_search::service::SearchService;
+use vsd_store::storage::store::ChunkStore;
+
+use crate::{backup::nightly::BackupScheduler, service::AdminService};
+
+/// What gRPC, the HTTP API and the pages answer from. It is cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Node {
+    pub id: NodeId,
+    /// True once the daemon stops. Streams then end, or they would keep their connections open.
+    pub shutdown: watch::Receiver<bool>,
+    pub meta: Meta,
+    pub store: Arc<ChunkStore>,
+    pub reader: Arc<NodeReader>,
+    pub encoder_host: Arc<NodeEncoderHost>,
+
+    pub admin: AdminService,
+    pub backups: BackupScheduler,
+    pub events: EventService,
+    pub library: Library,
+    pub live: Arc<LiveService>,
+    pub search: Arc<SearchService>,
+    pub thumbnails: Arc<Thumbnails>,
+    pub tiers: TierService,
+    pub uploader: Uploader,
+}

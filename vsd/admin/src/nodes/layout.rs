@@ -1,0 +1,363 @@
+//! Shows layouts, and plans changes: what would move if some nodes were changed, counted over every
+//! chunk.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    sync::Arc,
+};
+
+use tokio::sync::Semaphore;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{Epoch, NodeId},
+    layout::{DesiredState, Layout, LayoutNode, Scheme},
+    limit::{DEFAULT_WEIGHT_MILLI, PAGE_ITEMS_MAX, WEIGHT_MILLI_MAX},
+    state::NodeState,
+};
+use vs_wire::v1;
+use vsd_base::boxed;
+use vsd_core_cluster::{
+    layout::moves::{LayoutDiff, NodeTransfer, SpaceCheck},
+    repair::plan,
+};
+use vsd_core_state::meta::{
+    TableError, View,
+    table::{AssetState, NodeRecord, Role, SettingName},
+};
+use vsd_meta::meta::{StateRead, cluster_view::disk_usage};
+
+use crate::service::AdminService;
+
+impl AdminService {
+    /// The layout of one epoch, by default the current one, and the epochs that are in use.
+    #[boxed]
+    pub(crate) async fn layout(
+        &self,
+        request: v1::GetLayoutRequest,
+    ) -> Result<v1::GetLayoutResponse, Failure> {
+        let (state, age_ms) = self.meta.read_with(request.consistency()).await?;
+        let view = state.view();
+        let current = view.current_epoch()?.unwrap_or_default();
+        let asked = request.epoch.map_or(current, Epoch);
+        let epochs = view.epochs_in_use()?;
+
+        let layout = self.meta.layouts().get(&view, asked)?.ok_or_else(|| {
+            let kept: Vec<_> = epochs.iter().map(|(epoch, _)| epoch.0.to_string()).collect();
+            let kept = format!(
+                "the current one is {}; assets are placed by {}",
+                current.0,
+                kept.join(", ")
+            );
+            Failure::new(ErrorCode::NotFound, format!("no layout of epoch {}", asked.0))
+                .because(kept)
+                .hint("see the current one: `vsctl layout show`")
+        })?;
+
+        let used = |(epoch, assets): (Epoch, u64)| v1::EpochUse { epoch: epoch.0, assets };
+        Ok(v1::GetLayoutResponse {
+            layout: Some(v1::Layout::from(&*layout)),
+            current: current.0,
+            epochs: epochs.into_iter().map(used).collect(),
+            age_ms,
+        })
+    }
+}
+
+/// Plans computed at a time: each reads the manifests of all videos.
+static PLANS: Semaphore = Semaphore::const_new(2);
+
+/// What a layout would change.
+#[derive(Debug)]
+pub(crate) struct LayoutPlan {
+    pub(crate) layout: Arc<Layout>,
+    changed: bool,
+    newcomers: Vec<NodeId>,
+    diff: LayoutDiff,
+    /// How many assets the layout has too few nodes for, by scheme.
+    unplaceable: BTreeMap<String, u64>,
+}
+
+impl AdminService {
+    /// What would move if these changes were made, and whether it would fit. Changes nothing.
+    #[boxed]
+    pub(crate) async fn describe_plan(
+        &self,
+        request: v1::PlanLayoutRequest,
+    ) -> Result<v1::PlanLayoutResponse, Failure> {
+        let state = self.meta.read().await?;
+        let nodes = self.meta.node_infos(&state.view())?;
+        let rate = state.view().setting(SettingName::RepairRate)?;
+        let plan = self.compute_plan(state, &request.changes).await?;
+
+        let why = plan.problems(&nodes);
+        let total = plan.diff.total();
+        Ok(v1::PlanLayoutResponse {
+            epoch: plan.layout.epoch.0,
+            changed: plan.changed,
+            nodes: plan.nodes(&nodes),
+            chunks: total.chunks,
+            bytes: total.bytes,
+            eta_ms: total.bytes.saturating_mul(1_000).checked_div(rate),
+            fits: why.is_empty(),
+            why,
+        })
+    }
+
+    /// Refuses to drain or remove a node if the others have no room for its chunks.
+    pub(crate) async fn check_fits(&self, node: NodeId, wish: v1::NodeWish) -> Result<(), Failure> {
+        let state = self.meta.read().await?;
+        let nodes = self.meta.node_infos(&state.view())?;
+        let change =
+            v1::NodeChange { node: node.0, wish: wish.into(), ..v1::NodeChange::default() };
+        let why = self.compute_plan(state, &[change]).await?.problems(&nodes);
+        if why.is_empty() {
+            return Ok(());
+        }
+
+        let mut failure = Failure::new(
+            ErrorCode::NoSpace,
+            format!("the other nodes cannot take what {node} holds"),
+        );
+        failure.why = why;
+        Err(failure.hint("vsctl node add HOST:PORT"))
+    }
+
+    async fn compute_plan(
+        &self,
+        state: StateRead,
+        changes: &[v1::NodeChange],
+    ) -> Result<LayoutPlan, Failure> {
+        let _turn = PLANS.try_acquire().map_err(|_| {
+            Failure::new(ErrorCode::Busy, "this node computes other plans; try again in a moment")
+        })?;
+
+        let current = self.meta.layouts().current(&state.view())?;
+        let current =
+            current.ok_or_else(|| Failure::new(ErrorCode::NotFound, "there is no layout yet"))?;
+        let (desired, newcomers) = self.desired_nodes(&state.view(), &current, changes)?;
+        if !desired.iter().any(|node| node.desired_state == DesiredState::In) {
+            return Err(Failure::new(ErrorCode::Conflict, "no node would be left to store data"));
+        }
+
+        let changed = desired != current.nodes;
+        let layout = if changed {
+            Arc::new(self.meta.layout_with(&current, desired).await?)
+        } else {
+            current
+        };
+
+        // The walk reads every manifest, so it runs on a blocking thread.
+        let layouts = self.meta.layouts().clone();
+        let target = layout.clone();
+        let walk = move || {
+            let mut walk = AssetWalk {
+                target: &target,
+                diff: LayoutDiff::default(),
+                unplaceable: BTreeMap::new(),
+                rooms: HashMap::new(),
+            };
+            walk.all(&state.view(), |since| layouts.get(&state.view(), since))
+                .map(|()| (walk.diff, walk.unplaceable))
+        };
+        let walked = tokio::task::spawn_blocking(walk).await;
+        let walked =
+            walked.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?;
+        let (diff, unplaceable) = walked?;
+        Ok(LayoutPlan { layout, changed, newcomers, diff, unplaceable })
+    }
+
+    /// The nodes of the changed layout, and which of them have not joined yet.
+    fn desired_nodes(
+        &self,
+        view: &View<'_>,
+        current: &Layout,
+        changes: &[v1::NodeChange],
+    ) -> Result<(Vec<LayoutNode>, Vec<NodeId>), Failure> {
+        let records = view.all_nodes()?;
+        let cluster = self.meta.cluster_state();
+
+        let is_up =
+            |id: NodeId| cluster.nodes.iter().any(|node| node.id == id.0 && node.status().is_up());
+        let joins =
+            |record: &NodeRecord| record.desired_state == DesiredState::In && is_up(record.id);
+        let stores = |record: &&NodeRecord| record.has_role(Role::Storage);
+        let to_layout_node = |record: &NodeRecord| {
+            let listed = current.nodes.iter().find(|listed| listed.id == record.id);
+            let weight_milli = listed.map_or(record.weight_milli(), |listed| listed.weight_milli);
+            LayoutNode {
+                id: record.id,
+                zone: record.zone().to_owned(),
+                weight_milli,
+                desired_state: record.desired_state,
+            }
+        };
+        let listed = records
+            .iter()
+            .filter(stores)
+            .filter(|record| current.contains(record.id) || joins(record));
+        let mut desired: Vec<_> = listed.map(to_layout_node).collect();
+
+        // A change of node 0 stands for a node that has not joined yet. It gets the next free id.
+        let mut newcomers = Vec::new();
+        let mut seen = Vec::new();
+        let mut next = records.last().map_or(1, |record| record.id.0 + 1);
+        for change in changes {
+            check(change)?;
+            let id = if change.node == 0 { NodeId(next) } else { NodeId(change.node) };
+            if seen.contains(&id) {
+                return Err(Failure::new(ErrorCode::Invalid, format!("{id} is named twice")));
+            }
+            seen.push(id);
+
+            if change.node == 0 {
+                next += 1;
+                newcomers.push(id);
+                desired.push(LayoutNode {
+                    id,
+                    zone: DEFAULT_ZONE.to_owned(),
+                    weight_milli: DEFAULT_WEIGHT_MILLI,
+                    desired_state: DesiredState::In,
+                });
+            } else if desired.iter().all(|node| node.id != id) {
+                let record =
+                    records.iter().find(|record| record.id == id && record.has_role(Role::Storage));
+                let unknown = || {
+                    Failure::new(ErrorCode::NotFound, format!("no node {id} that stores chunks"))
+                };
+                desired.push(to_layout_node(record.ok_or_else(unknown)?));
+            }
+
+            let Some(node) = desired.iter_mut().find(|node| node.id == id) else { continue };
+            if let Some(zone) = &change.zone {
+                zone.clone_into(&mut node.zone);
+            }
+            if let Some(weight_milli) = change.weight_milli {
+                node.weight_milli = weight_milli;
+            }
+            match change.wish() {
+                v1::NodeWish::Unspecified => {}
+                v1::NodeWish::In => node.desired_state = DesiredState::In,
+                v1::NodeWish::Draining => node.desired_state = DesiredState::Draining,
+                v1::NodeWish::Out => node.desired_state = DesiredState::Out,
+            }
+        }
+
+        desired.sort_by_key(|node| node.id);
+        Ok((desired, newcomers))
+    }
+}
+
+/// The zone of a node whose configuration names none.
+const DEFAULT_ZONE: &str = "default";
+
+fn check(change: &v1::NodeChange) -> Result<(), Failure> {
+    if change.zone.as_ref().is_some_and(String::is_empty) {
+        return Err(Failure::new(ErrorCode::Invalid, "the zone is empty"));
+    }
+    if change.weight_milli.is_some_and(|weight| !(1..=WEIGHT_MILLI_MAX).contains(&weight)) {
+        let what = format!("the weight must lie between 1 and {WEIGHT_MILLI_MAX} thousandths");
+        return Err(Failure::new(ErrorCode::Invalid, what));
+    }
+    Ok(())
+}
+
+/// Counts what moves, over all assets.
+struct AssetWalk<'a> {
+    target: &'a Layout,
+    diff: LayoutDiff,
+    unplaceable: BTreeMap<String, u64>,
+    /// Whether assets of a scheme and an epoch can move to the layout.
+    rooms: HashMap<(Scheme, Epoch), bool>,
+}
+
+impl AssetWalk<'_> {
+    /// Whether an asset would move to the layout. Stripes never lose members for a change.
+    fn has_room(&mut self, scheme: Scheme, since: &Layout) -> bool {
+        if let Some(known) = self.rooms.get(&(scheme, since.epoch)) {
+            return *known;
+        }
+
+        let layouts = [since.clone(), self.target.clone()];
+        let target = plan::target_layout(scheme, &layouts, |_| NodeState::Up);
+        let is_cut =
+            scheme.is_erasure_coded() && self.target.width() < scheme.width().min(since.width());
+        let has_room = !is_cut && target.is_some_and(|target| target.epoch == self.target.epoch);
+        self.rooms.insert((scheme, since.epoch), has_room);
+        has_room
+    }
+
+    fn all(
+        &mut self,
+        view: &View<'_>,
+        layout_of: impl Fn(Epoch) -> Result<Option<Arc<Layout>>, TableError>,
+    ) -> Result<(), TableError> {
+        let mut after = None;
+        loop {
+            let page = view.assets(after, PAGE_ITEMS_MAX)?;
+            let Some(last) = page.last() else { return Ok(()) };
+            after = Some(last.id);
+
+            for asset in page.iter().filter(|asset| asset.state != AssetState::Dead) {
+                let Some(since) = layout_of(asset.placement_epoch)? else { continue };
+                if !self.has_room(asset.scheme, &since) {
+                    *self.unplaceable.entry(asset.scheme.to_string()).or_default() += 1;
+                    continue;
+                }
+                for part in view.parts_of(asset) {
+                    let groups: Vec<_> = part?.groups(asset.id, asset.scheme).collect();
+                    self.diff.add(&since, self.target, &groups);
+                }
+            }
+        }
+    }
+}
+
+impl LayoutPlan {
+    /// Why the layout cannot be used.
+    fn problems(&self, nodes: &[v1::NodeInfo]) -> Vec<String> {
+        let forecast = self.diff.forecast(&disk_usage(nodes));
+        let too_full =
+            forecast.iter().filter(|forecast| forecast.check_space() == SpaceCheck::TooFull);
+        let room = self.layout.width();
+        let unplaceable = self.unplaceable.iter().map(|(scheme, assets)| {
+            format!("{room} nodes are too few for {assets} assets with the scheme {scheme}")
+        });
+        too_full.map(ToString::to_string).chain(unplaceable).collect()
+    }
+
+    /// Each node of the plan, with what it would receive and give away.
+    fn nodes(&self, infos: &[v1::NodeInfo]) -> Vec<v1::PlannedNode> {
+        let listed = self.layout.nodes.iter().map(|node| node.id);
+        let ids: BTreeSet<_> = listed.chain(self.diff.nodes.keys().copied()).collect();
+        let planned = |id: NodeId| {
+            let listed = self.layout.nodes.iter().find(|node| node.id == id);
+            // A newcomer has no report yet.
+            let info = infos.iter().find(|info| info.id == id.0).cloned().unwrap_or_default();
+            let NodeTransfer { incoming, outgoing } =
+                self.diff.nodes.get(&id).copied().unwrap_or_default();
+            let takes = listed.filter(|node| node.desired_state == DesiredState::In);
+            let wish = match listed.map_or(DesiredState::Out, |node| node.desired_state) {
+                DesiredState::In => v1::NodeWish::In,
+                DesiredState::Draining => v1::NodeWish::Draining,
+                DesiredState::Out => v1::NodeWish::Out,
+            };
+
+            v1::PlannedNode {
+                node: id.0,
+                newcomer: self.newcomers.contains(&id),
+                zone: listed.map_or(info.zone, |node| node.zone.clone()),
+                weight_milli: takes.map_or(0, |node| node.weight_milli),
+                wish: wish.into(),
+                chunks_in: incoming.chunks,
+                bytes_in: incoming.bytes,
+                chunks_out: outgoing.chunks,
+                bytes_out: outgoing.bytes,
+                disk_used_bytes: info.disk_used_bytes,
+                disk_used_after_bytes: (info.disk_used_bytes + incoming.bytes)
+                    .saturating_sub(outgoing.bytes),
+                disk_total_bytes: info.disk_total_bytes,
+            }
+        };
+        ids.into_iter().map(planned).collect()
+    }
+}

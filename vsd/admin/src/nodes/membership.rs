@@ -1,0 +1,366 @@
+//! Changes, drains and removes nodes; leadership, snapshots and replicas of the metadata.
+
+use std::time::Instant;
+
+use futures::future::join_all;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::NodeId,
+    layout::DesiredState,
+    limit::PAGE_ITEMS_MAX,
+    state::NodeState,
+};
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, rpc::previous_response, system::as_millis};
+use vsd_core_cluster::repair::drain;
+use vsd_core_state::meta::{
+    Command, View,
+    table::{COMMAND_VERSION, JobKind, Response},
+};
+use vsd_meta::meta::PeerError;
+
+use crate::service::AdminService;
+
+impl AdminService {
+    fn node_in(&self, view: &View<'_>, id: u64) -> Result<v1::NodeInfo, Failure> {
+        self.meta
+            .node_infos(view)?
+            .into_iter()
+            .find(|node| node.id == id)
+            .ok_or_else(|| unknown(id))
+    }
+
+    /// Changes the zone or the weight of a node.
+    #[boxed]
+    pub(crate) async fn node_set(
+        &self,
+        call: &Call,
+        request: v1::SetNodeRequest,
+    ) -> Result<v1::SetNodeResponse, Failure> {
+        let node = NodeId(request.node);
+        let state = self.meta.read().await?;
+        let before = self.node_in(&state.view(), request.node)?;
+        let repeated = is_repeated(&state.view(), call)?;
+        let record = state.view().node(node)?.ok_or_else(|| unknown(request.node))?;
+
+        let zone = request.zone.clone().filter(|zone| zone != record.zone());
+        let weight_milli = request.weight_milli.filter(|weight| *weight != record.weight_milli());
+        let changed = repeated || zone.is_some() || weight_milli.is_some();
+        let epoch = state.view().current_epoch()?.map_or(0, |epoch| epoch.0);
+        if request.dry_run || repeated || !changed {
+            let node = v1::NodeInfo {
+                zone: zone.unwrap_or(before.zone.clone()),
+                weight_milli: weight_milli.unwrap_or(before.weight_milli),
+                ..before
+            };
+            return Ok(v1::SetNodeResponse { node: Some(node), changed, epoch });
+        }
+
+        let set = Command::NodeSet { node, zone, weight_milli };
+        self.meta.propose_for(call, set).await?.into_result()?;
+
+        let state = self.meta.read().await?;
+        let record = state.view().node(node)?.ok_or_else(|| unknown(request.node))?;
+        let epoch = state.view().current_epoch()?.map_or(0, |epoch| epoch.0);
+        let node = v1::NodeInfo {
+            weight_milli: record.weight_milli(),
+            ..self.node_in(&state.view(), request.node)?
+        };
+        Ok(v1::SetNodeResponse { node: Some(node), changed, epoch })
+    }
+
+    /// Drains a node, or ends its draining.
+    #[boxed]
+    pub async fn node_drain(
+        &self,
+        call: &Call,
+        request: v1::DrainNodeRequest,
+    ) -> Result<v1::DrainNodeResponse, Failure> {
+        let node = NodeId(request.node);
+        let desired_state = if request.undrain { DesiredState::In } else { DesiredState::Draining };
+        let state = self.meta.read().await?;
+        let record = state.view().node(node)?.ok_or_else(|| unknown(request.node))?;
+        let repeated = is_repeated(&state.view(), call)?;
+        let info = self.node_in(&state.view(), request.node)?;
+
+        if record.desired_state == desired_state || repeated {
+            let job = Self::open_job_for(&state.view(), node, JobKind::Drain)?;
+            return Ok(v1::DrainNodeResponse { node: Some(info), changed: repeated, job });
+        }
+        drop(state);
+
+        let command = Command::NodeSetDesiredState { node, desired_state };
+        if desired_state == DesiredState::Draining {
+            self.meta.dry_run(command.clone()).await?.into_result()?;
+            self.check_fits(node, v1::NodeWish::Draining).await?;
+        }
+
+        if request.dry_run {
+            self.meta.dry_run(command).await?.into_result()?;
+
+            let mut preview = info;
+            if !request.undrain {
+                preview.set_status(NodeState::Draining);
+            } else if preview.status() == NodeState::Draining {
+                preview.set_status(NodeState::Up);
+            }
+            return Ok(v1::DrainNodeResponse { node: Some(preview), changed: true, job: None });
+        }
+
+        self.meta.propose_for(call, command).await?.into_result()?;
+        let state = self.meta.read().await?;
+        let job = Self::open_job_for(&state.view(), node, JobKind::Drain)?;
+        Ok(v1::DrainNodeResponse {
+            node: Some(self.node_in(&state.view(), request.node)?),
+            changed: true,
+            job,
+        })
+    }
+
+    /// Removes a node: at once if nothing depends on it, or else by a job that first moves its
+    /// chunks away. With `lost`, its chunks are given up.
+    #[boxed]
+    pub async fn node_rm(
+        &self,
+        call: &Call,
+        request: v1::RemoveNodeRequest,
+    ) -> Result<v1::RemoveNodeResponse, Failure> {
+        let node = NodeId(request.node);
+        let state = self.meta.read().await?;
+        let record = state.view().node(node)?.ok_or_else(|| unknown(request.node))?;
+        let before = self.node_in(&state.view(), request.node)?;
+        let repeated = is_repeated(&state.view(), call)?;
+        let open = Self::open_job_for(&state.view(), node, JobKind::Remove)?;
+        drop(state);
+
+        if record.removed || repeated || (open.is_some() && !request.lost) {
+            return Ok(v1::RemoveNodeResponse {
+                node: Some(before),
+                changed: repeated,
+                job: open,
+                ..Default::default()
+            });
+        }
+
+        if request.lost && before.status() != NodeState::Down {
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                format!("{node} is {}, not down", before.state),
+            )
+            .because("its chunks are not lost: without --lost they are moved first")
+            .hint("if it has just died, wait until `vsctl node ls` shows it as down"));
+        }
+
+        // Once the loss is accepted, only a dry run still lists the videos.
+        let is_accepted = request.accept_loss && !request.dry_run;
+        let mut lost_videos = if request.lost && !is_accepted {
+            self.videos_lost_with(node, request.accept_loss).await?
+        } else {
+            Vec::new()
+        };
+        let lost_videos_total = lost_videos.len() as u64;
+        lost_videos.truncate(PAGE_ITEMS_MAX as usize);
+        if lost_videos_total > 0 && !request.dry_run {
+            return Err(Failure::loss_not_accepted(node, lost_videos_total));
+        }
+
+        let warnings = self.removal_warnings(&before).await?;
+        let layout = self.meta.layout_without(node).await?;
+        let remove = Command::NodeRemove { node, layout, lost: request.lost, job: None };
+        let at_once = self.meta.dry_run(remove.clone()).await?.into_result();
+        let (has_chunks, has_upload) = self.node_usage(node).await?;
+        let command = match at_once {
+            Ok(_) if request.lost || before.status() == NodeState::Down || !has_upload => remove,
+            Err(refused) if request.lost || !has_chunks => return Err(refused.into()),
+            Err(_) if before.status() == NodeState::Down => {
+                return Err(Failure::new(
+                    ErrorCode::Conflict,
+                    format!("{node} is down, and it has chunks that are needed"),
+                )
+                .because("it can be removed once they are repaired elsewhere, or the node is back")
+                .hint(format!("vsctl node rm {node} --lost")));
+            }
+            Ok(_) | Err(_) => {
+                let desired_state =
+                    Command::NodeSetDesiredState { node, desired_state: DesiredState::Out };
+                self.meta.dry_run(desired_state.clone()).await?.into_result()?;
+                self.check_fits(node, v1::NodeWish::Out).await?;
+                desired_state
+            }
+        };
+
+        if !request.dry_run {
+            self.meta.propose_for(call, command).await?.into_result()?;
+        }
+
+        let state = self.meta.read().await?;
+        let job = Self::open_job_for(&state.view(), node, JobKind::Remove)?;
+        Ok(v1::RemoveNodeResponse {
+            node: Some(self.node_in(&state.view(), request.node)?),
+            changed: true,
+            job,
+            lost_videos,
+            lost_videos_total,
+            warnings,
+        })
+    }
+
+    /// Whether the layouts in use place chunks on a node, and whether it processes an upload.
+    async fn node_usage(&self, node: NodeId) -> Result<(bool, bool), Failure> {
+        let state = self.meta.read().await?;
+        let holds = state.view().first_epoch_placing_on(node)?.is_some();
+        Ok((holds, drain::has_active_upload(state.view(), node)?))
+    }
+
+    /// The open job of a kind for a node.
+    fn open_job_for(view: &View<'_>, node: NodeId, kind: JobKind) -> Result<Option<u64>, Failure> {
+        let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
+        let open = jobs
+            .iter()
+            .find(|job| (job.kind, job.node) == (kind, Some(node)) && !job.state.is_over());
+        Ok(open.map(|job| job.id.0))
+    }
+
+    /// Hands leadership to the voter named, or to the one whose log is furthest.
+    #[boxed]
+    pub(crate) async fn transfer(
+        &self,
+        call: &Call,
+        request: &v1::TransferLeadershipRequest,
+    ) -> Result<v1::TransferLeadershipResponse, Failure> {
+        if !request.dry_run {
+            call.audit("leadership");
+        }
+
+        let now = self.meta.cluster_state();
+        if let Some(to) = request.to {
+            let member =
+                now.members.iter().find(|member| member.id == to).ok_or_else(|| unknown(to))?;
+            if !member.voter {
+                return Err(Failure::new(
+                    ErrorCode::Conflict,
+                    format!("{} does not vote", NodeId(to)),
+                )
+                .hint("vsctl cluster members"));
+            }
+        }
+
+        if request.dry_run {
+            let most_current = now
+                .members
+                .iter()
+                .filter(|member| member.voter && Some(member.id) != now.leader)
+                .max_by_key(|member| member.r#match);
+            let target = request.to.or(most_current.map(|member| member.id));
+            let to = target
+                .ok_or_else(|| Failure::new(ErrorCode::Conflict, "there is no other voter"))?;
+            let from = now.leader.unwrap_or_default();
+            return Ok(v1::TransferLeadershipResponse { from, to, term: now.term, took_ms: 0 });
+        }
+
+        let began = Instant::now();
+        let (from, to) = self.meta.transfer_leadership(request.to.map(NodeId)).await?;
+        // A read succeeds once a quorum follows the new leader.
+        self.meta.read().await?;
+        let took_ms = as_millis(began.elapsed());
+        Ok(v1::TransferLeadershipResponse {
+            from: from.0,
+            to: to.0,
+            term: self.meta.cluster_state().term,
+            took_ms,
+        })
+    }
+
+    /// Makes one member, or all of them, take a snapshot. A failure is reported for each member.
+    #[boxed]
+    pub(crate) async fn snapshot_members(
+        &self,
+        call: &Call,
+        request: &v1::TakeSnapshotRequest,
+    ) -> Result<v1::TakeSnapshotResponse, Failure> {
+        if !request.dry_run {
+            call.audit("snapshot");
+        }
+
+        let mut wanted = self.meta.raft_members();
+        wanted.retain(|member| request.node.is_none_or(|node| node == member.0));
+        if wanted.is_empty() {
+            return Err(unknown(request.node.unwrap_or_default()));
+        }
+
+        let take = async |member: NodeId| {
+            let mut taken = v1::TakenSnapshot { node: member.0, ..Default::default() };
+            if request.dry_run {
+                return taken;
+            }
+            match self.meta.snapshot_on(member).await {
+                Ok(snapshot) => {
+                    taken.index = snapshot.index;
+                    taken.bytes = snapshot.bytes;
+                }
+                Err(why) => taken.why = why.to_string(),
+            }
+            taken
+        };
+        Ok(v1::TakeSnapshotResponse { items: join_all(wanted.into_iter().map(take)).await })
+    }
+
+    /// Compares the digests of all members' metadata at one index of the log.
+    #[boxed]
+    pub(crate) async fn compare_replicas(&self) -> Result<v1::VerifyReplicasResponse, Failure> {
+        let index = self.meta.append_mark().await?;
+        let state = self.meta.read().await?;
+        let nodes = self.meta.node_infos(&state.view())?;
+
+        // A removed node stays a member of Raft until the leader has taken it out.
+        let mut members = Vec::new();
+        for member in self.meta.raft_members() {
+            if !state.view().is_node_removed(member)? {
+                members.push(member);
+            }
+        }
+
+        let ask = async |member: NodeId| {
+            if nodes
+                .iter()
+                .any(|node| node.id == member.0 && node.command_version != COMMAND_VERSION)
+            {
+                let why = Failure::new(
+                    ErrorCode::NotSupported,
+                    "it runs another vsd, whose digests differ",
+                );
+                return (member.0, Err(PeerError::Refused(why)));
+            }
+            (member.0, self.meta.digest_of(member, index).await)
+        };
+        let digests = join_all(members.into_iter().map(ask)).await;
+
+        // The reference is the leader's digest, or else that of the first member that has answered.
+        let leader = nodes.iter().find(|node| node.leader).map(|node| node.id);
+        let reference = digests
+            .iter()
+            .find(|(node, digest)| Some(*node) == leader && digest.is_ok())
+            .or(digests.iter().find(|(_, digest)| digest.is_ok()));
+        let reference = reference.and_then(|(_, digest)| digest.as_ref().ok().cloned());
+
+        let replica = |(node, digest): (u64, Result<v1::DigestResponse, PeerError>)| match digest {
+            Ok(digest) => {
+                let same = reference.as_ref() == Some(&digest);
+                let v1::DigestResponse { state, chain, records, .. } = digest;
+                v1::Replica { node, state, chain, records, same: Some(same), why: String::new() }
+            }
+            Err(why) => v1::Replica { node, why: why.to_string(), ..v1::Replica::default() },
+        };
+        Ok(v1::VerifyReplicasResponse { index, items: digests.into_iter().map(replica).collect() })
+    }
+}
+
+/// Whether an earlier attempt of this call was applied. If it was refused, this fails likewise.
+fn is_repeated(view: &View<'_>, call: &Call) -> Result<bool, Failure> {
+    let previous = previous_response(view, call)?.map(Response::into_result).transpose()?;
+    Ok(previous.is_some())
+}
+
+fn unknown(id: u64) -> Failure {
+    Failure::new(ErrorCode::NotFound, format!("no node {}", NodeId(id))).hint("vsctl node ls")
+}

@@ -1,0 +1,8 @@
+//! The nodes of the cluster: which are members, which chunks they hold and should hold, and which
+//! release they run.
+
+pub(crate) mod chunks;
+pub(crate) mod layout;
+pub(crate) mod loss;
+pub(crate) mod membership;
+pub mod upgrade;

@@ -1,0 +1,157 @@
+//! What `vsctl doctor`, `events`, `snapshot save` and `backup` ask of a node.
+
+use std::{io, sync::Arc, time::Duration};
+
+use bytes::Bytes;
+use futures::{
+    FutureExt, StreamExt,
+    stream::{self, BoxStream},
+};
+use tokio::{fs::File, task::spawn_blocking, time::timeout};
+use tokio_util::io::ReaderStream;
+use vs_core::{error::Failure, id::NodeId};
+use vs_wire::v1;
+use vsd_base::{boxed, call::Call, config::Config, rpc::check_limit, system::wall_ms};
+use vsd_core_state::meta::{Command, LibraryCommand};
+
+use crate::{
+    doctor::{
+        check::Check, cluster_checks, disk_checks, health::Health, node_checks, safety::Safety,
+    },
+    node::Node,
+    nodes::upgrade::UpgradeTimer,
+    status::events,
+};
+
+/// How long the checks of the disks may take.
+const DISK_TIMEOUT: Duration = Duration::from_secs(15);
+
+const SNAPSHOT_BLOCK_BYTES: usize = 256 << 10;
+
+/// Checks, events, snapshots and upgrades.
+#[derive(Clone, Debug)]
+pub struct OperationsService {
+    pub config: Arc<Config>,
+    pub node: Node,
+    pub upgrade: Arc<UpgradeTimer>,
+}
+
+#[derive(Debug)]
+pub struct Overview {
+    pub safety: Safety,
+    pub checks: Vec<v1::Check>,
+    pub status: v1::StatusResponse,
+    /// None without a leader that answers.
+    pub repair: Option<v1::RepairStatusResponse>,
+}
+
+impl OperationsService {
+    /// The events behind the one with the number `after`, or without it the last ones.
+    pub fn events(&self, after: Option<u64>, limit: u32) -> Result<Vec<v1::Line>, Failure> {
+        let limit = u32::try_from(check_limit(limit)?).unwrap_or(u32::MAX);
+        events::list(&self.node.meta.local().view(), after, limit)
+    }
+
+    /// The checks of this node. With `fix` it corrects what it safely can.
+    #[boxed]
+    pub async fn check_this_node(&self, call: &Call, fix: bool) -> Vec<v1::Check> {
+        let config = self.config.clone();
+        let checking = spawn_blocking(move || disk_checks::run(&config));
+        let mut checks = match timeout(DISK_TIMEOUT, checking).await {
+            Ok(Ok(checks)) => checks,
+            failed => {
+                if let Ok(Err(error)) = failed {
+                    tracing::error!(%error, "the task of the disk checks failed");
+                }
+                let stalled = Check::new("disk-sync", "a disk does not answer");
+                vec![stalled.fail_if(true, "see `dmesg`, and replace the disk")]
+            }
+        };
+
+        checks.extend(node_checks::run(&self.config, &self.node, call, fix).await);
+        checks.into_iter().map(Check::into_wire).collect()
+    }
+
+    /// The checks of the cluster. With `fix` it resumes work that is paused.
+    #[boxed]
+    pub(crate) async fn check_whole_cluster(
+        &self,
+        call: &Call,
+        fix: bool,
+    ) -> Result<Vec<v1::Check>, Failure> {
+        let health = Health::of(&self.node, &call.caller).await?;
+        let checks = cluster_checks::run(&health, &self.node, call, fix).await;
+        Ok(checks.into_iter().map(Check::into_wire).collect())
+    }
+
+    /// All that the status page says of the cluster, from one survey.
+    #[boxed]
+    pub async fn overview(&self, call: &Call) -> Result<Overview, Failure> {
+        let health = Health::of(&self.node, &call.caller).await?;
+        let checks = cluster_checks::run(&health, &self.node, call, false).await;
+
+        let (state, catalog) = self.node.meta.catalog().await?;
+        let listed_ms = state.view().notes()?.backup_listed_ms;
+        Ok(Overview {
+            safety: Safety::of(&health, &catalog, listed_ms, wall_ms()),
+            checks: checks.into_iter().map(Check::into_wire).collect(),
+            repair: health.moves.map(|(repair, _)| repair),
+            status: health.status,
+        })
+    }
+
+    /// Takes a snapshot of the metadata that has every committed change, and returns its bytes.
+    /// Once the last of them was taken, `vsctl doctor` stops asking for a new snapshot.
+    #[boxed]
+    pub(crate) async fn take_snapshot(
+        &self,
+        call: &Call,
+    ) -> Result<BoxStream<'static, io::Result<Bytes>>, Failure> {
+        call.audit("snapshot");
+        let meta = self.node.meta.clone();
+        let shrunk_ms = meta.read().await?.view().notes()?.shrunk_ms;
+        let file = meta.snapshot_file().await?;
+        let bytes = ReaderStream::with_capacity(File::from_std(file), SNAPSHOT_BLOCK_BYTES);
+
+        let note_saved = async move {
+            if let Some(shrunk_ms) = shrunk_ms
+                && let Err(error) = meta.change_as_node(Command::SnapshotSaved { shrunk_ms }).await
+            {
+                tracing::warn!(%error, "cannot note that a snapshot was saved");
+            }
+            stream::empty()
+        };
+        Ok(bytes.chain(note_saved.flatten_stream()).boxed())
+    }
+
+    /// Notes that a backup was completed, for `vsctl doctor`.
+    #[boxed]
+    pub(crate) async fn note_backup(
+        &self,
+        call: &Call,
+        took_ms: Option<u64>,
+    ) -> Result<(), Failure> {
+        let meta = &self.node.meta;
+        let listed_ms = took_ms.map(|took_ms| wall_ms().saturating_sub(took_ms));
+        let state = meta.change(&call.repeatable(), Command::BackupDone, false).await?;
+
+        if let Some(listed_ms) = listed_ms
+            && state.view().upgrade()?.has_library_commands()
+        {
+            meta.change_as_node(LibraryCommand::BackupListed { listed_ms }).await?;
+        }
+        Ok(())
+    }
+
+    /// Takes a removed node out of the lists.
+    #[boxed]
+    pub(crate) async fn hide_removed_node(
+        &self,
+        call: &Call,
+        node: NodeId,
+        dry_run: bool,
+    ) -> Result<(), Failure> {
+        let hide = Command::NodeHide { node };
+        self.node.meta.change(&call.repeatable(), hide, dry_run).await.map(drop)
+    }
+}

@@ -1,0 +1,26 @@
+//! [`AdminService`], which the files of this crate give its operations.
+
+use std::sync::Arc;
+
+use tokio::sync::watch;
+use vs_core::id::NodeId;
+use vsd_cluster::repair::service::RepairService;
+use vsd_library::{Library, library::unstored_chunks::UnstoredChunks};
+use vsd_meta::Meta;
+use vsd_store::{maintenance::service::MaintenanceService, storage::store::ChunkStore};
+
+/// Runs the cluster: its status, nodes, layouts, jobs and settings. It is cheap to clone.
+#[derive(Clone, Debug)]
+pub struct AdminService {
+    pub node: NodeId,
+    /// When this node became ready.
+    pub started_ms: u64,
+    /// True once the daemon stops. Streams then end, or they would keep their connections open.
+    pub shutdown: watch::Receiver<bool>,
+    pub meta: Meta,
+    pub store: Arc<ChunkStore>,
+    pub maintenance: MaintenanceService,
+    pub repair: RepairService,
+    pub library: Library,
+    pub unstored_chunks: UnstoredChunks,
+}

@@ -1,0 +1,7 @@
+//! How the cluster is now, what is wrong with it, and what has happened to it.
+
+pub(crate) mod events;
+pub mod problems;
+pub(crate) mod redundancy_issues;
+pub mod report;
+pub(crate) mod survival;

@@ -1,0 +1,376 @@
+//! What is wrong with the cluster now. This is the one source of the notes of `vsctl status`,
+//! `vsctl top` and the status page, of the cluster's checks in `vsctl doctor`, and of `/healthz`
+//! and `/health`.
+//!
+//! Invariants:
+//! - A problem goes away with its cause. Nothing here remembers one.
+//! - Every account may read them, so they name no file of an upload.
+
+use std::time::Duration;
+
+use vs_core::{id::NodeId, state::NodeState, text::counted, unit::human_duration};
+use vs_wire::{WorkStatus, v1};
+use vsd_core_state::meta::{
+    TableError, View,
+    table::{COMMAND_VERSION, DirRecord, DirState, Role, UpgradeRecord, UploadPhase, UploadRecord},
+};
+
+/// Replicas of a frequently watched video.
+pub(crate) const REPLICAS: usize = 3;
+
+pub(crate) const STORAGE_FAULT_REMEDY: &str =
+    "mount or replace the disk; after a failed sync, stop vsd and run `vsd fsck --deep --fix`";
+
+/// The check of `vsctl doctor` that a problem belongs to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject {
+    Quorum,
+    Nodes,
+    Voters,
+    Disks,
+    Encryption,
+    Copies,
+    Redundancy,
+    Survival,
+    Videos,
+    Uploads,
+    Tiers,
+    Repair,
+    Rebalance,
+    Versions,
+    ClusterVersion,
+}
+
+impl Subject {
+    pub fn check_name(self) -> &'static str {
+        match self {
+            Self::Quorum => "quorum",
+            Self::Nodes => "nodes",
+            Self::Voters => "voters",
+            Self::Disks => "disks",
+            Self::Encryption => "encryption-at-rest",
+            Self::Copies => "copies",
+            Self::Redundancy => "redundancy",
+            Self::Survival => "survival",
+            Self::Videos => "videos",
+            Self::Uploads => "uploads",
+            Self::Tiers => "tiers",
+            Self::Repair => "repair",
+            Self::Rebalance => "rebalance",
+            Self::Versions => "versions",
+            Self::ClusterVersion => "cluster-version",
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// It should be looked at.
+    Warning,
+    /// It endangers videos, or keeps the library from working.
+    Failure,
+}
+
+/// One thing that is wrong, and what an operator can do about it.
+#[derive(Clone, Debug)]
+pub struct Problem {
+    pub(crate) subject: Subject,
+    pub severity: Severity,
+    pub what: String,
+    pub remedy: String,
+}
+
+impl Problem {
+    pub(crate) fn warning(
+        subject: Subject,
+        what: impl Into<String>,
+        remedy: impl Into<String>,
+    ) -> Self {
+        Self { subject, severity: Severity::Warning, what: what.into(), remedy: remedy.into() }
+    }
+
+    pub fn failure(subject: Subject, what: impl Into<String>, remedy: impl Into<String>) -> Self {
+        Self { severity: Severity::Failure, ..Self::warning(subject, what, remedy) }
+    }
+
+    /// As a line of `vsctl status`.
+    pub fn note(&self) -> String {
+        format!("{}: {}", self.what, self.remedy)
+    }
+}
+
+/// Problems of the members and of Raft. `members` does not include removed nodes.
+pub(crate) fn of_nodes(cluster: &v1::ClusterState, members: &[&v1::NodeInfo]) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    if cluster.leader.is_none() {
+        let what = format!("no leader: {} of {} voters are needed", cluster.quorum, cluster.voters);
+        let remedy = "start the nodes that are down; if most are lost: `vsd recover --help`";
+        problems.push(Problem::failure(Subject::Quorum, what, remedy));
+    } else if cluster.voters == 1 && cluster.members.len() == 2 {
+        problems.push(Problem::warning(
+            Subject::Voters,
+            "only 1 node votes",
+            "add a third node to survive a failure",
+        ));
+    }
+
+    for node in members {
+        let id = NodeId(node.id);
+        let heard = match node.heard_ms {
+            Some(ms) => format!("last heartbeat {} ago", human_duration(Duration::from_millis(ms))),
+            None => "no heartbeat since the leader started".to_owned(),
+        };
+        let what = format!("{id} is {}: {heard}, at {}", node.state, node.addr);
+        match node.status() {
+            NodeState::Down if node.ephemeral => problems.push(Problem::warning(
+                Subject::Nodes,
+                what,
+                "it is ephemeral, so the leader will remove it",
+            )),
+            NodeState::Down => {
+                let remedy = format!("start it, or give it up with `vsctl node rm {id} --lost`");
+                problems.push(Problem::failure(Subject::Nodes, what, remedy));
+            }
+            NodeState::Suspect => problems.push(Problem::warning(
+                Subject::Nodes,
+                what,
+                "look at its load and its network",
+            )),
+            _ => {}
+        }
+    }
+    problems
+}
+
+/// Nodes that run an older release, and an upgrade that is not finished.
+pub(crate) fn of_versions(upgrade: UpgradeRecord, members: &[&v1::NodeInfo]) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for node in members.iter().filter(|node| node.command_version < COMMAND_VERSION) {
+        let what = format!("{} runs an older vsd", NodeId(node.id));
+        problems.push(Problem::warning(
+            Subject::Versions,
+            what,
+            "new features wait until it is upgraded",
+        ));
+    }
+    if upgrade.can_go_back() {
+        let what = "nodes can still go back to the release before";
+        problems.push(Problem::warning(
+            Subject::ClusterVersion,
+            what,
+            "`vsctl cluster upgrade status` says until when",
+        ));
+    }
+    problems
+}
+
+/// `placed_nodes` is the number of nodes in the current layout.
+pub(crate) fn of_layout(placed_nodes: usize, members: &[&v1::NodeInfo]) -> Option<Problem> {
+    (placed_nodes < REPLICAS.min(members.len())).then(|| {
+        let what = format!("only {placed_nodes} of {} nodes store replicas", members.len());
+        Problem::warning(Subject::Copies, what, "see their roles and states in `vsctl node ls`")
+    })
+}
+
+/// The storage directories of one node, from its own report and from what the log remembers of
+/// them.
+pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> {
+    let id = NodeId(node.id);
+    let dirs: Vec<_> = dirs.iter().filter(|dir| dir.node == id).collect();
+    let fault = |what: String| {
+        Problem::failure(Subject::Disks, format!("{id}: {what}"), STORAGE_FAULT_REMEDY)
+    };
+    let mut problems = Vec::new();
+
+    // The log keeps the record of a disk that was replaced or given up. Such a disk is not missing.
+    for dir in &dirs {
+        let is_replaced = dirs.iter().any(|other| {
+            other.path == dir.path && (other.id > dir.id || other.state == DirState::Ok)
+        });
+        let is_wanted =
+            node.report.as_ref().is_none_or(|report| report.unusable_dirs.contains(&dir.path));
+        match &dir.state {
+            DirState::Missing if is_wanted && !is_replaced => {
+                problems.push(fault(format!("{} ({}) is missing", dir.id, dir.path)))
+            }
+            DirState::ReadOnly { reason } => {
+                let until = "until `vsd fsck --deep --fix` found it intact";
+                problems.push(fault(format!(
+                    "{} ({}) takes no writes {until}: {reason}",
+                    dir.id, dir.path
+                )));
+            }
+            DirState::Missing | DirState::Ok => {}
+        }
+    }
+
+    if let Some(report) = &node.report {
+        problems.extend(report.storage_faults.iter().cloned().map(fault));
+        let warning = |what| {
+            Problem::warning(
+                Subject::Disks,
+                format!("{id}: {what}"),
+                "see `vsctl df` and `vsctl scrub status`",
+            )
+        };
+        problems.extend(report.storage_warnings.iter().map(warning));
+    }
+    problems
+}
+
+/// Replicas go to any node, so one plain node gives away what the others encrypt.
+pub(crate) fn of_encryption(members: &[&v1::NodeInfo]) -> Option<Problem> {
+    let nodes_that = |encrypts: bool| -> Vec<_> {
+        let holding = members
+            .iter()
+            .filter(|node| node.has_role(Role::Storage) || node.has_role(Role::Uploader));
+        let meant = holding
+            .filter(|node| node.report.as_ref().is_some_and(|report| report.encrypts == encrypts));
+        meant.map(|node| NodeId(node.id).to_string()).collect()
+    };
+    let encrypting = nodes_that(true);
+    let plain = nodes_that(false);
+
+    (!encrypting.is_empty() && !plain.is_empty()).then(|| {
+        let what = format!(
+            "encryption at rest is on at {}, and off at {}",
+            encrypting.join(", "),
+            plain.join(", ")
+        );
+        Problem::warning(
+            Subject::Encryption,
+            what,
+            "give the others a key with `vsd new-key FILE`, and set storage.key_file",
+        )
+    })
+}
+
+/// An upload that has arrived whole, and that only a node which is down or removed has. Its sender
+/// may believe it safe.
+pub(crate) fn of_upload(
+    view: &View<'_>,
+    upload: &UploadRecord,
+    nodes: &[v1::NodeInfo],
+) -> Result<Option<Problem>, TableError> {
+    let UploadPhase::Received { sha256, .. } = upload.phase else { return Ok(None) };
+    if let Some(same) = view.asset_with_content(&sha256, &upload.options)?
+        && view.is_reusable(&same)?
+    {
+        return Ok(None);
+    }
+
+    let id = upload.id.short();
+    let node = upload.node;
+    let again = format!(
+        "upload its file again (`vsctl session ls` names it), and free its quota with `vsctl \
+         session cancel {id}`"
+    );
+    let state = nodes.iter().find(|info| info.id == node.0).map(|info| info.status());
+    Ok(match state {
+        Some(NodeState::Out) => {
+            let what = format!("upload {id} was lost with {node} before it was stored");
+            Some(Problem::failure(Subject::Uploads, what, again))
+        }
+        Some(NodeState::Down) => {
+            let what = format!("upload {id} is not stored: only {node} has it, and {node} is down");
+            Some(Problem::failure(Subject::Uploads, what, format!("start {node}, or {again}")))
+        }
+        _ => None,
+    })
+}
+
+/// A tier that cannot be used, and the videos that wait for it.
+pub(crate) fn of_tier(tier: &v1::Tier) -> Vec<Problem> {
+    let name = &tier.name;
+    let videos = |amount: Option<v1::TierAmount>| amount.unwrap_or_default().videos;
+    let waiting = match videos(tier.arriving) + videos(tier.leaving) {
+        0 => String::new(),
+        count => format!(", with {} waiting to move", counted(count, "video")),
+    };
+
+    let mut problems = Vec::new();
+    if !tier.error.is_empty() {
+        problems.push(Problem {
+            subject: Subject::Tiers,
+            severity: if videos(tier.stored) > 0 { Severity::Failure } else { Severity::Warning },
+            what: format!("waiting for tier {name} ({}){waiting}", tier.error),
+            remedy: format!("see `vsctl tier check {name}`"),
+        });
+    }
+    if !tier.is_claimed {
+        let what = format!("tier {name} is only read since the metadata was recovered{waiting}");
+        problems.push(Problem::warning(Subject::Tiers, what, format!("`vsctl tier claim {name}`")));
+    }
+    if !tier.scrub_error.is_empty() && tier.error.is_empty() {
+        let what = format!("the scrub of tier {name} does not get on ({})", tier.scrub_error);
+        problems.push(Problem::warning(
+            Subject::Tiers,
+            what,
+            format!("see `vsctl tier check {name}`"),
+        ));
+    }
+    if tier.damaged_videos > 0 {
+        let what = format!(
+            "objects of {} are missing from tier {name}, or changed or unreadable",
+            counted(tier.damaged_videos, "video")
+        );
+        let remedy = format!("if you can put them back, run `vsctl tier check {name}` afterwards");
+        problems.push(Problem::failure(Subject::Tiers, what, remedy));
+    }
+    problems
+}
+
+pub(crate) fn of_policy_without_tier() -> Problem {
+    let what = "tier.auto is on, but there is no tier";
+    let remedy = "`vsctl tier add`, or `vsctl settings reset tier.auto`";
+    Problem::warning(Subject::Tiers, what.to_owned(), remedy.to_owned())
+}
+
+/// Paused work and chunks with missing replicas, which only the leader knows of.
+pub(crate) fn of_work(
+    repair: &v1::RepairStatusResponse,
+    rebalance: &v1::RebalanceStatusResponse,
+) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    if repair.status() == WorkStatus::Paused {
+        problems.push(Problem::failure(
+            Subject::Repair,
+            "repair is paused",
+            "`vsctl repair resume`",
+        ));
+    }
+    if rebalance.status() == WorkStatus::Paused {
+        problems.push(Problem::warning(
+            Subject::Rebalance,
+            "rebalance is paused",
+            "`vsctl rebalance resume`",
+        ));
+    }
+
+    for (chunks, what) in
+        [(repair.chunks_missing, "cannot be read now"), (repair.chunks_degraded, "lack a replica")]
+    {
+        if chunks > 0 {
+            let what = format!("{} {what}", counted(chunks, "chunk"));
+            problems.push(Problem::failure(Subject::Redundancy, what, "see `vsctl repair status`"));
+        }
+    }
+    problems
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_is_down_is_a_failure_unless_it_is_ephemeral() {
+        let cluster = v1::ClusterState { leader: Some(1), ..Default::default() };
+        let severities = |ephemeral| {
+            let node = v1::NodeInfo { state: "down".to_owned(), ephemeral, ..Default::default() };
+            Vec::from_iter(of_nodes(&cluster, &[&node]).iter().map(|problem| problem.severity))
+        };
+
+        assert_eq!(severities(false), [Severity::Failure]);
+        assert_eq!(severities(true), [Severity::Warning]);
+    }
+}

@@ -1,0 +1,60 @@
+//! The videos whose redundancy needs attention, as problems of the cluster.
+
+use vs_core::text::counted;
+use vsd_library::library::redundancy::{DAMAGE_ADVICE, PolicyContext};
+
+use super::problems::{Problem, Subject};
+
+/// Damaged videos that `vsctl status` names.
+pub(crate) const DAMAGED_TITLES_MAX: usize = 5;
+
+/// Assets whose redundancy needs attention.
+#[derive(Debug, Default)]
+pub(crate) struct RedundancyIssues {
+    /// Waiting for more nodes.
+    pub(crate) deferred: u64,
+    /// With misplaced or missing replicas.
+    pub(crate) misplaced: u64,
+    pub(crate) damaged: usize,
+    /// Of the first few damaged videos.
+    pub(crate) damaged_titles: Vec<String>,
+}
+
+impl RedundancyIssues {
+    /// A problem for each reason.
+    pub(crate) fn problems(&self, context: &PolicyContext) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        if self.damaged > 0 {
+            let mut titles: Vec<_> = self
+                .damaged_titles
+                .iter()
+                .take(DAMAGED_TITLES_MAX)
+                .map(|title| format!("\"{title}\""))
+                .collect();
+            if self.damaged > DAMAGED_TITLES_MAX {
+                titles.push("more in `vsctl ls --filter status=damaged`".to_owned());
+            }
+            let what = format!(
+                "{} with chunks that cannot be rebuilt: {}",
+                counted(self.damaged, "video"),
+                titles.join(", ")
+            );
+            problems.push(Problem::failure(Subject::Videos, what, DAMAGE_ADVICE));
+        }
+
+        if self.misplaced > 0 {
+            let what = format!("{} not fully replicated yet", counted(self.misplaced, "video"));
+            problems.push(Problem::warning(Subject::Redundancy, what, "see `vsctl repair status`"));
+        }
+
+        if self.deferred > 0 {
+            let what = format!("{}: {}", counted(self.deferred, "video"), context.too_few_nodes());
+            problems.push(Problem::warning(
+                Subject::Copies,
+                what,
+                "replicas keep them safe meanwhile",
+            ));
+        }
+        problems
+    }
+}

@@ -1,0 +1,226 @@
+//! The report behind `vsctl status`.
+
+use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
+
+use futures::future::try_join;
+use vs_core::{error::Failure, limit::PAGE_ITEMS_MAX};
+use vs_wire::v1::{self, ShrinkState, VideoStatus};
+use vsd_base::{boxed, rpc::to_wall_ms};
+use vsd_cluster::tier;
+use vsd_core_cluster::{catalog::Catalog, derive::policy::is_deriving_on};
+use vsd_core_state::{
+    access::{
+        caller::Caller,
+        visibility::{Placed, Visibility},
+    },
+    meta::{
+        TableError, View,
+        table::{JobKind, JobState, Scope, SettingName, videos::folder_in},
+    },
+};
+use vsd_library::library::describe::video_status;
+
+use super::{
+    problems::{self, Problem},
+    redundancy_issues::{DAMAGED_TITLES_MAX, RedundancyIssues},
+    survival,
+};
+use crate::service::AdminService;
+
+/// How long the leader may take to report missing replicas.
+const REPAIR_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The cluster at one moment.
+#[derive(Debug)]
+pub struct Survey {
+    /// Its notes are the problems.
+    pub status: v1::StatusResponse,
+    /// None without a leader that answers.
+    pub(crate) work: Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)>,
+    /// Failures first.
+    pub problems: Vec<Problem>,
+}
+
+impl AdminService {
+    /// What `vsctl status` shows. It names only videos that the caller may see.
+    #[boxed]
+    pub(crate) async fn build_status(
+        &self,
+        caller: &Caller,
+        consistency: v1::Consistency,
+    ) -> Result<v1::StatusResponse, Failure> {
+        let (_, age_ms) = self.meta.read_with(consistency).await?;
+        Ok(v1::StatusResponse { age_ms, ..self.survey(caller).await?.status })
+    }
+
+    /// The cluster as this node sees it, with what the leader adds if it answers.
+    #[boxed]
+    pub async fn survey(&self, caller: &Caller) -> Result<Survey, Failure> {
+        let cluster = self.meta.cluster_state();
+        let work = if cluster.leader.is_some() { self.repair_and_rebalance().await } else { None };
+
+        let (state, catalog) = self.meta.catalog().await?;
+        let view = state.view();
+        let mut status = v1::StatusResponse {
+            cluster_id: view.cluster()?.map(|cluster| cluster.id.to_string()).unwrap_or_default(),
+            nodes: self.meta.node_infos(&view)?,
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            cluster_version: view.upgrade()?.version,
+            started_at_ms: self.started_ms,
+            ..v1::StatusResponse::default()
+        };
+
+        let mut problems = self.problems_of_nodes(&view, &cluster, &status.nodes)?;
+        problems.extend(self.count_videos(&view, caller, &catalog, &mut status)?);
+        status.tiers = tier::status::describe_all(&view, &catalog, caller)?;
+        status.tiers.iter_mut().for_each(|tier| tier.bucket = None);
+        problems.extend(status.tiers.iter().flat_map(problems::of_tier));
+        if status.tiers.is_empty() && view.setting(SettingName::TierAuto)? > 0 {
+            problems.push(problems::of_policy_without_tier());
+        }
+
+        let visibility = Visibility::new(&view, caller)?;
+        for upload in catalog.open_upload_records(&view)? {
+            problems.extend(problems::of_upload(&view, &upload, &status.nodes)?);
+
+            // The upload of a removed node stays open until it expires, but cannot go on.
+            let is_on_removed_node =
+                status.nodes.iter().any(|node| node.id == upload.node.0 && node.is_removed());
+            let folder = &folder_in(&upload.tags);
+            let video =
+                Placed { id: upload.video, folder, access: &upload.access, is_trashed: false };
+            status.open_sessions += u32::from(!is_on_removed_node && visibility.sees_placed(video));
+        }
+        if let Some((repair, rebalance)) = &work {
+            problems.extend(problems::of_work(repair, rebalance));
+        }
+
+        // These figures count private videos too.
+        let may_count_all = visibility.sees_everything() || caller.has(Scope::Metrics);
+        if let Some((repair, _)) = work.as_ref().filter(|_| may_count_all) {
+            let width = self.meta.layouts().current(&view)?.map_or(0, |layout| layout.width());
+            problems.extend(survival::problem(repair, width, &view, &visibility)?);
+            status.survivable_losses = survival::survivable_losses(repair, &catalog);
+            status.videos_at_risk = repair.videos_at_risk;
+        }
+
+        // `vsctl top` has room for the first few only.
+        problems.sort_by_key(|problem| Reverse(problem.severity));
+        status.notes = problems.iter().map(Problem::note).collect();
+        status.cluster = Some(cluster);
+        Ok(Survey { status, work, problems })
+    }
+
+    fn problems_of_nodes(
+        &self,
+        view: &View<'_>,
+        cluster: &v1::ClusterState,
+        nodes: &[v1::NodeInfo],
+    ) -> Result<Vec<Problem>, TableError> {
+        let members: Vec<_> = nodes.iter().filter(|node| !node.is_removed()).collect();
+        let placed_nodes =
+            self.meta.layouts().current(view)?.map_or(0, |layout| layout.nodes.len());
+        let dirs = view.all_dirs()?;
+
+        let mut problems = problems::of_nodes(cluster, &members);
+        problems.extend(members.iter().flat_map(|node| problems::of_disks(node, &dirs)));
+        problems.extend(problems::of_layout(placed_nodes, &members));
+        problems.extend(problems::of_encryption(&members));
+        problems.extend(problems::of_versions(view.upgrade()?, &members));
+        Ok(problems)
+    }
+
+    /// None if the leader does not answer in time.
+    async fn repair_and_rebalance(
+        &self,
+    ) -> Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)> {
+        let both = try_join(
+            self.repair.repair_status(Default::default()),
+            self.repair.rebalance_status(Default::default()),
+        );
+        tokio::time::timeout(REPAIR_TIMEOUT, Box::pin(both)).await.ok()?.ok()
+    }
+
+    /// Adds the totals, and returns what is wrong with the videos.
+    fn count_videos(
+        &self,
+        view: &View<'_>,
+        caller: &Caller,
+        catalog: &Catalog,
+        answer: &mut v1::StatusResponse,
+    ) -> Result<Vec<Problem>, Failure> {
+        let reclaim_delay_ms = view.setting(SettingName::DropDelay)?;
+        let space =
+            answer.space.insert(v1::LibrarySpace { reclaim_delay_ms, ..Default::default() });
+        space.set_shrink_state(shrink_state(view)?);
+        let policy = self.library.policy_context(view)?;
+        let mut issues = RedundancyIssues::default();
+        let mut counts = BTreeMap::new();
+
+        let visibility = Visibility::new(view, caller)?;
+        for (id, asset, usage) in catalog.assets_seen(&visibility) {
+            let status = video_status(&asset.status);
+            let is_ready = status == VideoStatus::Ready;
+            for (status, count) in [
+                ((status, is_ready && asset.is_damaged), usage.listed),
+                ((VideoStatus::Trashed, false), usage.trashed),
+            ] {
+                if count > 0 {
+                    *counts.entry(status).or_default() += u64::from(count);
+                }
+            }
+
+            answer.logical_bytes += asset.logical_bytes;
+            answer.physical_bytes += asset.physical_bytes;
+            space.uploaded_bytes += asset.uploaded_bytes;
+            space.original_bytes += asset.original_bytes;
+            space.shrinkable_bytes += asset.shrinkable_bytes;
+
+            issues.misplaced += u64::from(asset.is_misplaced);
+            if usage.listed == 0 {
+                space.trash_bytes += asset.physical_bytes;
+            } else if asset.is_damaged {
+                if issues.damaged < DAMAGED_TITLES_MAX {
+                    let videos = view.videos_of(id, PAGE_ITEMS_MAX)?;
+                    issues.damaged_titles.extend(
+                        videos
+                            .into_iter()
+                            .filter(|video| video.trashed.is_none() && visibility.sees(video))
+                            .map(|video| video.naming().title),
+                    );
+                }
+                issues.damaged += usage.listed as usize;
+            } else if is_ready {
+                issues.deferred += u64::from(
+                    policy.defers(&policy.desired(asset.facts, usage.views), asset.facts.scheme),
+                );
+            }
+        }
+
+        for ((status, is_damaged), count) in counts {
+            let name = if is_damaged { v1::Video::DAMAGED } else { status.name() };
+            answer.videos_by_status.insert(name.to_owned(), count);
+        }
+
+        if let Some(at) = catalog.last_trashed_at() {
+            space.trash_until_ms =
+                to_wall_ms(view, at.plus_ms(view.setting(SettingName::TrashKeep)?))?;
+        }
+        Ok(issues.problems(&policy))
+    }
+}
+
+/// Whether stored originals are being derived, or what that waits for.
+fn shrink_state(view: &View<'_>) -> Result<ShrinkState, TableError> {
+    if !view.upgrade()?.has_derived_originals() {
+        return Ok(ShrinkState::AwaitsUpgrade);
+    }
+    if !is_deriving_on(view)? {
+        return Ok(ShrinkState::Off);
+    }
+
+    let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
+    let is_paused =
+        jobs.iter().any(|job| (job.kind, job.state) == (JobKind::Shrink, JobState::Paused));
+    Ok(if is_paused { ShrinkState::Paused } else { ShrinkState::Running })
+}

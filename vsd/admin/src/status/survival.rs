@@ -1,0 +1,76 @@
+//! How many more storage nodes the videos survive, and the alarm if that is fewer than promised.
+//!
+//! The leader [counts it](vsd_core_cluster::repair::margin) in each pass of repair. The status carries the
+//! result to `doctor`, `df`, `/healthz`, the status page and the metrics.
+
+use vs_core::{id::AssetId, limit::PAGE_ITEMS_MAX, text::counted};
+use vs_wire::v1;
+use vsd_core_cluster::catalog::Catalog;
+use vsd_core_state::{
+    access::visibility::Visibility,
+    meta::{TableError, View, table::SettingName},
+};
+
+use super::problems::{Problem, Subject};
+
+/// The losses that the video which is worst off survives.
+pub(crate) fn survivable_losses(
+    repair: &v1::RepairStatusResponse,
+    catalog: &Catalog,
+) -> Option<u32> {
+    repair.last_pass_at_ms?;
+
+    // A video that came after the last pass survives no more than its scheme allows.
+    let listed = catalog.assets().filter(|(_, asset, usage)| usage.listed > 0 && !asset.is_damaged);
+    let by_scheme = listed.filter_map(|(_, asset, _)| asset.spare_members).min().map(u32::from);
+    repair.survivable_losses.into_iter().chain(by_scheme).min()
+}
+
+/// `layout_width` is the number of nodes that a chunk or a stripe can have now.
+pub(crate) fn problem(
+    repair: &v1::RepairStatusResponse,
+    layout_width: usize,
+    view: &View<'_>,
+    visibility: &Visibility,
+) -> Result<Option<Problem>, TableError> {
+    let Some(losses) = repair.survivable_losses.filter(|_| repair.videos_at_risk > 0) else {
+        return Ok(None);
+    };
+    let next_loss = match losses {
+        0 => "one more failure".to_owned(),
+        losses => format!("{} more failures", losses + 1),
+    };
+    let what = format!(
+        "{} with less redundancy than promised, and {next_loss} can lose a video",
+        counted(repair.videos_at_risk, "video")
+    );
+
+    let mut ids = Vec::new();
+    for asset in &repair.assets_short_of_nodes {
+        let videos = view.videos_of(AssetId(*asset), PAGE_ITEMS_MAX)?;
+        let shown = videos.iter().find(|video| video.trashed.is_none() && visibility.sees(video));
+        ids.extend(shown.map(|video| video.id.short()));
+    }
+
+    let copies = view.setting(SettingName::RedundancyCopies)?;
+    let remedy = if !ids.is_empty() {
+        let replicas = copies.min(layout_width as u64);
+        let ids = ids.join(" ");
+        format!(
+            "add nodes, or give them replicas: `vsctl redundancy set {ids} replicate:{replicas}`"
+        )
+    } else if layout_width == 1 {
+        "bring nodes back or add some; for a video that needs only one copy, `vsctl redundancy set \
+         ID replicate:1`"
+            .to_owned()
+    } else if (layout_width as u64) < copies {
+        format!(
+            "bring nodes back or add some; to stay with {}, `vsctl settings set redundancy.copies \
+             {layout_width}`",
+            counted(layout_width, "node")
+        )
+    } else {
+        "see `vsctl repair status` and `vsctl job ls`".to_owned()
+    };
+    Ok(Some(Problem::failure(Subject::Survival, what, remedy)))
+}

@@ -1,0 +1,108 @@
+//! One request as the services see it: who makes it, and what goes into the audit log.
+//!
+//! The gate (`vsd/src/port/gate.rs`) makes a [`Call`] for every request. An operation that only reads takes
+//! its [`Caller`] as an argument, and one that changes something takes the whole call.
+
+use std::{
+    net::IpAddr,
+    sync::{Arc, OnceLock},
+};
+
+use axum::http::uri::Authority;
+use vsd_core_state::{access::caller::Caller, meta::table::ClientId};
+
+/// On whose behalf a command is proposed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CommandOrigin {
+    /// This node, which proposes nothing that may not be applied twice.
+    Node,
+    /// A client in its session.
+    Client(ClientId, u64),
+    /// A client without a session: its command is not repeated.
+    Anonymous,
+}
+
+/// A request that has passed the gate. Clones share its entry in the audit log.
+#[derive(Clone, Debug)]
+pub struct Call {
+    pub caller: Caller,
+    /// The address of the caller, also behind a proxy.
+    pub from: Option<IpAddr>,
+    /// Whether the caller uses TLS, to this node or to the proxy in front of it.
+    pub uses_tls: bool,
+    /// Whether it came to `gateway.http_listen`.
+    pub is_on_web_port: bool,
+    /// The host and port that the caller has asked for.
+    pub host: Option<Authority>,
+    /// `/s/SECRET`, if the request came by a link.
+    pub link: Option<String>,
+    /// Its place in a client's session, by which a repeated change is applied once (CON-3).
+    pub origin: CommandOrigin,
+    subject: Arc<OnceLock<String>>,
+}
+
+/// A call of nobody, who may do nothing.
+impl Default for Call {
+    fn default() -> Self {
+        Self {
+            caller: Caller::Nobody,
+            from: None,
+            uses_tls: false,
+            is_on_web_port: false,
+            host: None,
+            link: None,
+            origin: CommandOrigin::Anonymous,
+            subject: Arc::default(),
+        }
+    }
+}
+
+impl Call {
+    /// A call whose caller is not known yet.
+    pub fn arriving(from: IpAddr, uses_tls: bool) -> Self {
+        Self { from: Some(from), uses_tls, ..Self::default() }
+    }
+
+    /// Whether it may set a password: over TLS, or at the port without TLS from a private network.
+    pub fn may_set_password(&self) -> bool {
+        self.uses_tls || (self.is_on_web_port && self.from.is_some_and(is_private))
+    }
+
+    /// Puts the call into the audit log, with what it changes. Call this before the change. The
+    /// first subject counts.
+    pub fn audit(&self, subject: impl Into<String>) {
+        self.subject.get_or_init(|| subject.into());
+    }
+
+    /// What the call changes, if anything.
+    pub fn audit_subject(&self) -> Option<&str> {
+        self.subject.get().map(String::as_str)
+    }
+
+    /// The same call with another origin.
+    pub fn with_origin(&self, origin: CommandOrigin) -> Self {
+        Self { origin, ..self.clone() }
+    }
+
+    /// The same call, for a command that does no harm if it is applied twice. This node proposes
+    /// such a command again when the leader changes.
+    pub fn repeatable(&self) -> Self {
+        self.with_origin(CommandOrigin::Node)
+    }
+}
+
+/// Whether an address cannot be reached from the internet.
+pub(crate) fn is_private(ip: IpAddr) -> bool {
+    match ip.to_canonical() {
+        IpAddr::V4(ip) => {
+            // VPNs such as Tailscale use the range of RFC 6598.
+            let is_shared = matches!(ip.octets(), [100, 64..128, ..]);
+            ip.is_private()
+                || ip.is_loopback()
+                || ip.is_link_local()
+                || ip.is_documentation()
+                || is_shared
+        }
+        IpAddr::V6(ip) => ip.is_loopback() || ip.is_unique_local() || ip.is_unicast_link_local(),
+    }
+}

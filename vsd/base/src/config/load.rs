@@ -1,0 +1,344 @@
+//! Reads the configuration from its sources, key by key, so that all mistakes are named at once.
+
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
+
+use toml::{Table, Value};
+use vs_core::error::{ErrorCode, Failure};
+use vsd_core_state::meta::table::SettingName;
+
+use super::{
+    check::wrong_values,
+    keys::{Config, StorageConfig},
+};
+
+/// Where values come from, lowest precedence first.
+#[derive(Clone, Debug, Default)]
+pub struct ConfigSources {
+    /// Named on the command line; must exist.
+    pub file: Option<PathBuf>,
+    /// `VSD_…` variables.
+    pub environment: Vec<(String, String)>,
+    /// `section.key=value`, from `--set` and flags.
+    pub overrides: Vec<(String, String)>,
+}
+
+impl Config {
+    /// The effective configuration.
+    ///
+    /// # Errors
+    /// `Config` with every mistake, each with its file and line, variable or flag.
+    pub fn load(sources: &ConfigSources) -> Result<Self, Failure> {
+        let mut values = Values::default();
+        if let Some(path) = &sources.file {
+            values.add_file(path)?;
+        }
+        for (name, text) in &sources.environment {
+            let Some(key) = Self::keys().into_iter().find(|key| env_var_name(key) == *name) else {
+                continue;
+            };
+            values.add(&key, parse_value(&key, text), format!("{name}: "));
+        }
+        for (key, text) in &sources.overrides {
+            values.add(key, parse_value(key, text), String::new());
+        }
+
+        let Values { table, places, mut mistakes } = values;
+        let mut config: Self =
+            table.try_into().map_err(|error: toml::de::Error| config_error(error.message()))?;
+        config.expand_home();
+        for (key, why) in wrong_values(&config) {
+            mistakes.push(format!("{}{key}: {why}", places.get(key).map_or("", String::as_str)));
+        }
+
+        match &mistakes[..] {
+            [] => Ok(config),
+            [only] => Err(config_error(only)),
+            all => Err(all
+                .iter()
+                .fold(config_error(&format!("{} mistakes", all.len())), Failure::because)),
+        }
+    }
+
+    /// Replaces a leading `~` in paths, as a shell does.
+    fn expand_home(&mut self) {
+        let Some(home) = std::env::home_dir() else { return };
+        let paths = [
+            &mut self.node.data_dir,
+            &mut self.node.marker_dir,
+            &mut self.media.ffmpeg,
+            &mut self.media.ffprobe,
+        ];
+        let StorageConfig { dirs, plain_dirs, ssd_dirs, hdd_dirs, .. } = &mut self.storage;
+        let chunk_dirs = [dirs, plain_dirs, ssd_dirs, hdd_dirs].into_iter().flatten();
+        for path in paths.into_iter().chain(chunk_dirs) {
+            // earlier builds made a folder named `~`, and a library in it stays in use
+            if let Ok(below) = path.strip_prefix("~")
+                && !path.join("node.toml").exists()
+            {
+                *path = home.join(below);
+            }
+        }
+    }
+}
+
+/// The values so far that have the right type.
+#[derive(Default)]
+struct Values {
+    table: Table,
+    /// Where each key was set last, as the beginning of a message.
+    places: BTreeMap<String, String>,
+    mistakes: Vec<String>,
+}
+
+impl Values {
+    fn add_file(&mut self, path: &Path) -> Result<(), Failure> {
+        let text = read(path)?;
+        let file: Table = toml::from_str(&text).map_err(|error| {
+            let failure = config_error(&format!("{}: {}", path.display(), error.message()));
+            error
+                .to_string()
+                .lines()
+                .filter(|line| !line.trim().is_empty())
+                .fold(failure, Failure::because)
+        })?;
+
+        let mut entries = Vec::new();
+        for (section, value) in file {
+            match value {
+                Value::Table(keys) => entries.extend(
+                    keys.into_iter().map(|(name, value)| (format!("{section}.{name}"), value)),
+                ),
+                value => entries.push((section, value)),
+            }
+        }
+
+        for (key, value) in entries {
+            let line = line_of(&text, &key).map(|line| format!(":{line}")).unwrap_or_default();
+            self.add(&key, Ok(value), format!("{}{line}: ", path.display()));
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, key: &str, value: Result<Value, String>, place: String) {
+        match value.and_then(|value| self.table_with(key, value)) {
+            Ok(table) => {
+                self.table = table;
+                self.places.insert(key.to_owned(), place);
+            }
+            Err(why) => self.mistakes.push(format!("{place}{key}: {why}")),
+        }
+    }
+
+    fn table_with(&self, key: &str, value: Value) -> Result<Table, String> {
+        let (section, name) = split_known(key)?;
+        let mut table = self.table.clone();
+        let keys = table.entry(section).or_insert_with(|| Table::new().into());
+        keys.as_table_mut().ok_or("not a section")?.insert(name.to_owned(), value);
+        table
+            .clone()
+            .try_into::<Config>()
+            .map(|_| table)
+            .map_err(|error| without_type_names(error.message()))
+    }
+}
+
+/// serde names the Rust type of a number, which says nothing to a user.
+fn without_type_names(message: &str) -> String {
+    match message.rsplit_once(", expected ") {
+        Some((found, "u8" | "u16" | "u32" | "u64" | "usize")) => {
+            format!("{found}, expected a whole number that is neither negative nor too large")
+        }
+        _ => message.to_owned(),
+    }
+}
+
+/// Section and name of a key that exists.
+fn split_known(key: &str) -> Result<(&str, &str), String> {
+    let keys = Config::keys();
+    key.split_once('.').filter(|_| keys.iter().any(|known| known == key)).ok_or_else(|| {
+        if key.parse::<SettingName>().is_ok() {
+            return format!(
+                "it is a setting of the whole cluster: `vsctl settings set {key} VALUE`"
+            );
+        }
+
+        // a right name in the wrong section is as common as a typo
+        let name = |key: &str| key.rsplit('.').next().unwrap_or_default().to_owned();
+        let similar = keys.iter().min_by_key(|known| strsim::levenshtein(&name(known), &name(key)));
+        format!("no such key; the closest is {}", similar.map_or("", String::as_str))
+    })
+}
+
+/// A value from text, in the type of the key's default.
+fn parse_value(key: &str, text: &str) -> Result<Value, String> {
+    let (section, name) = split_known(key)?;
+    let defaults = Table::try_from(Config::default()).map_err(|error| error.to_string())?;
+    Ok(match &defaults[section][name] {
+        Value::Integer(_) => {
+            Value::Integer(text.parse().map_err(|_| format!("`{text}` is not a number"))?)
+        }
+        Value::Boolean(_) => {
+            Value::Boolean(text.parse().map_err(|_| format!("`{text}` is neither true nor false"))?)
+        }
+        Value::Array(_) => text
+            .split(',')
+            .map(str::trim)
+            .filter(|item| !item.is_empty())
+            .collect::<Vec<_>>()
+            .into(),
+        _ => text.into(),
+    })
+}
+
+/// `VSD_NODE_DATA_DIR` for `node.data_dir`.
+#[must_use]
+pub fn env_var_name(key: &str) -> String {
+    format!("VSD_{}", key.replace('.', "_").to_ascii_uppercase())
+}
+
+fn read(path: &Path) -> Result<String, Failure> {
+    std::fs::read_to_string(path).map_err(|error| {
+        Failure::new(ErrorCode::Config, format!("cannot read {}", path.display()))
+            .because(error)
+            .hint("write one from the sample `config/vsd.toml`")
+    })
+}
+
+fn config_error(what: &str) -> Failure {
+    Failure::new(ErrorCode::Config, format!("bad configuration: {what}"))
+        .hint("see every key with `vsd check-config --print-effective`")
+}
+
+/// The line on which `section.key` stands.
+fn line_of(text: &str, key: &str) -> Option<usize> {
+    let document = toml_edit::Document::parse(text).ok()?;
+    let (key, _) = match key.split_once('.') {
+        Some((section, name)) => document.get(section)?.as_table_like()?.get_key_value(name)?,
+        None => document.get_key_value(key)?,
+    };
+    Some(text[..key.span()?.start].matches('\n').count() + 1)
+}
+
+/// The `VSD_…` variables of this process, without those that are not valid Unicode.
+pub fn environment() -> Vec<(String, String)> {
+    std::env::vars_os()
+        .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
+        .filter(|(name, _)| name.starts_with("VSD_"))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+    use crate::config::{HumanDuration, NodeConfig};
+
+    const SAMPLE: &str = include_str!("../../../../config/vsd.toml");
+
+    fn from(
+        text: &str,
+        environment: &[(&str, &str)],
+        overrides: &[(&str, &str)],
+    ) -> Result<Config, Failure> {
+        let file = tempfile::NamedTempFile::new().expect("a scratch file");
+        std::fs::write(file.path(), text).expect("written");
+        let owned = |pairs: &[(&str, &str)]| {
+            pairs.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect()
+        };
+        Config::load(&ConfigSources {
+            file: Some(file.path().to_owned()),
+            environment: owned(environment),
+            overrides: owned(overrides),
+        })
+    }
+
+    #[test]
+    fn a_wrong_number_is_explained_without_its_type() {
+        for value in ["-1", "300", "\"half\""] {
+            let refused = from(&format!("[traces]\nsample_percent = {value}"), &[], &[]);
+            let said = format!("{:?}", refused.expect_err("refused"));
+            assert!(said.contains("expected a whole number"), "{said}");
+        }
+    }
+
+    #[test]
+    fn the_sample_shows_every_key_with_its_default() {
+        let sample: Config = toml::from_str(SAMPLE).expect("the sample is valid");
+        let expected = NodeConfig {
+            data_dir: sample.node.data_dir.clone(),
+            marker_dir: sample.node.marker_dir.clone(),
+            ..NodeConfig::default()
+        };
+        assert_eq!(sample, Config { node: expected, ..Config::default() });
+        for key in Config::keys() {
+            assert!(line_of(SAMPLE, &key).is_some(), "config/vsd.toml does not show {key}");
+        }
+        assert_eq!(toml::from_str::<Config>(&Config::default().to_string()), Ok(Config::default()));
+    }
+
+    #[test]
+    fn later_sources_win() {
+        let text = "[upload]\nconcurrency = 2\n[media]\nstall_timeout = \"5s\"\n";
+        let config =
+            from(text, &[("VSD_UPLOAD_CONCURRENCY", "3"), ("VSD_OTHER", "x")], &[]).expect("valid");
+        assert_eq!(
+            (config.upload.concurrency, config.media.stall_timeout),
+            (3, HumanDuration(Duration::from_secs(5)))
+        );
+        let config = from(text, &[("VSD_UPLOAD_CONCURRENCY", "3")], &[("upload.concurrency", "4")])
+            .expect("valid");
+        assert_eq!(config.upload.concurrency, 4);
+    }
+
+    #[test]
+    fn errors_name_file_line_and_key() {
+        let shown = |result: Result<Config, Failure>| {
+            let failure = result.expect_err("refused");
+            assert_eq!(failure.code, ErrorCode::Config);
+            format!("{failure}")
+        };
+        assert!(
+            shown(from("[upload]\n\nconcurency = 2\n", &[], &[]))
+                .contains(":3: upload.concurency: no such key")
+        );
+        assert!(
+            shown(from("[upload]\nconcurrency = 0\n", &[], &[])).contains(":2: upload.concurrency")
+        );
+        assert!(
+            shown(from("[media]\nmemory_max = \"much\"\n", &[], &[]))
+                .contains(":2: media.memory_max")
+        );
+        assert!(
+            shown(from("", &[("VSD_UPLOAD_CONCURRENCY", "many")], &[]))
+                .contains("VSD_UPLOAD_CONCURRENCY")
+        );
+        assert!(shown(from("", &[], &[("upload.nonsense", "1")])).contains("no such key"));
+        assert!(
+            shown(from("", &[], &[("media.stall_timeout", "5")])).contains("media.stall_timeout")
+        );
+        assert!(
+            shown(from("[upload]\nspool_full_percent = 97\n", &[], &[]))
+                .contains("above storage.full_percent")
+        );
+        assert!(
+            shown(from("[storage]\nwarn_percent = 100\n", &[], &[]))
+                .contains(":2: storage.warn_percent")
+        );
+        assert!(
+            shown(from("[storage]\ndirs = [\"/a\", \"b\"]\n", &[], &[]))
+                .contains("b is not an absolute path")
+        );
+        assert!(shown(from("", &[], &[("storage.dirs", "/a,/a")])).contains("named twice"));
+        assert!(
+            shown(from("", &[], &[("storage.scrub_rate", "10MiB")])).contains("storage.scrub_rate")
+        );
+        assert!(
+            shown(from("", &[], &[("storage.compact_rate", "1B/s")])).contains("at least 64KiB/s")
+        );
+        assert!(shown(from("", &[], &[("storage.scrub_interval", "31d")])).contains("at most 30d"));
+    }
+}

@@ -1,0 +1,22 @@
+//! The daemon's configuration: a TOML file, overridden by the environment, then by `--set` and
+//! flags.
+//!
+//! Invariants:
+//! - Every key has a default, an environment variable `VSD_SECTION_KEY`, and a line in
+//!   `config/vsd.toml` (a test holds them equal).
+//! - Unknown keys, wrong units and impossible values are errors that name where they stand.
+
+mod check;
+mod keys;
+mod load;
+mod units;
+
+pub use keys::{
+    Config, EncoderChoice, LimitsConfig, LogConfig, LogFormat, MediaConfig, MetadataConfig,
+    NodeConfig, OidcConfig, SearchConfig, SpeechConfig, StorageConfig, TracesConfig, UploadConfig,
+    WorkerConfig,
+};
+pub use keys::{is_safe_url, node_spec, parse_network};
+pub use load::environment;
+pub use load::{ConfigSources, env_var_name};
+pub use units::{ByteRate, ByteSize, HumanDuration};

@@ -1,0 +1,159 @@
+//! Writes the OpenAPI 3.1 description of a list of routes. The schemas come from the types that the
+//! handlers read and write, with their doc comments.
+
+use schemars::{SchemaGenerator, generate::SchemaSettings};
+use serde_json::{Map, Value, json};
+
+use super::{
+    problem::{PROBLEM_JSON, ProblemJson},
+    route::{Content, RouteSpec},
+};
+
+/// What the variable parts of paths mean.
+const PATH_VARIABLES: [(&str, &str); 12] = [
+    ("action", "What to do with the job."),
+    ("name", "Its name."),
+    ("list", "The name of a list."),
+    ("secret", "The secret of an invitation."),
+    ("folder", "The folder of the file."),
+    ("id", "The id. Of a video also a unique prefix, or its title."),
+    ("track", "The name of a track."),
+    ("version", "As a playlist or a page names it."),
+    ("file", "The name of the file."),
+    ("key", "The key of a stream."),
+    ("quality", "`source` or `low`."),
+    ("number", "The number of a message."),
+];
+
+const ABOUT: &str = "Keys, units and error codes are those of `vsctl -o json`. `x-permission` is \
+                     the scope that a route needs. `play` and `download` are the scope `read` or \
+                     a link, and `account` is any token of an account.";
+
+/// Makes schemas. A key that a request may leave out is still in every answer, so there is one
+/// generator for each direction.
+struct Schemas {
+    of_requests: SchemaGenerator,
+    of_answers: SchemaGenerator,
+}
+
+/// The whole description.
+pub fn describe(routes: &[RouteSpec], api_version: &str) -> Value {
+    let settings = SchemaSettings::draft2020_12()
+        .with(|settings| settings.definitions_path = "/components/schemas".into());
+    let mut schemas = Schemas {
+        of_requests: settings.clone().for_deserialize().into_generator(),
+        of_answers: settings.for_serialize().into_generator(),
+    };
+
+    let mut paths = json!({});
+    for route in routes {
+        paths[route.path][route.method.as_str().to_lowercase()] = operation(route, &mut schemas);
+    }
+
+    let problem = schemas.of_answers.subschema_for::<ProblemJson>();
+    let mut definitions = schemas.of_answers.take_definitions(true);
+    definitions.extend(schemas.of_requests.take_definitions(true));
+
+    json!({
+        "openapi": "3.1.0",
+        "info": { "title": "V-Stack", "version": api_version, "description": ABOUT },
+        "security": [{ "token": [] }, {}],
+        "paths": paths,
+        "components": {
+            "securitySchemes": { "token": { "type": "http", "scheme": "bearer" } },
+            "responses": {
+                "Problem": {
+                    "description": "A failure",
+                    "content": { PROBLEM_JSON: { "schema": problem } },
+                },
+            },
+            "schemas": definitions,
+        },
+    })
+}
+
+fn operation(route: &RouteSpec, schemas: &mut Schemas) -> Value {
+    let mut operation = json!({ "summary": route.summary, "x-permission": route.need.to_string() });
+
+    let parameters = parameters(route, &mut schemas.of_requests);
+    if !parameters.is_empty() {
+        operation["parameters"] = parameters.into();
+    }
+    if let Some(body) = route.body {
+        operation["requestBody"]["required"] = true.into();
+        operation["requestBody"]["content"] = contents(&[body], &mut schemas.of_requests);
+    }
+
+    for answer in &route.answers {
+        let about = answer.about.or(answer.status.canonical_reason());
+        let mut described = json!({ "description": about });
+        if !answer.contents.is_empty() {
+            described["content"] = contents(&answer.contents, &mut schemas.of_answers);
+        }
+        operation["responses"][answer.status.as_str()] = described;
+    }
+    operation["responses"]["default"] = json!({ "$ref": "#/components/responses/Problem" });
+    operation
+}
+
+fn parameters(route: &RouteSpec, generator: &mut SchemaGenerator) -> Vec<Value> {
+    let mut parameters = Vec::new();
+    let mut add = |name: &str, place: &str, is_required: bool, about: Value, schema: Value| {
+        parameters.push(json!({
+            "name": name,
+            "in": place,
+            "required": is_required,
+            "description": about,
+            "schema": schema,
+        }));
+    };
+
+    let variables =
+        route.path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
+    for name in variables {
+        let about = PATH_VARIABLES.iter().find(|(known, _)| *known == name);
+        let (_, about) = about.expect("every variable of a path is in PATH_VARIABLES");
+        let schema = match route.typed_variable {
+            Some((typed, schema_of)) if typed == name => schema_of(generator).to_value(),
+            _ => json!({ "type": "string" }),
+        };
+        add(name, "path", true, (*about).into(), schema);
+    }
+
+    if let Some(schema_of) = route.query {
+        let query = schema_of(generator).to_value();
+        for (name, field) in query["properties"].as_object().into_iter().flatten() {
+            add(
+                name,
+                "query",
+                false,
+                field["description"].clone(),
+                json!({ "type": field["type"] }),
+            );
+        }
+    }
+
+    for header in &route.headers {
+        let kind = if header.is_number { "integer" } else { "string" };
+        add(
+            header.name,
+            "header",
+            header.is_required,
+            header.about.into(),
+            json!({ "type": kind }),
+        );
+    }
+    parameters
+}
+
+fn contents(contents: &[Content], generator: &mut SchemaGenerator) -> Value {
+    let mut by_type = Map::new();
+    for content in contents {
+        let described = match content.schema {
+            Some(schema_of) => json!({ "schema": schema_of(generator) }),
+            None => json!({}),
+        };
+        by_type.insert(content.media_type.to_owned(), described);
+    }
+    by_type.into()
+}

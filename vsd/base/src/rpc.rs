@@ -1,0 +1,101 @@
+//! What every gRPC service needs: on whose behalf a call is made, pages of a list, and failures as
+//! statuses.
+
+use std::str::FromStr;
+
+use tonic::{Request, Response, Status};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    limit::PAGE_ITEMS_MAX,
+};
+use vs_wire::{CallId, status_from_failure};
+use vsd_core_state::meta::{
+    View,
+    table::{self, AccountRecord, ClientId, ClusterTime},
+};
+
+use crate::{
+    call::{Call, CommandOrigin},
+    system::wall_ms,
+};
+
+/// Items on a page when the client does not say.
+const PAGE_ITEMS_DEFAULT: u32 = 100;
+
+/// The call that the gate has admitted, with its place in the client's session, and its message.
+pub fn split<T>(request: Request<T>) -> Result<(Call, T), Status> {
+    let id = CallId::from_metadata(request.metadata())
+        .map_err(|why| status_from_failure(&Failure::new(ErrorCode::Invalid, why.to_string())))?;
+
+    let (_, mut extensions, message) = request.into_parts();
+    let mut call: Call = extensions.remove().unwrap_or_default();
+    if let Some(id) = id {
+        call.origin = CommandOrigin::Client(ClientId(id.client), id.seq);
+    }
+    Ok((call, message))
+}
+
+/// The response to an earlier attempt of the same call: names in the request may mean something
+/// else by now.
+pub fn previous_response(view: &View<'_>, call: &Call) -> Result<Option<table::Response>, Failure> {
+    let CommandOrigin::Client(client, seq) = call.origin else { return Ok(None) };
+    let session = view.client(client)?;
+    Ok(session.filter(|session| session.seq == seq).and_then(|session| session.response))
+}
+
+/// The result of a call as gRPC has it.
+pub fn reply<T>(result: Result<T, Failure>) -> Result<Response<T>, Status> {
+    result.map(Response::new).map_err(status)
+}
+
+/// What a gRPC method returns.
+pub type Reply<T> = Result<Response<T>, Status>;
+
+/// Awaits an operation, and converts its result with [`reply`].
+pub async fn answer<T>(result: impl Future<Output = Result<T, Failure>>) -> Reply<T> {
+    reply(result.await)
+}
+
+/// The account with this name, or the error that there is none.
+pub fn find_account(view: &View<'_>, name: &str) -> Result<AccountRecord, Failure> {
+    let found = view.account_named(name)?;
+    found.ok_or_else(|| {
+        Failure::new(ErrorCode::NotFound, format!("no account `{name}`"))
+            .hint("`vsctl user ls` lists the accounts, and `vsctl user add` creates one")
+    })
+}
+
+/// A failure as a gRPC status. Internal errors are logged here.
+pub fn status(failure: Failure) -> Status {
+    if failure.code == ErrorCode::Internal {
+        tracing::error!(%failure, "a call failed");
+    }
+    status_from_failure(&failure)
+}
+
+/// When cluster time reaches `at`, by the wall clock.
+pub fn to_wall_ms(view: &View<'_>, at: ClusterTime) -> Result<u64, Failure> {
+    let now = view.cluster_time()?;
+    Ok(wall_ms().saturating_add(at.0.saturating_sub(now.0)))
+}
+
+/// The number of items a page may have.
+pub fn check_limit(limit: u32) -> Result<usize, Failure> {
+    let limit = if limit == 0 { PAGE_ITEMS_DEFAULT } else { limit };
+    if limit > PAGE_ITEMS_MAX {
+        let what = format!("a page of {limit} items is too long; the most are {PAGE_ITEMS_MAX}");
+        return Err(Failure::new(ErrorCode::Invalid, what));
+    }
+    usize::try_from(limit).map_err(|_| Failure::new(ErrorCode::Invalid, "an impossible limit"))
+}
+
+/// The last item of the page before, as its token names it; none for the first page.
+pub fn page_start<T: FromStr>(token: &str) -> Result<Option<T>, Failure> {
+    if token.is_empty() {
+        return Ok(None);
+    }
+    token
+        .parse()
+        .map(Some)
+        .map_err(|_| Failure::new(ErrorCode::Invalid, "the page token is not valid"))
+}

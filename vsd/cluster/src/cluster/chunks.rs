@@ -1,0 +1,262 @@
+//! Sends chunks to nodes, and asks nodes which chunks they have.
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    sync::{
+        Arc, Mutex, MutexGuard,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
+    time::{Duration, Instant},
+};
+
+use bytes::Bytes;
+use tokio::time::timeout;
+use vs_client::connect::{
+    Client,
+    chunk::{ChunkClient, ChunkError, PutHeaders},
+};
+use vs_core::{
+    hash::ChunkHash,
+    id::{AssetId, NodeId},
+    state::ReplicaState,
+    sync::lock,
+};
+use vs_wire::{ChunkCheckResult, v1};
+use vsd_base::{boxed, metrics::Metrics, steps};
+use vsd_core_cluster::cluster::{ChunkQuery, PutTerms};
+use vsd_meta::Meta;
+
+/// How long a node may take to accept a connection, and to look into its index for background work.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long it may take to read and hash one chunk on a busy disk.
+const CHUNK_READ_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long a node that did not answer is not asked again.
+const UNREACHABLE_BACKOFF: Duration = Duration::from_secs(3);
+/// Chunks looked up, and chunks read, in one call.
+const LOOKUP_BATCH_MAX: usize = 4_096;
+const READ_BATCH_MAX: usize = 32;
+
+/// Asks nodes which chunks they have, over connections that it keeps open. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct ChunkQueryClient {
+    connections: Arc<Mutex<HashMap<String, NodeConnection>>>,
+    lookup_timeout: Duration,
+}
+
+impl Default for ChunkQueryClient {
+    fn default() -> Self {
+        Self::with_timeout(LOOKUP_TIMEOUT)
+    }
+}
+
+#[derive(Clone, Debug)]
+enum NodeConnection {
+    Connected(Client),
+    /// It did not answer, and is not asked again for a while.
+    Unreachable(Instant),
+}
+
+impl ChunkQueryClient {
+    /// A client with its own time limit for a lookup in an index.
+    pub fn with_timeout(lookup_timeout: Duration) -> Self {
+        Self { connections: Arc::default(), lookup_timeout }
+    }
+
+    /// Which of these chunks the node at `addr` has; [`ReplicaState::Unknown`] without an answer.
+    #[boxed]
+    pub async fn query_chunks(
+        &self,
+        query: ChunkQuery,
+        addr: &str,
+        hashes: &[ChunkHash],
+    ) -> Vec<ReplicaState> {
+        let batch_max = if query.verify_data { READ_BATCH_MAX } else { LOOKUP_BATCH_MAX };
+        let mut statuses = Vec::with_capacity(hashes.len());
+        for some in hashes.chunks(batch_max) {
+            match self.send_query(query, addr, some).await {
+                Ok(states) if states.len() == some.len() => {
+                    statuses.extend(states.iter().map(|state| replica_state((*state).into())))
+                }
+                Ok(_) => statuses.extend(some.iter().map(|_| ReplicaState::Unknown)),
+                Err(why) => {
+                    tracing::debug!(addr, why, "a node does not say which chunks it has");
+                    self.mark_unreachable(addr);
+                    statuses.resize(hashes.len(), ReplicaState::Unknown);
+                    break;
+                }
+            }
+        }
+        statuses
+    }
+
+    async fn send_query(
+        &self,
+        query: ChunkQuery,
+        addr: &str,
+        hashes: &[ChunkHash],
+    ) -> Result<Vec<u8>, String> {
+        let ChunkQuery { node, asset, log_index: index, verify_data: deep } = query;
+        let client = self.client(addr).await?;
+        let many = u32::try_from(hashes.len()).unwrap_or(u32::MAX);
+        let hashes = hashes.iter().flat_map(|hash| hash.0).collect();
+        let deadline = if deep {
+            self.lookup_timeout + CHUNK_READ_TIMEOUT * many
+        } else {
+            self.lookup_timeout
+        };
+        let request = v1::CheckChunksRequest { asset: asset.0, hashes, index, deep };
+
+        match timeout(deadline, client.admin().check_chunks(request)).await {
+            Ok(Ok(answer)) => match answer.into_inner() {
+                // the address may belong to another node now
+                v1::CheckChunksResponse { node: who, .. } if who != node.0 => {
+                    Err(format!("{} is there now", NodeId(who)))
+                }
+                v1::CheckChunksResponse { states, .. } => Ok(states),
+            },
+            Ok(Err(status)) => Err(status.message().to_owned()),
+            Err(_) => Err("no answer in time".to_owned()),
+        }
+    }
+
+    async fn client(&self, addr: &str) -> Result<Client, String> {
+        match self.known().get(addr) {
+            Some(NodeConnection::Connected(client)) => return Ok(client.clone()),
+            Some(NodeConnection::Unreachable(since)) if since.elapsed() < UNREACHABLE_BACKOFF => {
+                return Err("no answer a moment ago".to_owned());
+            }
+            _ => {}
+        }
+
+        let client = Client::connect(&[addr.to_owned()], CONNECT_TIMEOUT).await;
+        let client = client.map_err(|failure| failure.to_string())?;
+        self.known().insert(addr.to_owned(), NodeConnection::Connected(client.clone()));
+        Ok(client)
+    }
+
+    fn mark_unreachable(&self, addr: &str) {
+        let mut known = self.known();
+        let is_backing_off = matches!(
+            known.get(addr),
+            Some(NodeConnection::Unreachable(since)) if since.elapsed() < UNREACHABLE_BACKOFF
+        );
+        if !is_backing_off {
+            known.insert(addr.to_owned(), NodeConnection::Unreachable(Instant::now()));
+        }
+    }
+
+    fn known(&self) -> MutexGuard<'_, HashMap<String, NodeConnection>> {
+        lock(&self.connections)
+    }
+}
+
+fn replica_state(checked: ChunkCheckResult) -> ReplicaState {
+    match checked {
+        ChunkCheckResult::Missing => ReplicaState::Missing,
+        ChunkCheckResult::Stored => ReplicaState::Stored,
+        ChunkCheckResult::Damaged => ReplicaState::Damaged,
+        // also while the disk is busy or a delete is in flight
+        ChunkCheckResult::Unreadable => ReplicaState::Unknown,
+    }
+}
+
+/// Sends chunks to nodes for one kind of work, and counts them; cheap to clone.
+#[derive(Clone, Debug)]
+pub struct ChunkSender {
+    client: ChunkClient,
+    meta: Meta,
+    counts: Arc<SendCounts>,
+}
+
+#[derive(Debug, Default)]
+struct SendCounts {
+    puts: AtomicU64,
+    acks: AtomicU64,
+    /// New replicas and their bytes, by purpose.
+    moved: Mutex<BTreeMap<&'static str, (u64, u64)>>,
+}
+
+impl ChunkSender {
+    pub fn new(client: ChunkClient, meta: Meta) -> Self {
+        Self { client, meta, counts: Arc::default() }
+    }
+
+    /// Writes a chunk to a node; durable when this returns.
+    #[boxed]
+    pub(crate) async fn put(
+        &self,
+        node: NodeId,
+        asset: AssetId,
+        hash: ChunkHash,
+        bytes: Bytes,
+        terms: PutTerms,
+        deadline: Duration,
+    ) -> Result<(), ChunkError> {
+        let Some(addr) = self.node_addr(node) else {
+            return Err(ChunkError::Unavailable {
+                addr: node.to_string(),
+                why: "has no known address".to_owned(),
+            });
+        };
+        self.counts.puts.fetch_add(1, Relaxed);
+
+        let step = |detail| v1::Step {
+            peer: Some(node.0),
+            chunk: hash.to_string(),
+            detail,
+            ..v1::Step::default()
+        };
+        steps::record("put", || step(format!("{} bytes", bytes.len())));
+
+        let headers = PutHeaders { node, index: terms.log_index, frees_space: terms.frees_space };
+        let put = self.client.put(&addr, headers, asset, hash, bytes, deadline).await;
+        put.inspect_err(|error| steps::record("failed", || step(error.to_string())))?;
+        steps::record("durable", || step(String::new()));
+        self.counts.acks.fetch_add(1, Relaxed);
+        Ok(())
+    }
+
+    /// Counts a new replica, for this purpose.
+    pub(crate) fn record_copy(&self, kind: &'static str, bytes: u64) {
+        let mut moved = lock(&self.counts.moved);
+        let (copies, sum) = moved.entry(kind).or_default();
+        *copies += 1;
+        *sum += bytes;
+    }
+
+    /// The address of a node by the local state; `None` if it is unknown or the state cannot be
+    /// read.
+    pub fn node_addr(&self, node: NodeId) -> Option<String> {
+        let record = self.meta.stale().state.view().node(node).ok()??;
+        Some(record.spec.addr)
+    }
+
+    /// Adds the counts to `to`, with `work` in their names.
+    pub fn metrics(&self, work: &str, to: &mut Metrics) {
+        to.total(
+            &format!("{work}_puts_total"),
+            "PUTs of chunks sent to nodes.",
+            self.counts.puts.load(Relaxed),
+        );
+        to.total(
+            &format!("{work}_acks_total"),
+            "Those that were answered as durable.",
+            self.counts.acks.load(Relaxed),
+        );
+
+        let moved = lock(&self.counts.moved).clone();
+        to.by(
+            "kind",
+            "moved_copies_total",
+            "Copies written where they were not.",
+            moved.iter().map(|(kind, sums)| (kind, sums.0)),
+        );
+        to.by(
+            "kind",
+            "moved_bytes_total",
+            "Bytes of those copies.",
+            moved.iter().map(|(kind, sums)| (kind, sums.1)),
+        );
+    }
+}

@@ -1,0 +1,279 @@
+//! A new node's half of joining: it asks the cluster's nodes until one admits it.
+//!
+//! Invariants:
+//! - A request with the same key is for the same node, so a lost answer creates no second one.
+//! - A directory of one cluster never joins another, and a node whose directory was emptied joins
+//!   as a new one.
+//! - A node that has lost its log never keeps its id within an incarnation: it has forgotten its
+//!   votes.
+//! - A node joins a later incarnation of its cluster only if `--join` names a member, and keeps its
+//!   chunks.
+
+use std::{net::IpAddr, time::Duration};
+
+use vs_client::cli::read_token;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{ClusterId, NodeId},
+};
+use vs_wire::v1;
+use vsd_base::{boxed, config::Config};
+use vsd_core_state::meta::table::NodeSpec;
+use vsd_meta::{
+    meta::admission::{JOIN_HINT, token_needed},
+    raft::{
+        offline::read_incarnation,
+        peers::{PeerError, call_addr},
+    },
+    tls::node::NodeTls,
+};
+
+use super::data_dir::{DataDir, NodeStage};
+
+/// How long a member may take to answer, and the wait before the next round.
+const JOIN_TIMEOUT: Duration = Duration::from_secs(5);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+/// After how many rounds it is logged again that no member has admitted the node.
+const WARN_EVERY_ROUNDS: u32 = 10;
+
+/// Addresses of the other nodes.
+pub type Seeds = Vec<(NodeId, String)>;
+
+/// The local address of connections to other nodes, if `node.listen` names one.
+pub fn source_ip(config: &Config) -> Option<IpAddr> {
+    Some(config.node.listen.ip()).filter(|ip| !ip.is_unspecified())
+}
+
+/// Asks `members` to admit a new node. For a node that was a member, checks that they belong to its
+/// cluster.
+///
+/// # Errors
+/// When the cluster refuses the node for good.
+#[boxed]
+pub async fn join_cluster(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+) -> Result<Seeds, Failure> {
+    let own_addr = config.node.advertised_addr();
+    let members = &other_nodes(config, members);
+    match data.identity.stage {
+        NodeStage::Joining if members.is_empty() => {
+            return Err(Failure::new(ErrorCode::DataDir, "this node has not joined a cluster yet")
+                .hint("name a node of the cluster with `vsd serve --join HOST:PORT`"));
+        }
+        NodeStage::Joining => {}
+        NodeStage::Bootstrapping | NodeStage::Admitted | NodeStage::Member => {
+            return return_as_member(data, config, members).await;
+        }
+    }
+
+    let (answer, seeds) = ask_until_admitted(data, config, members, false).await?;
+    let cluster: ClusterId = answer.cluster_id.parse().map_err(|_| {
+        Failure::new(ErrorCode::Internal, "the id of the cluster is not valid")
+            .because(&answer.cluster_id)
+    })?;
+    let node = NodeId(answer.node);
+    data.set_admitted(cluster, answer.incarnation, node)?;
+    tracing::info!(%node, %cluster, "admitted");
+
+    for (before, _) in seeds.iter().filter(|(other, addr)| *other != node && *addr == own_addr) {
+        tracing::warn!(
+            "{before} had this address before; this is a new node, {node}, without its chunks. If \
+             {before} is gone for good, remove it with `vsctl node rm {before} --lost`"
+        );
+    }
+    Ok(seeds)
+}
+
+/// Asks `members` to take back a former member without its log. It keeps its chunks, and gets a new
+/// id unless the cluster is in a later incarnation.
+#[boxed]
+pub async fn rejoin_cluster(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+) -> Result<Seeds, Failure> {
+    let previous = data.identity.node;
+    let members = other_nodes(config, members);
+    if members.is_empty() {
+        return Err(Failure::new(
+            ErrorCode::DataDir,
+            format!("{previous} needs the metadata of another node, and knows none"),
+        )
+        .because(format!("its own belongs in {}; its chunks are untouched", data.meta().display()))
+        .because(
+            "the only node of a library needs a saved snapshot: see `vsd snapshot load --help`",
+        )
+        .hint("name a node of its cluster: `vsd rejoin HOST:PORT`"));
+    }
+
+    let (answer, seeds) = ask_until_admitted(data, config, &members, true).await?;
+    let node = NodeId(answer.node);
+    if node != previous {
+        data.set_rejoined(answer.incarnation, node)?;
+        tracing::warn!("{previous} has rejoined as {node}, with its chunks");
+    } else if answer.incarnation > data.identity.incarnation {
+        data.reset_for_incarnation(answer.incarnation)?;
+    } else {
+        return Err(Failure::new(
+            ErrorCode::NotSupported,
+            "the other nodes run an older vsd, which cannot take a node back",
+        )
+        .hint("upgrade them, then run `vsd rejoin`"));
+    }
+    Ok(seeds)
+}
+
+/// `members` without this node: all machines may have the same list, with their own address in it.
+fn other_nodes(config: &Config, members: &[String]) -> Vec<String> {
+    members.iter().filter(|member| **member != config.node.advertised_addr()).cloned().collect()
+}
+
+async fn ask_until_admitted(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+    without_log: bool,
+) -> Result<(v1::JoinResponse, Seeds), Failure> {
+    for round in 0.. {
+        if let Some(admitted) = send_join_requests(data, config, members, without_log).await? {
+            return Ok(admitted);
+        }
+        if round % WARN_EVERY_ROUNDS == 0 {
+            tracing::warn!(
+                members = members.join(","),
+                "not admitted to the cluster yet; retrying"
+            );
+            if without_log && round > 0 {
+                tracing::warn!(
+                    "if the others have no quorum without this node, see `vsd recover --help` on \
+                     one of them"
+                );
+            }
+        }
+        tokio::time::sleep(RETRY_DELAY).await;
+    }
+    unreachable!("the loop has no end")
+}
+
+/// Lets a node that was a member learn the others' addresses, and join a later incarnation of its
+/// cluster. Nobody needs to answer.
+async fn return_as_member(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+) -> Result<Seeds, Failure> {
+    if !members.is_empty()
+        && let Some(incarnation) = read_incarnation(&data.meta())
+    {
+        data.set_incarnation(incarnation)?;
+    }
+
+    let Some((answer, seeds)) = send_join_requests(data, config, members, false).await? else {
+        return Ok(Seeds::new());
+    };
+    if answer.incarnation > data.identity.incarnation {
+        data.reset_for_incarnation(answer.incarnation)?;
+    }
+    Ok(seeds)
+}
+
+/// Asks each member once. Returns the first admission, or `None` if no member can answer now.
+async fn send_join_requests(
+    data: &mut DataDir,
+    config: &Config,
+    members: &[String],
+    without_log: bool,
+) -> Result<Option<(v1::JoinResponse, Seeds)>, Failure> {
+    // stored before the request, so that a retry has the same key
+    if !members.is_empty() {
+        data.ensure_join_key()?;
+    }
+
+    let identity = &data.identity;
+    let is_new = identity.stage == NodeStage::Joining;
+    let tls = NodeTls::load(config, identity.node)?;
+
+    // A member must start even if the token that it joined with is gone.
+    let is_returning = !is_new && !without_log;
+    let file = Some(&*config.node.token_file)
+        .filter(|file| !file.as_os_str().is_empty() && !members.is_empty());
+    let token = match file.map(read_token) {
+        None => None,
+        Some(Ok(token)) => Some(token),
+        Some(Err(_)) if is_returning && tls.authority().is_some() => None,
+        Some(Err(failure)) => return Err(failure),
+    };
+    if config.node.needs_tls()
+        && token.is_none()
+        && tls.authority().is_none()
+        && !members.is_empty()
+    {
+        return Err(Failure { code: ErrorCode::Config, ..token_needed() }
+            .because("or with `--insecure`, if it has no TLS"));
+    }
+
+    let request = v1::JoinRequest {
+        secret: token.map(|token| token.secret.0.to_vec()).unwrap_or_default(),
+        key: identity.join_key.map(|key| key.to_string()).unwrap_or_default(),
+        addr: config.node.advertised_addr(),
+        zone: config.node.zone.clone(),
+        roles: vsd_base::config::node_spec(config)
+            .roles
+            .iter()
+            .map(|role| role.as_str().to_owned())
+            .collect(),
+        version: NodeSpec::own_version(),
+        ephemeral: config.node.ephemeral,
+        without_log,
+        cluster_id: if is_new { String::new() } else { identity.cluster.to_string() },
+        node: identity.node.0,
+        incarnation: identity.incarnation,
+    };
+
+    for member in members {
+        let credentials = token.map(|token| tls.credentials(token.authority));
+        let asked = call_addr(
+            member,
+            source_ip(config),
+            credentials,
+            JOIN_TIMEOUT,
+            request.clone(),
+            |mut to, request| async move { to.join(request).await },
+        );
+        match asked.await {
+            Ok(answer) if answer.incarnation < identity.incarnation => {
+                tracing::warn!(
+                    member,
+                    "the member has an earlier incarnation of the cluster; start it with `--join` \
+                     first"
+                );
+            }
+            Ok(answer) => {
+                if !answer.tls.is_empty() {
+                    tls.import(&answer.tls, NodeId(answer.node))?;
+                }
+                let seeds = answer
+                    .members
+                    .iter()
+                    .map(|member| (NodeId(member.id), member.addr.clone()))
+                    .collect();
+                return Ok(Some((answer, seeds)));
+            }
+            Err(PeerError::Refused(failure))
+                if failure.code == ErrorCode::Untrusted && is_returning =>
+            {
+                tracing::warn!(member, %failure, "the member is not trusted; {JOIN_HINT}")
+            }
+            Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Untrusted => {
+                return Err(failure.hint(JOIN_HINT));
+            }
+            Err(PeerError::Refused(failure)) if !failure.code.is_retryable() => {
+                return Err(failure);
+            }
+            Err(why) => tracing::debug!(member, %why, "the member did not admit this node"),
+        }
+    }
+    Ok(None)
+}

@@ -1,0 +1,13 @@
+//! A node among others: how it joins, and how it repairs, collects garbage and uses tiers.
+//!
+//! [`DaemonHost`] gives the pure code that decides those things its clock, disks and network.
+
+pub mod cluster;
+pub mod gc;
+pub mod join;
+pub mod repair;
+#[cfg(any(test, feature = "testing"))]
+pub mod testing;
+pub mod tier;
+
+pub use cluster::io::DaemonHost;

@@ -1,0 +1,79 @@
+//! Runs the repairer of this process, and hands it the actions of operators.
+//!
+//! Only the leader's repairer does anything; the others stay idle.
+
+use std::{sync::Arc, time::Duration};
+
+use tokio::{
+    sync::{mpsc, oneshot},
+    task::JoinHandle,
+    time::timeout,
+};
+use tokio_util::sync::CancellationToken;
+use vs_core::error::{ErrorCode, Failure};
+use vsd_core_cluster::repair::{OperatorAction, RepairStatus, Repairer};
+
+use crate::cluster::io::DaemonHost;
+
+/// How long an action may wait until the repairer applies it.
+const ACTION_TIMEOUT: Duration = Duration::from_secs(5);
+const ACTIONS_QUEUED_MAX: usize = 16;
+
+/// An action, and where its result goes once the status shows it.
+type PendingAction = (OperatorAction, oneshot::Sender<Result<(), Failure>>);
+
+/// Reads the repairer's status and sends it actions; neither blocks its work. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct RepairerHandle {
+    repairer: Arc<Repairer<DaemonHost>>,
+    actions: mpsc::Sender<PendingAction>,
+}
+
+/// Starts the repairer, which works until it is stopped.
+pub fn spawn_repairer(
+    host: DaemonHost,
+    stop: CancellationToken,
+) -> (RepairerHandle, JoinHandle<()>) {
+    let repairer = Arc::new(Repairer::new(host));
+    let (actions, mut pending) = mpsc::channel::<PendingAction>(ACTIONS_QUEUED_MAX);
+    let handle = RepairerHandle { repairer: Arc::clone(&repairer), actions };
+
+    let work = async move {
+        let apply_actions = async {
+            while let Some((action, reply)) = pending.recv().await {
+                // A caller that has gone needs no reply.
+                let _ = reply.send(repairer.apply_action(action).await);
+            }
+        };
+
+        // A pass reads all assets without a pause, and must not hold up the calls of clients.
+        let mut running = Box::pin(repairer.run());
+        let running = std::future::poll_fn(|context| {
+            tokio::task::block_in_place(|| running.as_mut().poll(context))
+        });
+        stop.run_until_cancelled(async { tokio::join!(running, apply_actions) }).await;
+    };
+    (handle, tokio::spawn(work))
+}
+
+impl RepairerHandle {
+    pub fn status(&self) -> RepairStatus {
+        self.repairer.status()
+    }
+
+    /// Returns once the repairer has applied the action.
+    pub(crate) async fn send_action(&self, action: OperatorAction) -> Result<(), Failure> {
+        let busy = || {
+            Failure::new(
+                ErrorCode::Busy,
+                "repair is busy; the same request may succeed in a moment",
+            )
+        };
+        let (reply, applied) = oneshot::channel();
+        self.actions.try_send((action, reply)).map_err(|_| busy())?;
+        match timeout(ACTION_TIMEOUT, applied).await {
+            Ok(Ok(result)) => result,
+            Ok(Err(_)) | Err(_) => Err(busy()),
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! One real node in a temporary folder, for the tests of this crate and of those above it.
+
+use std::{fs, sync::Arc};
+
+use bytes::Bytes;
+use futures::future::{BoxFuture, ready};
+use tokio::net::TcpListener;
+use tokio_util::task::AbortOnDropHandle;
+use vs_client::connect::chunk::ChunkClient;
+use vs_core::{
+    error::Failure,
+    hash::ChunkHash,
+    id::{AssetId, DirId},
+};
+use vsd_base::{boxed, call::Call, config::Config};
+use vsd_core_engine::storage::EngineConfig;
+use vsd_core_state::access::caller::Caller;
+use vsd_meta::testing::TempMeta;
+use vsd_store::storage::{
+    directory::{DirLimits, Directory},
+    disk::RealDisk,
+    http::{self, ChunkRebuilder},
+    store::ChunkStore,
+};
+
+use crate::cluster::{buckets::Buckets, io::DaemonHost};
+
+/// A cluster of one node: its metadata, and a chunk directory that it serves on a free port. It
+/// runs no repair and no other work in the background, so a test sees only what it does itself.
+#[derive(Debug)]
+pub struct TempNode {
+    pub host: Arc<DaemonHost>,
+    pub store: Arc<ChunkStore>,
+    /// The defaults, with the temporary folder as the data directory.
+    pub config: Config,
+    _server: AbortOnDropHandle<()>,
+    /// It is dropped last, since it removes the folder.
+    pub meta: TempMeta,
+}
+
+impl TempNode {
+    #[boxed]
+    pub async fn new() -> Self {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port is free");
+        let addr = listener.local_addr().expect("it is bound");
+        let meta = TempMeta::at(addr.to_string()).await;
+
+        let mut config = Config::default();
+        meta.data_dir().clone_into(&mut config.node.data_dir);
+        config.node.listen = addr;
+
+        let store = Arc::new(open_store(&config));
+        let router = http::router(store.clone(), meta.node(), Arc::new(NothingDerived));
+        let server = tokio::spawn(async move {
+            axum::serve(listener, router).await.expect("the port is served");
+        });
+
+        let buckets = Arc::new(Buckets::new(meta.clone()));
+        let chunks = ChunkClient::with_local_address(None);
+        let host = Arc::new(DaemonHost::new(meta.clone(), store.clone(), buckets, chunks));
+        Self { host, store, config, _server: AbortOnDropHandle::new(server), meta }
+    }
+}
+
+/// A call that has passed the gate.
+pub fn call_of(caller: Caller) -> Call {
+    let mut call = Call::default();
+    call.caller = caller;
+    call
+}
+
+fn open_store(config: &Config) -> ChunkStore {
+    let path = config.node.data_dir.join("chunks");
+    fs::create_dir(&path).expect("the folder is created");
+
+    let engine = EngineConfig::new(DirId(1), [1; 32]);
+    let limits = DirLimits::new(config.storage.warn_percent);
+    let directory = Directory::open(RealDisk::new(&path, None), &path, engine, limits);
+    ChunkStore::new(vec![directory.expect("an empty folder is opened")], vec![])
+        .expect("its threads start")
+}
+
+#[derive(Debug)]
+struct NothingDerived;
+
+impl ChunkRebuilder for NothingDerived {
+    fn rebuild(
+        &self,
+        _: AssetId,
+        _: ChunkHash,
+    ) -> BoxFuture<'static, Result<Option<Bytes>, Failure>> {
+        Box::pin(ready(Ok(None)))
+    }
+}

@@ -1,0 +1,13 @@
+//! Tiers in the daemon. What is written to a tier, and deleted from it, is decided in
+//! [`vsd_core_cluster::tier`].
+
+pub(crate) mod bucket_input;
+mod cache;
+mod manage;
+mod policy;
+pub mod reader;
+pub mod service;
+pub mod snapshot_objects;
+mod snapshots;
+pub mod status;
+mod versions;

@@ -1,0 +1,371 @@
+//! The lists that people browse: folders, series, what they have begun, and what is new.
+//!
+//! Each list is one pass over the catalog, and only the page that is asked for is sorted.
+//!
+//! Invariant: every list, count and cover is made of the videos that [`Listings::shows`].
+
+use std::{
+    cmp::{Ordering, Reverse},
+    collections::{HashMap, HashSet},
+    ops::Range,
+};
+
+use vs_core::{
+    id::VideoId,
+    library::{folder::FolderPath, watching::is_begun},
+    natural::NaturalKey,
+    text::fold,
+};
+use vsd_core_state::{
+    access::visibility::Visibility,
+    meta::table::{IngestStatus, Progress},
+};
+
+use super::{store::Catalog, video::VideoSummary};
+
+/// How far one viewer has come in each video that they have played.
+pub type History = HashMap<VideoId, Progress>;
+
+/// One list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Shelf {
+    /// Videos that are begun, the last played first.
+    Continue,
+    /// For each series that is being watched, the episode that comes next.
+    NextEpisodes,
+    /// These streams, which are live.
+    Live(Vec<VideoId>),
+    RecentlyAdded,
+    /// What is no episode, by date of recording, the latest first.
+    Recorded,
+    /// The subfolders of a folder, and then its videos.
+    Folder(FolderPath),
+    /// The subfolders alone.
+    Subfolders(FolderPath),
+    AllSeries,
+    /// The episodes of the series with this name.
+    Series(String),
+    /// Series, and then videos, with all these words in their names.
+    Search(String),
+}
+
+/// One line of a list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Entry {
+    Folder(FolderSummary),
+    Series(SeriesSummary),
+    Video(VideoId),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FolderSummary {
+    pub path: FolderPath,
+    /// In it and below it.
+    pub videos: usize,
+    /// The video whose poster stands for it: the first by name that has a picture.
+    pub cover: Option<VideoId>,
+}
+
+/// A series, as far as one caller sees it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SeriesSummary {
+    pub name: String,
+    pub seasons: usize,
+    pub episodes: usize,
+    pub watched: usize,
+    /// Its first episode that is ready.
+    pub cover: Option<VideoId>,
+    /// The episode to play now. `None` once all are watched.
+    pub next: Option<VideoId>,
+}
+
+/// A part of a list.
+#[derive(Debug, Default)]
+pub struct ShelfPage {
+    pub entries: Vec<Entry>,
+    /// The length of the whole list.
+    pub total: usize,
+}
+
+/// Collects a [`ShelfPage`] from the sections of a list.
+pub(super) struct Pager {
+    wanted: Range<usize>,
+    pub(super) page: ShelfPage,
+}
+
+impl Pager {
+    pub(super) fn new(wanted: Range<usize>) -> Self {
+        Self { wanted, page: ShelfPage::default() }
+    }
+
+    /// Whether further sections only add to the total.
+    pub(super) fn is_full(&self) -> bool {
+        self.page.total >= self.wanted.end
+    }
+
+    /// Appends a section to the list. No two of its items may be equal in `order`, or pages could
+    /// overlap.
+    pub(super) fn add<T>(
+        &mut self,
+        mut items: Vec<T>,
+        order: impl Fn(&T, &T) -> Ordering,
+        entry: impl Fn(T) -> Entry,
+    ) {
+        let start = self.wanted.start.saturating_sub(self.page.total);
+        let end = self.wanted.end.saturating_sub(self.page.total).min(items.len());
+        self.page.total += items.len();
+        if start >= end {
+            return;
+        }
+
+        // The early pages need few of the items, and one pass finds those.
+        if end * 2 < items.len() {
+            items = least(items.into_iter().rev(), end, &order);
+        }
+
+        // Two selections leave the wanted items in their range, so that only those are sorted.
+        items.select_nth_unstable_by(end - 1, &order);
+        items[..end].select_nth_unstable_by(start, &order);
+        items[start..end].sort_unstable_by(&order);
+        self.page.entries.extend(items.drain(start..end).map(entry));
+    }
+
+    pub(super) fn add_by_name(&mut self, videos: Vec<&VideoSummary>) {
+        self.add(videos, |a, b| a.cmp_by_name(b), |video| Entry::Video(video.id));
+    }
+
+    /// Adds videos with a time each, the latest first.
+    fn add_by_time(&mut self, videos: impl Iterator<Item = (u64, VideoId)>) {
+        self.add(videos.map(Reverse).collect(), Ord::cmp, |Reverse((_, id))| Entry::Video(id));
+    }
+}
+
+/// At most twice `count` items, among which are the `count` least. This is quickest if those come
+/// early.
+fn least<T>(
+    items: impl Iterator<Item = T>,
+    count: usize,
+    order: impl Fn(&T, &T) -> Ordering,
+) -> Vec<T> {
+    let mut kept = Vec::with_capacity(2 * count);
+    let mut has_limit = false;
+    for item in items {
+        if has_limit && order(&item, &kept[count - 1]).is_gt() {
+            continue;
+        }
+
+        kept.push(item);
+        if kept.len() == 2 * count {
+            kept.select_nth_unstable_by(count - 1, &order);
+            kept.truncate(count);
+            has_limit = true;
+        }
+    }
+    kept
+}
+
+/// What is directly in a folder.
+#[derive(Debug, Default)]
+pub struct FolderContents<'a> {
+    /// In no particular order.
+    pub subfolders: Vec<FolderSummary>,
+    /// Newest first.
+    pub videos: Vec<&'a VideoSummary>,
+}
+
+/// The catalog as one caller sees it.
+#[derive(Clone, Copy, Debug)]
+pub struct Listings<'a> {
+    pub catalog: &'a Catalog,
+    pub visibility: &'a Visibility,
+    /// Only [some lists](Shelf::needs_history) read it.
+    pub history: &'a History,
+}
+
+impl Shelf {
+    /// Whether the list depends on what was watched.
+    #[must_use]
+    pub fn needs_history(&self) -> bool {
+        matches!(
+            self,
+            Self::Continue
+                | Self::NextEpisodes
+                | Self::AllSeries
+                | Self::Series(_)
+                | Self::Search(_)
+        )
+    }
+}
+
+impl<'a> Listings<'a> {
+    /// The entries of a list that have these positions.
+    #[must_use]
+    pub fn page(&self, shelf: &Shelf, wanted: Range<usize>) -> ShelfPage {
+        let mut pager = Pager::new(wanted);
+        match shelf {
+            Shelf::Continue => pager.add_by_time(self.begun()),
+            Shelf::NextEpisodes => pager.add_by_time(self.next_episodes()),
+            Shelf::RecentlyAdded => {
+                let videos = self.videos().skip(pager.wanted.start).take(pager.wanted.len());
+                let entries = videos.map(|video| Entry::Video(video.id)).collect();
+                return ShelfPage { entries, total: self.videos().count() };
+            }
+            Shelf::Live(ids) if ids.is_empty() => {}
+            Shelf::Live(ids) => {
+                pager.add_by_name(self.videos().filter(|video| ids.contains(&video.id)).collect())
+            }
+            Shelf::Recorded => pager.add_by_time(self.recorded()),
+            Shelf::Folder(path) | Shelf::Subfolders(path) => {
+                let FolderContents { subfolders, videos } = self.contents(path);
+                let keyed = |folder: FolderSummary| (NaturalKey::of(folder.path.name()), folder);
+                pager.add(
+                    subfolders.into_iter().map(keyed).collect(),
+                    |(a_key, a), (b_key, b)| (a_key, &a.path).cmp(&(b_key, &b.path)),
+                    |(_, folder)| Entry::Folder(folder),
+                );
+                if matches!(shelf, Shelf::Folder(_)) {
+                    pager.add_by_name(videos);
+                }
+            }
+            Shelf::AllSeries => self.add_series(&mut pager, self.videos(), |_| true),
+            Shelf::Series(name) => pager.add_by_name(self.episodes(&NaturalKey::of(name))),
+            Shelf::Search(text) => self.add_matches(&mut pager, text),
+        }
+        pager.page
+    }
+
+    /// Whether the caller sees a video, and it is not in the trash.
+    pub(super) fn shows(&self, video: &VideoSummary) -> bool {
+        video.trashed_at.is_none() && self.visibility.sees_placed(video.placed())
+    }
+
+    /// Newest first.
+    pub(super) fn videos(self) -> impl DoubleEndedIterator<Item = &'a VideoSummary> {
+        self.catalog.videos().filter(move |video| self.shows(video))
+    }
+
+    /// The same for a condition that few videos meet, so that little of each is read.
+    pub(super) fn videos_where(
+        self,
+        matches: impl Fn(&VideoSummary) -> bool,
+    ) -> impl Iterator<Item = &'a VideoSummary> {
+        self.catalog.videos().filter(move |video| matches(video) && self.shows(video))
+    }
+
+    pub(super) fn video(&self, id: VideoId) -> Option<&'a VideoSummary> {
+        self.catalog.video(id).filter(|video| self.shows(video))
+    }
+
+    pub(super) fn is_ready(&self, video: &VideoSummary) -> bool {
+        self.catalog.asset(video.asset).is_some_and(|asset| asset.status == IngestStatus::Ready)
+    }
+
+    pub(super) fn is_begun(&self, video: &VideoSummary) -> bool {
+        let Some(progress) = self.history.get(&video.id) else { return false };
+        let asset = self.catalog.asset(video.asset);
+        asset.is_some_and(|asset| is_begun(progress.position_ms, asset.duration_ms))
+    }
+
+    fn begun(&self) -> impl Iterator<Item = (u64, VideoId)> {
+        self.history.iter().filter_map(|(id, progress)| {
+            let is_listed = progress.position_ms > 0 && self.is_begun(self.video(*id)?);
+            is_listed.then_some((progress.at_ms, *id))
+        })
+    }
+
+    fn recorded(&self) -> impl Iterator<Item = (u64, VideoId)> {
+        self.videos().filter(|video| video.sequence.is_none()).map(|video| {
+            let by_container = self.catalog.asset(video.asset).and_then(|asset| asset.recorded_ms);
+            (video.dates.best_ms(by_container).unwrap_or(0), video.id)
+        })
+    }
+
+    /// The folder that a typed path means: itself, or else the only one that differs from it just in
+    /// case or Unicode form. `None` if the caller sees no video there.
+    #[must_use]
+    pub fn find_folder(&self, typed: &FolderPath) -> Option<FolderPath> {
+        if typed.is_top() || self.videos().any(|video| typed.contains(&video.folder)) {
+            return Some(typed.clone());
+        }
+
+        let depth = typed.names().count();
+        let wanted = fold(typed.as_str());
+        let mut found = self
+            .videos()
+            .map(|video| video.folder.names().take(depth).collect::<Vec<_>>().join("/"))
+            .filter(|path| fold(path) == wanted);
+        let first = found.next()?;
+        found.all(|other| other == first).then(|| FolderPath::of_tag(&first))
+    }
+
+    /// The folders that videos were uploaded into last, the latest first.
+    #[must_use]
+    pub fn recent_folders(&self, limit: usize) -> Vec<FolderPath> {
+        let mut seen = HashSet::new();
+        let folders = self.videos().map(|video| &video.folder).filter(|folder| !folder.is_top());
+        folders.filter(|folder| seen.insert(folder.as_str())).take(limit).cloned().collect()
+    }
+
+    #[must_use]
+    pub fn contents(&self, path: &FolderPath) -> FolderContents<'a> {
+        let mut videos = Vec::new();
+        let mut below: HashMap<&str, (usize, Option<&VideoSummary>)> = HashMap::new();
+
+        // Folders are mostly uploaded by name, so the oldest video is usually the cover already.
+        for video in self.videos().rev() {
+            match path.way_to(&video.folder) {
+                None => {}
+                Some("") => videos.push(video),
+                Some(way) => {
+                    let name = way.split_once('/').map_or(way, |(name, _)| name);
+                    let (count, cover) = below.entry(name).or_default();
+                    *count += 1;
+                    let is_first = cover.is_none_or(|cover| video.cmp_by_name(cover).is_lt());
+                    if is_first && self.catalog.asset(video.asset).is_some_and(|it| it.has_picture)
+                    {
+                        *cover = Some(video);
+                    }
+                }
+            }
+        }
+        videos.reverse();
+
+        let subfolders = below.into_iter().map(|(name, (videos, cover))| FolderSummary {
+            path: path.join(name),
+            videos,
+            cover: cover.map(|video| video.id),
+        });
+        FolderContents { subfolders: subfolders.collect(), videos }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn a_page_is_that_part_of_the_sorted_sections(
+            sections: [HashSet<u8>; 2],
+            start in 0..60_usize,
+            length in 0..20_usize,
+        ) {
+            let entry = |n: u8| Entry::Video(VideoId::from_random([n; 16]));
+            let mut pager = Pager { wanted: start..start + length, page: ShelfPage::default() };
+            let mut whole = Vec::new();
+            for section in sections {
+                let mut items = Vec::from_iter(section);
+                items.sort_by_key(|n| n.wrapping_mul(37));
+                pager.add(items.clone(), Ord::cmp, entry);
+                items.sort_unstable();
+                whole.extend(items.into_iter().map(entry));
+            }
+
+            prop_assert_eq!(pager.page.total, whole.len());
+            let expected: Vec<_> = whole.into_iter().skip(start).take(length).collect();
+            prop_assert_eq!(pager.page.entries, expected);
+        }
+    }
+}

@@ -1,0 +1,188 @@
+//! The [steps](crate::search::query::Step) of a search that need no index.
+
+use std::cmp::Reverse;
+
+use vs_core::{
+    id::VideoId,
+    text::fold,
+    words::{BOUNDARY, searchable_words},
+};
+
+use super::{
+    episode_query::EpisodeQuery,
+    listings::{Entry, Listings, Pager, ShelfPage},
+    searchable::Wanted,
+    video::VideoSummary,
+};
+use crate::search::{
+    query::{Query, Term},
+    typo::Misspelt,
+};
+
+/// How the names of a video match. The best sorts first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    /// Apart from `The` and a year.
+    WholeTitle,
+    TitleBeginsWithWords,
+    DescribedEpisode,
+    WordsInTitle,
+    TitleBeginsWithPrefix,
+    PrefixesInTitle,
+    InSeriesOrFolder,
+}
+
+/// A query, prepared for names.
+struct NameRanker {
+    prefixes: Wanted,
+    whole_words: Wanted,
+    phrase: String,
+    episode: Option<EpisodeQuery>,
+}
+
+impl NameRanker {
+    fn new(query: &Query) -> Self {
+        Self {
+            prefixes: Wanted::new(query.terms.iter().map(Term::needle).collect()),
+            whole_words: Wanted::new(query.terms.iter().map(Term::whole_needle).collect()),
+            phrase: query.phrase().needle(),
+            episode: EpisodeQuery::parse(&query.words()).filter(EpisodeQuery::narrows),
+        }
+    }
+
+    fn matches(&self, video: &VideoSummary) -> bool {
+        video.names.has(&self.prefixes) || self.describes(video)
+    }
+
+    fn describes(&self, video: &VideoSummary) -> bool {
+        self.episode.as_ref().is_some_and(|episode| episode.matches(video))
+    }
+
+    /// The rank of a video that matches.
+    fn rank(&self, video: &VideoSummary) -> Rank {
+        let by_title = self.rank_title(video.title_words());
+        if self.describes(video) { by_title.min(Rank::DescribedEpisode) } else { by_title }
+    }
+
+    fn rank_title(&self, title: &str) -> Rank {
+        let without_article = title.strip_prefix(" the").filter(|rest| rest.starts_with(' '));
+        let after = |start: &str| {
+            title.strip_prefix(start).or_else(|| without_article?.strip_prefix(start))
+        };
+
+        match after(&self.phrase) {
+            Some(rest) if is_at_most_a_year(rest) => Rank::WholeTitle,
+            Some(_) => Rank::TitleBeginsWithWords,
+            None if !self.prefixes.are_all_in(title) => Rank::InSeriesOrFolder,
+            None if self.whole_words.are_all_in(title) => Rank::WordsInTitle,
+            None if after(self.phrase.trim_end()).is_some() => Rank::TitleBeginsWithPrefix,
+            None => Rank::PrefixesInTitle,
+        }
+    }
+}
+
+fn is_at_most_a_year(rest_of_title: &str) -> bool {
+    let mut words = rest_of_title.split_terminator(' ').take_while(|word| *word != BOUNDARY);
+    let is_year = |word: &str| matches!(word.parse(), Ok(1880..2040));
+    words.next().is_none_or(is_year) && words.next().is_none()
+}
+
+/// One term that may have a typo.
+struct ForgivingTerm<'a> {
+    as_typed: Wanted,
+    misspelt: Option<(Misspelt<'a>, [Wanted; 2])>,
+}
+
+impl<'a> ForgivingTerm<'a> {
+    fn new(term: &'a Term) -> Self {
+        let misspelt = Misspelt::new(&term.words).filter(|_| term.is_prefix).map(|word| {
+            let halves = word.halves().map(|half| Wanted::new(vec![half]));
+            (word, halves)
+        });
+        Self { as_typed: Wanted::new(vec![term.needle()]), misspelt }
+    }
+
+    fn may_be_in(&self, video: &VideoSummary) -> bool {
+        let mut halves = self.misspelt.iter().flat_map(|(_, halves)| halves);
+        video.names.may_have(&self.as_typed) || halves.any(|half| video.names.may_have(half))
+    }
+
+    fn is_in(&self, video: &VideoSummary) -> bool {
+        video.names.has(&self.as_typed)
+            || self.misspelt.as_ref().is_some_and(|(word, halves)| {
+                halves.iter().any(|half| video.names.has(half)) && word.is_in(video.names.as_str())
+            })
+    }
+}
+
+impl Listings<'_> {
+    /// The first `count` videos with the words in their names, after such series if those are wanted.
+    #[must_use]
+    pub fn named(&self, query: &Query, count: usize, with_series: bool) -> ShelfPage {
+        let ranker = NameRanker::new(query);
+        let found: Vec<_> = self.videos_where(|video| ranker.matches(video)).collect();
+
+        let mut pager = Pager::new(0..count);
+        if with_series {
+            let is_wanted = |series: &str| ranker.prefixes.are_all_in(&searchable_words(series));
+            self.add_series(&mut pager, found.iter().copied(), is_wanted);
+        }
+        if pager.is_full() {
+            return ShelfPage { total: pager.page.total + found.len(), ..pager.page };
+        }
+
+        pager.add(
+            found.into_iter().map(|video| (ranker.rank(video), video)).collect(),
+            |(a_rank, a), (b_rank, b)| a_rank.cmp(b_rank).then_with(|| a.cmp_by_name(b)),
+            |(_, video)| Entry::Video(video.id),
+        );
+        pager.page
+    }
+
+    /// The videos that have the words but for typos. The shortest title fits best.
+    #[must_use]
+    pub fn misspelt(&self, query: &Query) -> Vec<VideoId> {
+        let terms: Vec<_> = query.terms.iter().map(ForgivingTerm::new).collect();
+        let mut found: Vec<_> = self
+            .videos_where(|video| terms.iter().all(|term| term.may_be_in(video)))
+            .filter(|video| terms.iter().all(|term| term.is_in(video)))
+            .collect();
+
+        found.sort_by_cached_key(|video| {
+            let name_bytes = video.series().map_or(video.title_words().len(), str::len);
+            (name_bytes, &video.name_key, video.step())
+        });
+        found.iter().map(|video| video.id).collect()
+    }
+
+    /// The newest `count` of the videos that `vsctl find` lists for this text, or that have its words
+    /// inside their names.
+    #[must_use]
+    pub fn with_substrings(&self, text: &str, query: &Query, count: usize) -> Vec<VideoId> {
+        let as_typed = Wanted::new(text.split_whitespace().map(fold).collect());
+        // A word of one or two letters is inside nearly every name.
+        let inside =
+            |term: &Term| if term.words.len() > 2 { term.words.clone() } else { term.needle() };
+        let plain = Wanted::new(query.terms.iter().map(inside).collect());
+        let may_be_inside = !query.terms.is_empty() && !query.has_quotes;
+
+        let matches = |video: &VideoSummary| {
+            video.text.has(&as_typed) || (may_be_inside && video.names.has(&plain))
+        };
+        self.videos_where(matches).take(count).map(|video| video.id).collect()
+    }
+
+    pub fn sort_newest_first(&self, ids: &mut [VideoId]) {
+        ids.sort_by_cached_key(|id| Reverse(self.video(*id).map(|video| video.created_ms)));
+    }
+
+    pub fn sort_most_viewed_first(&self, ids: &mut [VideoId]) {
+        ids.sort_by_cached_key(|id| Reverse(self.video(*id).map(|video| video.views)));
+    }
+
+    /// Keeps the videos that the caller sees, and that have these texts as `vsctl find` means it.
+    pub fn retain_shown(&self, ids: &mut Vec<VideoId>, texts: &[String]) {
+        let wanted = Wanted::new(texts.iter().map(|text| fold(text)).collect());
+        ids.retain(|id| self.video(*id).is_some_and(|video| video.text.has(&wanted)));
+    }
+}

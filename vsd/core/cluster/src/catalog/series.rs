@@ -1,0 +1,156 @@
+//! Series: their episodes in order, and which one comes next.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use vs_core::{id::VideoId, natural::NaturalKey};
+
+use super::{
+    listings::{Entry, Listings, Pager, SeriesSummary},
+    video::VideoSummary,
+};
+
+/// The place of an episode in its series, or of a part in its film.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Neighbours {
+    /// From 1, within its season.
+    pub number: usize,
+    /// How many its season has.
+    pub count: usize,
+    /// These may be of other seasons.
+    pub previous: Option<VideoId>,
+    pub next: Option<VideoId>,
+}
+
+impl<'a> Listings<'a> {
+    /// `None` for a video that is neither an episode nor a part.
+    #[must_use]
+    pub fn neighbours(&self, id: VideoId) -> Option<Neighbours> {
+        let video = self.video(id).filter(|video| video.sequence.is_some())?;
+        let belongs = |other: &&VideoSummary| {
+            other.sequence.is_some()
+                && other.name_key == video.name_key
+                && other.series().is_some() == video.series().is_some()
+                && other.step().is_special == video.step().is_special
+                && (other.id == id || (!is_same_episode(other, video) && self.is_ready(other)))
+        };
+        let mut all = in_order(self.videos().filter(belongs).collect());
+        all.dedup_by(|a, b| is_same_episode(a, b));
+
+        let at = all.iter().position(|other| other.id == id)?;
+        let of_season = |videos: &[&VideoSummary]| {
+            videos.iter().filter(|other| other.step().season == video.step().season).count()
+        };
+        Some(Neighbours {
+            number: of_season(&all[..=at]),
+            count: of_season(&all),
+            previous: all[..at].last().map(|other| other.id),
+            next: all.get(at + 1).map(|other| other.id),
+        })
+    }
+
+    /// The series with this name, in any case.
+    #[must_use]
+    pub fn series(&self, name: &str) -> Option<SeriesSummary> {
+        let episodes = self.episodes(&NaturalKey::of(name));
+        (!episodes.is_empty()).then(|| self.summary(episodes))
+    }
+
+    /// In no particular order.
+    pub(super) fn episodes(&self, name: &NaturalKey) -> Vec<&'a VideoSummary> {
+        self.videos().filter(|video| video.name_key == *name && video.series().is_some()).collect()
+    }
+
+    /// Adds the series of these videos whose names are wanted.
+    pub(super) fn add_series(
+        &self,
+        pager: &mut Pager,
+        videos: impl Iterator<Item = &'a VideoSummary>,
+        is_wanted: impl Fn(&str) -> bool,
+    ) {
+        let mut all = by_series(videos);
+        all.retain(|_, episodes| episodes[0].series().is_some_and(&is_wanted));
+        pager.add(
+            all.into_iter().collect(),
+            |(a, _), (b, _)| a.cmp(b),
+            |(_, episodes)| Entry::Series(self.summary(episodes)),
+        );
+    }
+
+    /// The episode after the one that was watched last, for each series, with the time of that. An
+    /// episode that is begun is under "continue watching" instead.
+    pub(super) fn next_episodes(&self) -> impl Iterator<Item = (u64, VideoId)> {
+        let played = self.history.keys().filter_map(|id| self.video(*id));
+        let names: HashSet<_> = by_series(played).into_keys().collect();
+        let followed = self
+            .videos()
+            .filter(|video| video.sequence.is_some() && names.contains(&video.name_key));
+
+        by_series(followed).into_values().filter_map(|episodes| {
+            let (played_ms, next) = self.after_last_played(&in_order(episodes))?;
+            (!self.is_begun(next)).then_some((played_ms, next.id))
+        })
+    }
+
+    /// `episodes` is not empty.
+    fn summary(&self, episodes: Vec<&'a VideoSummary>) -> SeriesSummary {
+        let episodes = in_order(episodes);
+        let seasons: BTreeSet<_> = episodes.iter().map(|video| video.step().season).collect();
+        let ready = || episodes.iter().copied().filter(|video| self.is_ready(video));
+        let next = self.after_last_played(&episodes).map(|(_, next)| next);
+        let next = next.or_else(|| ready().find(|video| !self.is_watched(video)));
+
+        SeriesSummary {
+            name: episodes[0].series().unwrap_or_default().to_owned(),
+            seasons: seasons.len(),
+            episodes: episodes.len(),
+            watched: episodes.iter().filter(|video| self.is_watched(video)).count(),
+            cover: ready().next().map(|video| video.id),
+            next: next.map(|video| video.id),
+        }
+    }
+
+    /// When the series was played last, and where it goes on: in that episode if it was left in the
+    /// middle, and otherwise with the first later one that is not watched.
+    fn after_last_played(&self, episodes: &[&'a VideoSummary]) -> Option<(u64, &'a VideoSummary)> {
+        let played = episodes.iter().enumerate().filter_map(|(at, video)| {
+            let progress = self.history.get(&video.id)?;
+            (progress.is_watched || self.is_begun(video)).then_some((progress.at_ms, at))
+        });
+        let (played_ms, at) = played.max()?;
+        let last = episodes[at];
+        if self.is_begun(last) {
+            return Some((played_ms, last));
+        }
+
+        let next = episodes[at + 1..].iter().find(|video| {
+            !is_same_episode(video, last) && !self.is_watched(video) && self.is_ready(video)
+        })?;
+        Some((played_ms, next))
+    }
+
+    fn is_watched(&self, video: &VideoSummary) -> bool {
+        self.history.get(&video.id).is_some_and(|progress| progress.is_watched)
+    }
+}
+
+fn by_series<'a>(
+    videos: impl Iterator<Item = &'a VideoSummary>,
+) -> HashMap<&'a NaturalKey, Vec<&'a VideoSummary>> {
+    let mut series: HashMap<_, Vec<_>> = HashMap::new();
+    let episodes: Vec<_> = videos.filter(|video| video.series().is_some()).collect();
+    // A series is mostly uploaded in one go, so its name is hashed once for many episodes.
+    for run in episodes.chunk_by(|a, b| a.name_key == b.name_key) {
+        series.entry(&run[0].name_key).or_default().extend(run);
+    }
+    series
+}
+
+fn in_order(mut videos: Vec<&VideoSummary>) -> Vec<&VideoSummary> {
+    videos.sort_unstable_by(|a, b| a.cmp_by_name(b));
+    videos
+}
+
+/// A library may have an episode twice, such as in two sizes.
+fn is_same_episode(a: &VideoSummary, b: &VideoSummary) -> bool {
+    a.step() == b.step() && a.step().episode.or(a.step().part).is_some()
+}

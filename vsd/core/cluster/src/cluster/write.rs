@@ -1,0 +1,512 @@
+//! Writes a group of chunks: which node gets which member, when a handoff node is used, and when
+//! the quorum is reached (DUR-1). [`GroupWrite`] decides, [`store_group`] sends.
+//!
+//! Invariants:
+//! - No node is recorded for two members of a group. A node gets another member only when
+//!   everything it was sent before is durable there and recorded for another node.
+//! - Without failures each location gets one PUT, and no other node gets any.
+//! - A write fails only when too few locations and handoff nodes answer for a quorum.
+//! - No PUT is in flight after the write ends.
+//!
+//! A handoff node is in the layout of the asset or in the current one, is up, not full and no
+//! location of the group: a location that is down may get its member from repair at any time.
+
+#[cfg(test)]
+mod tests;
+
+use std::{cmp::Reverse, pin::pin, time::Duration};
+
+use bytes::Bytes;
+use futures::{
+    StreamExt,
+    future::{Either, select},
+    stream::FuturesUnordered,
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    group::ChunkGroup,
+    hash::{ChunkHash, Hash},
+    id::{AssetId, NodeId},
+    layout::{DesiredState, Layout},
+    manifest::MisplacedReplica,
+    state::NodeState,
+};
+use vsd_core_state::meta::{TableError, global_log_index};
+
+use super::io::{MetaState, NodeHost, PutError, PutTerms, RepairEvent};
+
+/// How often the cluster view is read.
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// How long a step is retried, and the shortest and longest pause.
+const RETRY_BUDGET: Duration = Duration::from_secs(60);
+const RETRY_MIN: Duration = Duration::from_millis(200);
+const RETRY_MAX: Duration = Duration::from_secs(5);
+
+/// Retries a step after transient errors, so that one connection reset does not restart a whole
+/// upload.
+///
+/// # Errors
+/// When the error is permanent or the retry budget is spent.
+pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
+    host: &impl NodeHost,
+    step: impl Fn() -> F,
+) -> Result<T, Failure> {
+    let started = host.now();
+    let mut wait = RETRY_MIN;
+    loop {
+        match step().await {
+            Err(failure)
+                if failure.code.is_retryable()
+                    && host.now().saturating_sub(started) < RETRY_BUDGET =>
+            {
+                host.on_event(RepairEvent::UploadStepRetried(&failure));
+                host.sleep(wait).await;
+                wait = (wait * 2).min(RETRY_MAX);
+            }
+            ended => return ended,
+        }
+    }
+}
+
+/// Stores a group according to `layout`, the layout of its asset. Returns the misplaced members
+/// once a quorum is durable.
+///
+/// # Errors
+/// When there is no quorum. Some members may still be stored.
+pub async fn store_group<S: NodeHost>(
+    host: &S,
+    asset: AssetId,
+    group: &ChunkGroup,
+    members: &[Bytes],
+    layout: &Layout,
+) -> Result<Vec<MisplacedReplica>, Failure> {
+    let started = host.now();
+    let elapsed = || host.now().saturating_sub(started);
+
+    // If the current layout cannot be read, the write goes on with fewer handoff nodes.
+    let current = host.layouts().current(&host.local_state().view()).ok().flatten();
+    let mut write = GroupWrite::new(group.clone(), layout, current.as_deref().unwrap_or(layout));
+    let mut in_flight = FuturesUnordered::new();
+
+    loop {
+        let cluster = host.cluster_view();
+        let until = match write.next(elapsed(), |node| cluster.target_state(node)) {
+            WriteStep::Wait { puts, until } => {
+                let put = |MemberPut { node, member }| {
+                    put_on(host, node, asset, group.members[member].hash, members[member].clone())
+                };
+                in_flight.extend(puts.into_iter().map(put));
+                until
+            }
+            WriteStep::Stored { misplaced } => return Ok(misplaced),
+            WriteStep::Failed(error) => return Err(error.into()),
+        };
+
+        // Wait for an answer or the deadline, but look at the cluster view again in any case.
+        let sleep = pin!(host.sleep(until.saturating_sub(elapsed()).min(POLL_INTERVAL)));
+        if in_flight.is_empty() {
+            sleep.await;
+        } else if let Either::Left((Some((node, answer)), _)) =
+            select(in_flight.next(), sleep).await
+        {
+            write.on_answer(node, answer, elapsed());
+        }
+    }
+}
+
+async fn put_on<S: NodeHost>(
+    host: &S,
+    node: NodeId,
+    asset: AssetId,
+    chunk: ChunkHash,
+    bytes: Bytes,
+) -> (NodeId, PutOutcome) {
+    let index = match index_now(host) {
+        Ok(index) => index,
+        Err(error) => return (node, PutOutcome::Failed(error.to_string())),
+    };
+    let answer = match host
+        .put_chunk(node, asset, chunk, bytes, PutTerms::at_index(index), PUT_TIMEOUT)
+        .await
+    {
+        Ok(()) => PutOutcome::Durable,
+        Err(PutError::Full(_)) => PutOutcome::Full,
+        Err(PutError::Failed(why)) => PutOutcome::Failed(why),
+    };
+    (node, answer)
+}
+
+/// The log index that this node has applied: garbage collection on the receiver checks it.
+fn index_now(host: &impl NodeHost) -> Result<u64, TableError> {
+    Ok(global_log_index(host.incarnation(), host.local_state().applied_index()?))
+}
+
+/// The failure when the members of a group could not be computed.
+#[must_use]
+pub fn encoding_failed() -> Failure {
+    Failure::new(ErrorCode::Internal, "encoding a group of chunks failed")
+}
+
+/// Timeout of one PUT: longer than a disk stalls.
+pub const PUT_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long after the quorum a handoff node replaces a node that is up and has not answered.
+pub const HANDOFF_DELAY: Duration = Duration::from_secs(1);
+/// The same for a silent node, and how long a write may take without a quorum.
+pub const HANDOFF_DELAY_SILENT: Duration = Duration::from_millis(300);
+pub const PUT_TIMEOUT_SILENT: Duration = Duration::from_secs(5);
+/// How long a write may take after its quorum.
+pub const STRAGGLER_MAX: Duration = Duration::from_secs(10);
+
+/// Most nodes that an error lists.
+const LINES_MAX: usize = 16;
+
+/// A PUT to send: which member of the group, and to which node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MemberPut {
+    pub node: NodeId,
+    pub member: usize,
+}
+
+/// The result of a PUT.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PutOutcome {
+    Durable,
+    Full,
+    /// The node refused or did not answer, and may have the member.
+    Failed(String),
+}
+
+/// The next step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum WriteStep {
+    /// Send these PUTs. Ask again when one is answered, when the state of a node changes, and at
+    /// `until`.
+    Wait {
+        puts: Vec<MemberPut>,
+        until: Duration,
+    },
+    /// A quorum is durable. These members are on handoff nodes or missing.
+    Stored {
+        misplaced: Vec<MisplacedReplica>,
+    },
+    Failed(QuorumError),
+}
+
+/// A write without a quorum.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct QuorumError {
+    stripe: bool,
+    pub stored: usize,
+    pub quorum: usize,
+    pub locations: usize,
+    /// Nodes without a member of the group, its locations first.
+    pub missing: Vec<(NodeId, MissingReason)>,
+}
+
+/// Why a node has no member.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum MissingReason {
+    #[error("suspect")]
+    Suspect,
+    #[error("down")]
+    Down,
+    #[error("full")]
+    Full,
+    #[error("no answer within {} s", PUT_TIMEOUT.as_secs())]
+    NoAnswer,
+    #[error("{0}")]
+    Failed(String),
+}
+
+impl QuorumError {
+    /// Whether the full nodes alone prevent a quorum.
+    #[must_use]
+    pub fn is_out_of_space(&self) -> bool {
+        let not_full =
+            self.missing.iter().filter(|(_, reason)| *reason != MissingReason::Full).count();
+        self.stored + not_full < self.quorum
+    }
+}
+
+impl From<QuorumError> for Failure {
+    fn from(error: QuorumError) -> Self {
+        let code = if error.is_out_of_space() { ErrorCode::NoSpace } else { ErrorCode::NoQuorum };
+        let QuorumError { stripe, stored, quorum, locations, missing } = error;
+        let what = if stripe { "stripe" } else { "chunk" };
+        let mut failure = Self::new(
+            code,
+            format!("a {what} is on {stored} of {locations} nodes (need {quorum})"),
+        );
+        failure.why = shortened(&missing, |(node, reason)| format!("{node}: {reason}"));
+        failure
+    }
+}
+
+/// One line per item, truncated after [`LINES_MAX`].
+pub fn shortened<T>(items: &[T], line: impl Fn(&T) -> String) -> Vec<String> {
+    let mut lines: Vec<String> = items.iter().take(LINES_MAX).map(line).collect();
+    if items.len() > LINES_MAX {
+        lines.push(format!("and {} more", items.len() - LINES_MAX));
+    }
+    lines
+}
+
+/// A PUT of a member to a node, for one location of the group.
+#[derive(Clone, Debug)]
+struct PutAttempt {
+    node: NodeId,
+    /// The index of the location.
+    place: usize,
+    started: Duration,
+    answer: Option<PutOutcome>,
+}
+
+impl PutAttempt {
+    fn is_durable(&self) -> bool {
+        self.answer == Some(PutOutcome::Durable)
+    }
+}
+
+/// The write of one group, as a state machine without I/O. Times count from its start.
+#[derive(Clone, Debug)]
+pub struct GroupWrite {
+    group: ChunkGroup,
+    locations: Vec<NodeId>,
+    handoff_candidates: Vec<NodeId>,
+    quorum: usize,
+    attempts: Vec<PutAttempt>,
+    quorum_at: Option<Duration>,
+}
+
+impl GroupWrite {
+    /// `layout` is the one that the asset is placed by. `current` may have nodes that joined since
+    /// the upload began.
+    #[must_use]
+    pub fn new(group: ChunkGroup, layout: &Layout, current: &Layout) -> Self {
+        let locations = layout.nodes_for(&group.key, group.width);
+
+        let listed = layout.nodes.iter().chain(&current.nodes);
+        let eligible =
+            listed.filter(|node| node.desired_state == DesiredState::In).map(|node| node.id);
+        let mut handoff_candidates: Vec<_> =
+            eligible.filter(|node| !locations.contains(node)).collect();
+        handoff_candidates.sort_unstable();
+        handoff_candidates.dedup();
+
+        let quorum = group.write_quorum(layout.width());
+        Self { group, locations, handoff_candidates, quorum, attempts: Vec::new(), quorum_at: None }
+    }
+
+    #[must_use]
+    pub fn group(&self) -> &ChunkGroup {
+        &self.group
+    }
+
+    /// Records the answer of a node to its last PUT.
+    pub fn on_answer(&mut self, node: NodeId, answer: PutOutcome, now: Duration) {
+        let Some(attempt) = self
+            .attempts
+            .iter_mut()
+            .find(|attempt| attempt.node == node && attempt.answer.is_none())
+        else {
+            return;
+        };
+        attempt.answer = Some(answer);
+
+        if self.quorum_at.is_none() && self.stored_count() >= self.quorum {
+            self.quorum_at = Some(now);
+        }
+    }
+
+    /// The next step, with the state of the nodes now.
+    pub fn next(&mut self, now: Duration, state_of: impl Fn(NodeId) -> NodeState) -> WriteStep {
+        let puts = if self.quorum_at.is_some_and(|at| now >= at + STRAGGLER_MAX) {
+            Vec::new()
+        } else {
+            self.begin(now, &state_of)
+        };
+
+        // The write ends when no PUT that still matters has a deadline ahead.
+        let waits = self.attempts.iter().filter(|attempt| self.is_awaited(attempt));
+        let limits = waits.flat_map(|attempt| {
+            [self.handoff_deadline(attempt, &state_of), self.answer_deadline(attempt, &state_of)]
+        });
+        match limits.filter(|until| *until > now).min() {
+            Some(until) => WriteStep::Wait { puts, until },
+            None if self.quorum_at.is_some() => WriteStep::Stored { misplaced: self.misplaced() },
+            None => WriteStep::Failed(self.quorum_error(&state_of)),
+        }
+    }
+
+    /// Starts a PUT for every location that no open PUT may still cover.
+    fn begin(&mut self, now: Duration, state_of: &impl Fn(NodeId) -> NodeState) -> Vec<MemberPut> {
+        let mut puts = Vec::new();
+        for place in 0..self.locations.len() {
+            if !self.is_covered(place, now, state_of)
+                && let Some(node) = self.next_node(place, state_of)
+            {
+                puts.push(self.send(place, node, now));
+            }
+        }
+
+        let covered = (0..self.locations.len())
+            .filter(|place| self.is_covered(*place, now, state_of))
+            .count();
+        if covered < self.quorum {
+            // The last resort: the state of the nodes may be wrong, and a location that answers
+            // frees its handoff node.
+            for place in 0..self.locations.len() {
+                if !self.was_sent(self.locations[place]) {
+                    puts.push(self.send(place, self.locations[place], now));
+                }
+            }
+        }
+        puts
+    }
+
+    fn send(&mut self, place: usize, node: NodeId, now: Duration) -> MemberPut {
+        self.attempts.push(PutAttempt { node, place, started: now, answer: None });
+        MemberPut { node, member: self.group.member_at(place) }
+    }
+
+    /// The location itself while it is up, else a handoff node; a suspect location rather than
+    /// none.
+    fn next_node(&self, place: usize, state_of: &impl Fn(NodeId) -> NodeState) -> Option<NodeId> {
+        let own = self.locations[place];
+        let own_if = |state| (!self.was_sent(own) && state_of(own) == state).then_some(own);
+        own_if(NodeState::Up)
+            .or_else(|| self.next_handoff(state_of))
+            .or_else(|| own_if(NodeState::Suspect))
+    }
+
+    /// The next handoff node, chosen by hashing the group key to spread the load.
+    fn next_handoff(&self, state_of: &impl Fn(NodeId) -> NodeState) -> Option<NodeId> {
+        let free =
+            |node: &&NodeId| state_of(**node) == NodeState::Up && self.can_take_member(**node);
+        let score = |node: NodeId| {
+            let mut seed = [0; 40];
+            seed[..32].copy_from_slice(&self.group.key.0);
+            seed[32..].copy_from_slice(&node.0.to_be_bytes());
+            (Hash::of(&seed), Reverse(node))
+        };
+        self.handoff_candidates.iter().filter(free).copied().max_by_key(|node| score(*node))
+    }
+
+    /// Whether a member can be sent to this handoff node.
+    fn can_take_member(&self, node: NodeId) -> bool {
+        let mut sent = self.attempts.iter().filter(|sent| sent.node == node);
+        sent.all(|sent| sent.is_durable() && self.holder(sent.place) != Some(node))
+    }
+
+    fn was_sent(&self, node: NodeId) -> bool {
+        self.attempts.iter().any(|sent| sent.node == node)
+    }
+
+    /// The node that is recorded for a location: the location itself, or the first handoff node.
+    fn holder(&self, place: usize) -> Option<NodeId> {
+        let mut durable =
+            self.attempts.iter().filter(|sent| sent.place == place && sent.is_durable());
+        let own = durable.clone().find(|sent| sent.node == self.locations[place]);
+        own.or_else(|| durable.next()).map(|sent| sent.node)
+    }
+
+    fn stored_count(&self) -> usize {
+        (0..self.locations.len()).filter(|place| self.holder(*place).is_some()).count()
+    }
+
+    /// Whether a location has its member, or a PUT for it that is not due for a handoff yet.
+    fn is_covered(
+        &self,
+        place: usize,
+        now: Duration,
+        state_of: &impl Fn(NodeId) -> NodeState,
+    ) -> bool {
+        let is_pending = |attempt: &PutAttempt| {
+            attempt.answer.is_none() && now < self.handoff_deadline(attempt, state_of)
+        };
+        self.holder(place).is_some()
+            || self.attempts.iter().any(|attempt| attempt.place == place && is_pending(attempt))
+    }
+
+    /// When a handoff node may replace this PUT.
+    fn handoff_deadline(
+        &self,
+        attempt: &PutAttempt,
+        state_of: &impl Fn(NodeId) -> NodeState,
+    ) -> Duration {
+        if state_of(attempt.node).is_silent() {
+            return attempt.started + HANDOFF_DELAY_SILENT;
+        }
+        self.until(attempt, PUT_TIMEOUT, HANDOFF_DELAY)
+    }
+
+    /// When this PUT times out.
+    fn answer_deadline(
+        &self,
+        attempt: &PutAttempt,
+        state_of: &impl Fn(NodeId) -> NodeState,
+    ) -> Duration {
+        if state_of(attempt.node).is_silent() {
+            return self.until(attempt, PUT_TIMEOUT_SILENT, HANDOFF_DELAY_SILENT);
+        }
+        self.until(attempt, PUT_TIMEOUT, STRAGGLER_MAX)
+    }
+
+    /// The deadline of a PUT: `timeout` after its start, or `grace` after the quorum if that is
+    /// earlier.
+    fn until(&self, attempt: &PutAttempt, timeout: Duration, grace: Duration) -> Duration {
+        let timeout = attempt.started + timeout;
+        self.quorum_at.map_or(timeout, |at| {
+            timeout.min(attempt.started.max(at) + grace).min(at + STRAGGLER_MAX)
+        })
+    }
+
+    /// Whether the answer still matters.
+    fn is_awaited(&self, attempt: &PutAttempt) -> bool {
+        attempt.answer.is_none()
+            && (self.quorum_at.is_none() || self.holder(attempt.place).is_none())
+    }
+
+    /// The members that are not at their location: on a handoff node, or missing.
+    fn misplaced(&self) -> Vec<MisplacedReplica> {
+        let locations = self.locations.iter().enumerate();
+        let elsewhere = locations.filter_map(|(at, place)| {
+            let chunk = self.group.members[self.group.member_at(at)].hash;
+            let handoff = self.holder(at);
+            (handoff != Some(*place)).then_some(MisplacedReplica {
+                chunk,
+                location: *place,
+                handoff,
+            })
+        });
+        elsewhere.collect()
+    }
+
+    fn quorum_error(&self, state_of: &impl Fn(NodeId) -> NodeState) -> QuorumError {
+        let holders: Vec<_> =
+            (0..self.locations.len()).filter_map(|place| self.holder(place)).collect();
+        let nodes = self
+            .locations
+            .iter()
+            .chain(&self.handoff_candidates)
+            .filter(|node| !holders.contains(node));
+        let missing =
+            nodes.map(|node| (*node, self.missing_reason(*node, state_of(*node)))).collect();
+
+        let stripe = self.group.is_stripe();
+        let locations = self.locations.len();
+        QuorumError { stripe, stored: holders.len(), quorum: self.quorum, locations, missing }
+    }
+
+    fn missing_reason(&self, node: NodeId, state: NodeState) -> MissingReason {
+        let last = self.attempts.iter().rfind(|sent| sent.node == node);
+        match (last.and_then(|sent| sent.answer.as_ref()), state) {
+            (Some(PutOutcome::Full), _) => MissingReason::Full,
+            (Some(PutOutcome::Failed(why)), _) => MissingReason::Failed(why.clone()),
+            (_, NodeState::Suspect) => MissingReason::Suspect,
+            (_, NodeState::Down) => MissingReason::Down,
+            (None, NodeState::Full) if last.is_none() => MissingReason::Full,
+            _ => MissingReason::NoAnswer,
+        }
+    }
+}

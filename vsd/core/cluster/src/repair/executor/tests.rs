@@ -1,0 +1,55 @@
+//! Tests what the status shows after an operator's action.
+
+use futures::executor::block_on;
+use vs_core::{id::NodeId, layout::DesiredState};
+
+use super::*;
+use crate::repair::stage::TestCluster;
+
+const PAUSE_MOVES: OperatorAction = OperatorAction::Pause(ActionTarget::Moves);
+
+/// The status that the first pass after an action publishes.
+fn status_after(action: OperatorAction, cluster: TestCluster) -> RepairStatus {
+    let repairer = Repairer::new(cluster);
+    block_on(repairer.apply_action(action)).expect("the action is applied");
+
+    repairer.survey_requested.store(false, Relaxed);
+    block_on(repairer.run_pass(&mut None)).expect("the pass succeeds");
+    repairer.status()
+}
+
+#[test]
+fn pausing_moves_does_not_show_repair_as_paused() {
+    let status = status_after(PAUSE_MOVES, TestCluster::of(3));
+
+    assert_eq!((status.moves.state, status.repair.state), (WorkState::Paused, WorkState::Idle));
+}
+
+#[test]
+fn a_drain_shows_as_paused_while_moves_are_paused() {
+    let cluster = TestCluster::of(4);
+    let desired_state = DesiredState::Draining;
+    cluster.run(Command::NodeSetDesiredState { node: NodeId(4), desired_state });
+
+    assert_eq!(status_after(PAUSE_MOVES, cluster).moves.state, WorkState::Paused);
+}
+
+#[test]
+fn a_pass_that_began_before_an_action_leaves_it_in_the_status() {
+    let repairer = Repairer::new(TestCluster::of(3));
+
+    block_on(async {
+        let (context, state) = repairer.load_context().await?.expect("this node leads");
+        let mut term = TermState::new(&context);
+        let failed = term.take_recent_failures(Duration::ZERO);
+        let survey = Survey::run(&repairer.host, &context, &state, failed, term.task_limit).await?;
+
+        repairer.apply_action(PAUSE_MOVES).await.expect("moves are paused");
+        repairer.publish_progress(&mut term, &context, &survey).await
+    })
+    .expect("the pass succeeds");
+
+    let status = repairer.status();
+    assert_eq!(status.moves.state, WorkState::Paused);
+    assert!(status.last_pass_at_ms.is_some(), "what the survey found is still published");
+}

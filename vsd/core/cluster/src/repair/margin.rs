@@ -1,0 +1,153 @@
+//! How many more nodes the videos survive, by where their chunks are.
+//!
+//! A group that is complete in its layout may still have no spare member, because the layout has
+//! shrunk. So this counts the nodes that hold members, and not the locations that are filled.
+
+use std::collections::BTreeSet;
+
+use vs_core::{
+    id::{AssetId, NodeId},
+    layout::Scheme,
+    limit::PAGE_ITEMS_MAX,
+};
+use vsd_core_state::meta::{
+    TableError, View,
+    table::{AssetRecord, Redundancy},
+};
+
+/// So many assets are named in a hint.
+const NAMED_MAX: usize = 20;
+
+/// What a survey has found of all videos outside the trash that have chunks on nodes.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Margin {
+    /// The losses that the video which is worst off survives. `None` if there is no video.
+    pub survivable_losses: Option<usize>,
+    /// The assets that survive fewer losses than their scheme promises.
+    pub at_risk: u64,
+    /// Some of those, whose chosen scheme needs more nodes than the layout has. Only an operator
+    /// can help them.
+    pub short_of_nodes: Vec<AssetId>,
+}
+
+/// How many nodes a slot has now, and has ever had.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ClusterWidth {
+    pub current: usize,
+    pub(crate) widest: usize,
+}
+
+impl ClusterWidth {
+    /// The losses that a scheme survives on as many nodes as the cluster has had. A cluster that
+    /// never had three nodes cannot be blamed for having two replicas.
+    pub(crate) fn promised_losses(self, scheme: Scheme) -> usize {
+        // Stripes are written only to enough nodes, also by releases that kept no width.
+        let nodes = if scheme.is_erasure_coded() { scheme.width() } else { self.widest };
+        spare_members(scheme, nodes)
+    }
+}
+
+impl Margin {
+    /// Counts an asset whose worst group survives so many losses.
+    pub fn add(
+        &mut self,
+        view: &View<'_>,
+        asset: &AssetRecord,
+        losses: usize,
+        width: ClusterWidth,
+    ) -> Result<(), TableError> {
+        let is_at_risk = losses < width.promised_losses(asset.scheme);
+        let is_worst = self.survivable_losses.is_none_or(|worst| losses < worst);
+        if !is_at_risk && !is_worst {
+            return Ok(());
+        }
+
+        // A damaged video has an alarm of its own.
+        let videos = view.videos_of(asset.id, PAGE_ITEMS_MAX)?;
+        if asset.damaged || videos.iter().all(|video| video.trashed.is_some()) {
+            return Ok(());
+        }
+
+        if is_worst {
+            self.survivable_losses = Some(losses);
+        }
+        self.at_risk += u64::from(is_at_risk);
+
+        let is_chosen = matches!(asset.redundancy, Redundancy::Replicate(_) | Redundancy::Erasure);
+        let cannot_recover =
+            spare_members(asset.scheme, width.current) < width.promised_losses(asset.scheme);
+        if is_at_risk && is_chosen && cannot_recover && self.short_of_nodes.len() < NAMED_MAX {
+            self.short_of_nodes.push(asset.id);
+        }
+        Ok(())
+    }
+}
+
+/// The members that a scheme has beyond those that a read needs, on so many nodes.
+#[must_use]
+pub fn spare_members(scheme: Scheme, nodes: usize) -> usize {
+    scheme.width().min(nodes).saturating_sub(scheme.data_count())
+}
+
+/// The most nodes that may fail, whichever they are, with `needed` members of a group left.
+/// `holders` has the nodes of each member. It is 0 too if the group cannot be read now.
+pub(super) fn survivable_losses(holders: &[Vec<NodeId>], needed: usize) -> usize {
+    let Some(spare) = holders.len().checked_sub(needed) else { return 0 };
+
+    // The group is lost with all holders of `spare + 1` members. A group has at most five, so all
+    // choices of them are tried.
+    let nodes_of =
+        |members: Vec<&Vec<NodeId>>| BTreeSet::from_iter(members.into_iter().flatten()).len();
+    let fewest_nodes = choices(holders, spare + 1).map(nodes_of).min();
+    fewest_nodes.unwrap_or(0).saturating_sub(1)
+}
+
+/// Every way to choose so many of a few items. The bits of a number say which are chosen.
+fn choices<T>(items: &[T], count: usize) -> impl Iterator<Item = Vec<&T>> {
+    let chosen_by = |bits: u32| {
+        let chosen = items.iter().enumerate().filter(move |(at, _)| bits & (1 << at) != 0);
+        chosen.map(|(_, item)| item).collect()
+    };
+    (0_u32..1 << items.len()).filter(move |bits| bits.count_ones() as usize == count).map(chosen_by)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    const NODES: u64 = 6;
+
+    /// Whether enough members are left without the nodes in this set of bits.
+    fn is_readable(holders: &[Vec<NodeId>], needed: usize, failed: u32) -> bool {
+        let is_up = |node: &NodeId| failed & (1 << node.0) == 0;
+        holders.iter().filter(|nodes| nodes.iter().any(is_up)).count() >= needed
+    }
+
+    proptest! {
+        #[test]
+        fn any_so_many_nodes_may_fail_and_not_one_more(
+            drawn in prop::collection::vec(prop::collection::btree_set(0..NODES, 0..4), 1..=5),
+            needed in 1..=3_usize,
+        ) {
+            let holders: Vec<Vec<_>> = drawn.into_iter().map(|nodes| nodes.into_iter().map(NodeId).collect()).collect();
+            let losses = survivable_losses(&holders, needed);
+            let survives = |count: usize| {
+                let mut sets = (0_u32..1 << NODES).filter(|set| set.count_ones() as usize == count);
+                sets.all(|failed| is_readable(&holders, needed, failed))
+            };
+
+            prop_assert!(survives(losses) || (losses == 0 && !survives(0)));
+            prop_assert!(!survives(losses + 1));
+        }
+    }
+
+    #[test]
+    fn a_scheme_promises_only_what_the_cluster_had_nodes_for() {
+        let promised = |scheme, widest| ClusterWidth { current: 1, widest }.promised_losses(scheme);
+        assert_eq!([1, 2, 3, 5].map(|widest| promised(Scheme::REPLICATED, widest)), [0, 1, 2, 2]);
+        assert_eq!(promised(Scheme::Replicate(1), 5), 0);
+        assert_eq!(promised(Scheme::ERASURE_CODED, 3), 2);
+    }
+}

@@ -1,0 +1,151 @@
+//! Shrinks one asset: a [`Migration`] to a version whose original is derived.
+//!
+//! Invariants:
+//! - The stored original is given up only after it was rebuilt from stored chunks (DUR-3), and
+//!   after every replica of the other tracks was read and verified.
+//! - Only the recipes are written, so this works on a full disk.
+
+use bytes::Bytes;
+use futures::FutureExt;
+use vs_core::{
+    derived::rebuild::{Ingredients, StoredChunks},
+    limit::CHUNK_BYTES_MAX,
+    manifest::Track,
+    read::chunk_list::ChunkList,
+};
+
+use super::migrate::{Migration, MigrationError};
+use crate::{
+    cluster::{
+        io::{MetaState, NodeHost, Unavailable},
+        read::ChunkReader,
+        track_builder::{TrackBuilder, split_into_chunks},
+    },
+    derive::{
+        manifest::DerivedTrack,
+        policy::sources_among,
+        proof::{Proof, ProvenOriginal},
+        recipes::{RecipeMaker, RecipeSize, empty_rest_track},
+    },
+};
+
+/// Progress has three equal parts: the recipes, the proof, and checking the stored tracks.
+const PASSES: u64 = 3;
+/// Recipes may be written to a full disk while they take less than this part of the original.
+const FULL_DISK_DIVISOR: u64 = 8;
+
+impl<'a, S: NodeHost> Migration<'a, S> {
+    /// Writes the version with a derived original, and commits it. Returns the length of the track
+    /// `rest`.
+    pub(super) async fn shrink(&mut self) -> Result<u64, MigrationError> {
+        let old = self.asset.clone();
+        // The original is the first track of every asset that has one.
+        let original = &old.tracks[0];
+        let sources = sources_among(&old.tracks);
+
+        let reader = self.reader()?;
+        let stored_original = reader.list(old.version, original).await?;
+        let source_lists = reader.list_each(old.version, &sources).await?;
+
+        // The recipes come first, because they show whether the rest of the work is of any use.
+        let (sizes, rest) =
+            self.store_recipes(&reader, &stored_original, &source_lists).boxed().await?;
+        let rest_list = reader.list(self.pending.version, &rest).await?;
+        let ingredients = Ingredients { rest: rest_list, sources: source_lists };
+        let proven = self.prove(&reader, &ingredients, &sizes, original).boxed().await?;
+
+        let derived = DerivedTrack::new(&proven, &original.codec, &sources, self.ballot);
+        for part in derived.parts {
+            self.put_part(part).await?;
+        }
+        let mut tracks = vec![derived.track];
+        for at in 1..old.tracks.len() {
+            tracks.push(self.write_track(at).boxed().await?);
+        }
+        let rest_bytes = rest.bytes;
+        tracks.push(rest);
+        self.verify_written().await?;
+
+        // An operator who has stopped it meanwhile expects the original to stay.
+        self.report_progress().await?;
+        self.wait_while_paused().await?;
+        self.commit(tracks).await?;
+        Ok(rest_bytes)
+    }
+
+    /// It reads both versions, since they have the same scheme and the same layout.
+    fn reader(&self) -> Result<ChunkReader<'a, S>, Unavailable> {
+        let host = &self.repairer.host;
+        let state = host.local_state();
+        ChunkReader::new(
+            host,
+            &state.view(),
+            self.asset.id,
+            self.pending.scheme,
+            self.pending.epoch,
+        )
+    }
+
+    /// Walks the stored original, and writes the track `rest`.
+    async fn store_recipes(
+        &mut self,
+        reader: &ChunkReader<'_, S>,
+        original: &ChunkList,
+        sources: &[ChunkList],
+    ) -> Result<(Vec<RecipeSize>, Track), MigrationError> {
+        let mut builder = TrackBuilder::new(empty_rest_track(), self.ballot, self.pending.scheme);
+        let mut maker = RecipeMaker::new(reader, sources, original.bytes());
+
+        for listed in original.chunks() {
+            let recipes = maker.push(reader.read(listed).await?).await?;
+            self.frees_space = maker.recipe_bytes() < original.bytes() / FULL_DISK_DIVISOR;
+            self.write_recipes(&mut builder, recipes).await?;
+            self.count_read(listed.chunk.bytes).await?;
+        }
+        self.write_recipes(&mut builder, maker.flush()).await?;
+
+        let rest = self.finish_track(builder, &empty_rest_track()).await?;
+        self.frees_space = false;
+        Ok((maker.sizes, rest))
+    }
+
+    /// Writes a segment of the track `rest`, if there is one.
+    async fn write_recipes(
+        &mut self,
+        builder: &mut TrackBuilder,
+        segment: Option<Bytes>,
+    ) -> Result<(), MigrationError> {
+        let Some(segment) = segment else { return Ok(()) };
+        let chunks = split_into_chunks(segment, CHUNK_BYTES_MAX);
+
+        let groups = builder.push_segment(0, 0, chunks);
+        self.write_groups(builder, &empty_rest_track(), groups).await
+    }
+
+    async fn prove(
+        &mut self,
+        reader: &ChunkReader<'_, S>,
+        ingredients: &Ingredients,
+        sizes: &[RecipeSize],
+        original: &Track,
+    ) -> Result<ProvenOriginal, MigrationError> {
+        let mut proof = Proof::new(reader, ingredients, sizes);
+
+        while let Some(bytes) = proof.step().await? {
+            self.count_read(bytes).await?;
+        }
+        Ok(proof.finish(original.sha256)?)
+    }
+
+    /// One of the passes has handled this many bytes of the original.
+    pub(super) fn count_pass(&mut self, bytes: u64) {
+        self.job.bytes_done = (self.job.bytes_done + bytes / PASSES).min(self.job.bytes_total);
+    }
+
+    /// A pass has read a chunk of the original.
+    async fn count_read(&mut self, bytes: u32) -> Result<(), MigrationError> {
+        self.count_pass(bytes.into());
+        self.pace_read(bytes.into()).await?;
+        self.report_if_due().await
+    }
+}

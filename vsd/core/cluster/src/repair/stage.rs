@@ -1,0 +1,322 @@
+//! An in-memory cluster for tests of the leader: the real state machine, fake nodes and a fake
+//! clock.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    future::pending,
+    sync::{Arc, Mutex, MutexGuard},
+    time::Duration,
+};
+
+use bytes::Bytes;
+use futures::{executor::LocalPool, task::LocalSpawnExt};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::{ChunkHash, Hash},
+    id::{AssetId, Ballot, NodeId},
+    manifest::{ChunkRef, ORIGINAL_TRACK},
+    read::gather::{ChunkSource, FetchError},
+    state::{NodeState, ReplicaState},
+    sync::lock,
+};
+use vsd_core_state::{
+    meta::{
+        Command, LayoutCache, MemKvStore, View,
+        table::{
+            AssetRecord, JobRecord, LeaderTerm, Redundancy, Response, SourceInfo, tiers::TierRecord,
+        },
+    },
+    testing::{TestMeta, begin, code, commit, part_of, put, track_of, upload_id, video_id},
+};
+
+use super::executor::Repairer;
+use crate::cluster::{
+    io::{ChunkQuery, MetaState, NodeHost, OpenTier, PutError, PutTerms, RepairEvent, Unavailable},
+    view::{ClusterNode, ClusterView, FullNodeReport},
+};
+
+/// The cluster as its leader sees it. Clones share it.
+#[derive(Clone)]
+pub(crate) struct TestCluster {
+    inner: Arc<Mutex<TestClusterInner>>,
+    layouts: LayoutCache,
+}
+
+/// The command at which the leader crashes, and whether it is applied.
+type CrashPoint = (fn(&Command) -> bool, bool);
+
+struct TestClusterInner {
+    meta: TestMeta,
+    view: ClusterView,
+    held: BTreeMap<ChunkHash, (Bytes, BTreeSet<NodeId>)>,
+    now: Duration,
+    /// Sleeps never end later than this.
+    until: Duration,
+    /// Where the leader crashes.
+    crash_at: Option<CrashPoint>,
+    proposed: Vec<Command>,
+}
+
+impl TestCluster {
+    /// A cluster with this many nodes, led by the first one.
+    pub(crate) fn of(nodes: u8) -> Self {
+        let meta = TestMeta::of(nodes);
+        let node = |id| ClusterNode { state: NodeState::Up, ..ClusterNode::unknown(NodeId(id)) };
+        let epoch = meta.view().current_epoch().expect("readable").expect("bootstrapped");
+        let view = ClusterView {
+            leader: Some(NodeId(1)),
+            epoch,
+            nodes: (1..=nodes.into()).map(node).collect(),
+        };
+        let zero = Duration::ZERO;
+        let inner = TestClusterInner {
+            meta,
+            view,
+            held: BTreeMap::new(),
+            now: zero,
+            until: zero,
+            crash_at: None,
+            proposed: vec![],
+        };
+        Self { inner: Arc::new(Mutex::new(inner)), layouts: LayoutCache::default() }
+    }
+
+    fn inner(&self) -> MutexGuard<'_, TestClusterInner> {
+        lock(&self.inner)
+    }
+
+    /// Applies a command of another node.
+    pub(crate) fn run(&self, command: Command) {
+        let response = self.inner().meta.run(command);
+        assert!(code(&response).is_none(), "{response:?}");
+    }
+
+    /// Adds a video with two tracks of one chunk each, stored on every node of the layout.
+    pub(crate) fn add_video(&self, n: u8) -> AssetId {
+        let mut inner = self.inner();
+        let asset = inner.meta.open(begin(n));
+        let ballot = Ballot(1);
+        let nodes =
+            inner.meta.view().current_layout().expect("readable").expect("bootstrapped").nodes;
+        let nodes: BTreeSet<_> = nodes.iter().map(|node| node.id).collect();
+
+        let mut part = |name, byte: u8| {
+            let hash = Hash::of(&[byte]);
+            inner.held.insert(hash, (Bytes::from(vec![byte]), nodes.clone()));
+            part_of(name, 0, vec![ChunkRef { hash, bytes: 1 }])
+        };
+        let original = part(ORIGINAL_TRACK, n);
+        let video = part("v0", 100 + n);
+
+        let track = Box::new(track_of(ORIGINAL_TRACK, ballot, std::slice::from_ref(&original), n));
+        let upload = upload_id(n);
+        let source = SourceInfo::default();
+        for command in [
+            Command::UploadReceived { upload, ballot, sha256: Hash::of(&[n]), bytes: 1 },
+            put(asset, ballot, &original),
+            Command::OriginalStored { upload, ballot, source, track, sidecars: Vec::new() },
+            put(asset, ballot, &video),
+            commit(n, vec![track_of("v0", ballot, &[video], 100 + n)], ballot),
+        ] {
+            let response = inner.meta.run(command);
+            assert!(code(&response).is_none(), "{response:?}");
+        }
+        asset
+    }
+
+    /// Sets the number of replicas that video `n` should have.
+    pub(crate) fn set_copies(&self, n: u8, copies: u8) {
+        let redundancy = Redundancy::Replicate(copies);
+        self.run(Command::RedundancySet { video: video_id(n), redundancy });
+    }
+
+    pub(crate) fn set_layout(&self, ids: &[u64]) {
+        let mut inner = self.inner();
+        inner.meta.set_layout(ids);
+        inner.view.epoch = inner.view.epoch.next();
+    }
+
+    pub(crate) fn set_condition(&self, node: u64, state: NodeState) {
+        let mut inner = self.inner();
+        let node = inner
+            .view
+            .nodes
+            .iter_mut()
+            .find(|known| known.id == NodeId(node))
+            .expect("it is known");
+        node.state = state;
+    }
+
+    /// The leader crashes before or after this command is applied.
+    pub(crate) fn crash_leader_at(&self, crash_at: fn(&Command) -> bool, applied: bool) {
+        self.inner().crash_at = Some((crash_at, applied));
+    }
+
+    /// The same node leads again in a new term.
+    pub(crate) fn elect_again(&self) {
+        self.inner().crash_at = None;
+        let term = self.state().view().clock().expect("readable").term.term + 1;
+        self.run(Command::Tick { term: LeaderTerm::new(term, NodeId(1)), elapsed_ms: 1 });
+    }
+
+    /// Runs a new leader for this long. Returns the commands that it proposed.
+    pub(crate) fn run_leader<F: Future<Output = ()>>(
+        &self,
+        work: impl FnOnce(Arc<Repairer<Self>>) -> F + 'static,
+        secs: u64,
+    ) -> Vec<Command> {
+        let until = self.inner().now + Duration::from_secs(secs);
+        self.inner().until = until;
+        self.inner().proposed.clear();
+        let mut pool = LocalPool::new();
+        let repairer = Arc::new(Repairer::new(self.clone()));
+        let working = async move { work(repairer).await };
+        pool.spawner().spawn_local(working).expect("the pool is there");
+        pool.run_until_stalled();
+        std::mem::take(&mut self.inner().proposed)
+    }
+
+    pub(crate) fn state(&self) -> TestState {
+        TestState(self.inner().meta.tables.clone())
+    }
+
+    pub(crate) fn asset(&self, id: AssetId) -> AssetRecord {
+        self.inner().meta.asset(id)
+    }
+
+    pub(crate) fn jobs(&self) -> Vec<JobRecord> {
+        self.state().view().jobs(None, 100).expect("readable")
+    }
+}
+
+pub(crate) struct TestState(MemKvStore);
+
+impl MetaState for TestState {
+    fn view(&self) -> View<'_> {
+        View::new(&self.0)
+    }
+
+    fn applied_index(&self) -> Result<u64, vsd_core_state::meta::TableError> {
+        Ok(0)
+    }
+}
+
+impl ChunkSource for TestCluster {
+    async fn get(&self, node: NodeId, _: AssetId, chunk: ChunkHash) -> Result<Bytes, FetchError> {
+        let inner = self.inner();
+        let held = inner.held.get(&chunk).filter(|(_, nodes)| nodes.contains(&node));
+        held.map(|(bytes, _)| bytes.clone())
+            .ok_or_else(|| FetchError::Absent(format!("{node} has no {chunk}")))
+    }
+
+    fn report_corrupt(&self, _: NodeId, _: AssetId, _: ChunkHash) {}
+
+    async fn run_blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Option<T> {
+        Some(work())
+    }
+}
+
+impl NodeHost for TestCluster {
+    type State = TestState;
+
+    fn node_id(&self) -> NodeId {
+        NodeId(1)
+    }
+
+    fn now(&self) -> Duration {
+        self.inner().now
+    }
+
+    fn wall_ms(&self) -> u64 {
+        u64::try_from(self.now().as_millis()).expect("not that long")
+    }
+
+    /// The cluster's clock advances too.
+    async fn sleep(&self, wait: Duration) {
+        let is_over = {
+            let mut inner = self.inner();
+            inner.now += wait;
+            inner.meta.advance_ms(u64::try_from(wait.as_millis()).expect("not that long"));
+            inner.now > inner.until
+        };
+        if is_over {
+            pending::<()>().await;
+        }
+    }
+
+    fn cluster_view(&self) -> Arc<ClusterView> {
+        Arc::new(self.inner().view.clone())
+    }
+
+    fn leader_term(&self) -> Option<LeaderTerm> {
+        self.inner().meta.view().clock().ok().map(|clock| clock.term)
+    }
+
+    fn incarnation(&self) -> u64 {
+        0
+    }
+
+    fn layouts(&self) -> &LayoutCache {
+        &self.layouts
+    }
+
+    async fn linearizable_state(&self) -> Result<TestState, Unavailable> {
+        Ok(self.state())
+    }
+
+    fn local_state(&self) -> TestState {
+        self.state()
+    }
+
+    async fn propose(&self, command: Command) -> Result<Response, Unavailable> {
+        let (response, crash_at) = {
+            let mut inner = self.inner();
+            let crash_at = inner.crash_at.filter(|(crash_at, _)| crash_at(&command));
+            inner.proposed.push(command.clone());
+            let is_applied = crash_at.is_none_or(|(_, applied)| applied);
+            (is_applied.then(|| inner.meta.run(command)), crash_at.is_some())
+        };
+        match response.filter(|_| !crash_at) {
+            Some(response) => Ok(response),
+            None => pending().await,
+        }
+    }
+
+    async fn query_chunks(&self, query: ChunkQuery, chunks: &[ChunkHash]) -> Vec<ReplicaState> {
+        let inner = self.inner();
+        let has =
+            |chunk| inner.held.get(chunk).is_some_and(|(_, nodes)| nodes.contains(&query.node));
+        chunks
+            .iter()
+            .map(|chunk| if has(chunk) { ReplicaState::Stored } else { ReplicaState::Missing })
+            .collect()
+    }
+
+    async fn put_chunk(
+        &self,
+        node: NodeId,
+        _: AssetId,
+        chunk: ChunkHash,
+        bytes: Bytes,
+        _: PutTerms,
+        _: Duration,
+    ) -> Result<(), PutError> {
+        self.inner().held.entry(chunk).or_insert_with(|| (bytes, BTreeSet::new())).1.insert(node);
+        Ok(())
+    }
+
+    async fn read_own_copy(&self, _: AssetId, _: ChunkHash) -> Option<Bytes> {
+        None
+    }
+
+    async fn open_tier(&self, _: &TierRecord) -> Result<OpenTier, Failure> {
+        Err(Failure::new(ErrorCode::NotSupported, "only the simulator has a store"))
+    }
+
+    fn report_full_nodes(&self, _: FullNodeReport) {}
+
+    fn on_event(&self, _: RepairEvent<'_>) {}
+}

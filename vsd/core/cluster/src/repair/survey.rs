@@ -1,0 +1,613 @@
+//! One pass over all assets: which replicas are missing or in the wrong place.
+//!
+//! Queries each node for the chunks that it should have, part by part; [`plan`] evaluates the
+//! responses. Nodes respond from their index, and the task limit bounds memory.
+
+use std::collections::{BTreeMap, HashSet};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::{ChunkHash, Hash},
+    id::{AssetId, Epoch, NodeId},
+    manifest::Part,
+};
+use vsd_core_state::meta::{
+    TableError, View,
+    table::{
+        AssetRecord, AssetState,
+        renditions::{RenditionKey, rendition_of_draft},
+    },
+};
+
+use super::{
+    cluster_state::{ChunkReport, LayoutHistory, MisplacedReplicas, PassContext},
+    margin::Margin,
+    plan::{self, GroupHealth, GroupPlacement, Recoverability, RepairPlan},
+    priority::{TaskClass, TaskLimit, TaskPriority, keep_most_urgent},
+    task::{CopyTask, TaskKind},
+};
+use crate::cluster::{
+    io::{BackgroundWork, MetaState, NodeHost},
+    scan::asset_page,
+};
+
+/// Disks whose usage differs by less count as equally full.
+const FULLNESS_STEP: u64 = 5;
+
+/// A number of chunks, and their total size.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Amount {
+    pub chunks: u64,
+    pub bytes: u64,
+}
+
+impl Amount {
+    pub(crate) fn is_empty(self) -> bool {
+        self.chunks == 0
+    }
+
+    /// Adds another amount to this one.
+    pub(crate) fn join(&mut self, other: Self) {
+        self.chunks += other.chunks;
+        self.bytes += other.bytes;
+    }
+
+    /// Counts one more chunk.
+    fn add(&mut self, bytes: u64) {
+        self.chunks += 1;
+        self.bytes += bytes;
+    }
+}
+
+/// What the survey has found in the groups of one asset so far.
+struct AssetFindings {
+    /// Every location of the target layout has its member.
+    settled: bool,
+    /// Every group can be read.
+    readable: bool,
+    /// The same, and how many losses the worst group survives, without the groups of drafts.
+    are_tracks_readable: bool,
+    survivable_losses: Option<usize>,
+    /// Some group cannot be restored from any node.
+    is_lost: bool,
+    /// The asset can be committed once its tasks are done.
+    can_finish: bool,
+    tasks: Vec<CopyTask>,
+}
+
+impl AssetFindings {
+    /// Adds what the nodes have reported of the groups of one part.
+    fn add_margins(
+        &mut self,
+        placements: &[GroupPlacement<'_>],
+        plans: &[RepairPlan],
+        report: &ChunkReport,
+    ) {
+        self.are_tracks_readable &= plans.iter().all(|plan| plan.health != GroupHealth::Missing);
+
+        let held = |node, chunk: &ChunkHash| report.status(node, chunk);
+        let losses = placements.iter().map(|placement| placement.survivable_losses(held));
+        self.survivable_losses = losses.chain(self.survivable_losses).min();
+    }
+}
+
+/// The result of a survey: the health of all chunks, and the work to do.
+#[derive(Debug, Default)]
+pub(crate) struct Survey {
+    /// Data chunks by the health of their group.
+    pub(crate) healthy: u64,
+    pub(crate) degraded: u64,
+    pub(crate) missing: u64,
+    pub(crate) margin: Margin,
+    /// The most urgent tasks, in order.
+    pub(crate) tasks: Vec<CopyTask>,
+    /// Total data left to write.
+    pub(crate) remaining: BTreeMap<TaskKind, Amount>,
+    /// Members that wait for a node to answer.
+    pub(crate) waiting_for_node: BTreeMap<NodeId, u64>,
+    /// Members that wait for disk space.
+    pub(crate) waiting_for_space: BTreeMap<NodeId, Amount>,
+    /// Bytes that the newest layout places on each node.
+    pub(crate) placed_bytes: BTreeMap<NodeId, u64>,
+    /// Assets that can be committed once their tasks are done, with the epoch of the layout.
+    pub(crate) placeable_after_tasks: BTreeMap<AssetId, Epoch>,
+    /// Members that do not move because an operator stopped moves.
+    pub(crate) stopped_moves: u64,
+    /// Assets that can be committed once they are verified.
+    pub(crate) ready_to_place: Vec<(AssetId, Epoch)>,
+    /// Assets that are marked as damaged and can be read.
+    pub(crate) readable_again: Vec<AssetId>,
+    /// Assets that cannot be read, and are not marked as unreadable yet.
+    pub(crate) newly_unreadable: Vec<AssetId>,
+    /// Assets that have that mark, and can be read.
+    pub(crate) no_longer_unreadable: Vec<AssetId>,
+    /// Assets that are not marked as damaged and have lost chunks.
+    pub(crate) lost: Vec<AssetId>,
+    /// Drafts that have lost chunks, with their generations. That is no damage of their assets.
+    pub(crate) lost_drafts: BTreeMap<RenditionKey, u32>,
+    /// When the survey ended, in wall time.
+    pub(crate) made_at_ms: u64,
+    recently_failed: HashSet<(AssetId, Hash)>,
+    task_limit: TaskLimit,
+    /// Assets that keep an old layout because the current one has too few nodes.
+    pub(crate) short_of_nodes: u64,
+}
+
+/// An asset with its layouts and its misplaced replicas.
+pub(crate) struct AssetPlacement<'a> {
+    pub(crate) asset: &'a AssetRecord,
+    pub(crate) epochs: LayoutHistory,
+    pub(crate) misplaced: MisplacedReplicas,
+}
+
+impl<'a> AssetPlacement<'a> {
+    /// None when the asset is not live, or its layout is not kept.
+    pub(crate) fn new(
+        context: &PassContext,
+        view: &View<'_>,
+        asset: &'a AssetRecord,
+    ) -> Result<Option<Self>, TableError> {
+        if asset.state != AssetState::Live {
+            return Ok(None);
+        }
+        let Some(epochs) = context.layouts_since(asset.placement_epoch) else { return Ok(None) };
+        let misplaced = MisplacedReplicas::load(view, asset.id)?;
+        Ok(Some(Self { asset, epochs, misplaced }))
+    }
+
+    /// Whether its version is complete, so that it can move to a newer layout.
+    fn is_placeable(&self) -> bool {
+        self.asset.is_finished() && self.asset.pending.is_none()
+    }
+
+    /// The index of the [target layout](plan::target_layout) among its layouts.
+    pub(crate) fn target_index(&self, context: &PassContext) -> usize {
+        let layouts = self.epochs.layouts();
+        let target =
+            plan::target_layout(self.asset.scheme, layouts, |node| context.node_state(node));
+        let at = target
+            .and_then(|target| layouts.iter().position(|layout| layout.epoch == target.epoch));
+        at.filter(|_| self.is_placeable()).unwrap_or(0)
+    }
+}
+
+/// Tracks and numbers of all parts of an asset.
+pub(crate) fn part_ids(asset: &AssetRecord) -> impl Iterator<Item = (usize, u32)> + use<> {
+    let counts: Vec<_> = asset.tracks.iter().map(|track| track.parts.len()).collect();
+    counts
+        .into_iter()
+        .enumerate()
+        .flat_map(|(track, parts)| (0..).take(parts).map(move |no| (track, no)))
+}
+
+/// A part of the current version; none when the asset has changed meanwhile.
+///
+/// A part that cannot be decoded is reported to the host and is none as well. An error would end
+/// the whole pass, and so keep all other assets from being repaired.
+pub(crate) fn load_part(
+    host: &impl NodeHost,
+    state: &impl MetaState,
+    asset: &AssetRecord,
+    (track, no): (usize, u32),
+) -> Result<Option<Part>, TableError> {
+    let Some(track) = asset.tracks.get(track) else { return Ok(None) };
+    let bytes = state.view().part(asset.id, asset.version, track.ballot, &track.name, no)?;
+    let Some(bytes) = bytes else { return Ok(None) };
+
+    match Part::decode(&bytes) {
+        Ok(part) => Ok(Some(part)),
+        Err(error) => {
+            let what = format!("part {no} of track {} of {} is damaged", track.name, asset.id);
+            let failure = Failure::new(ErrorCode::Integrity, what).because(error);
+            BackgroundWork::ReadParts.report(host, failure);
+            Ok(None)
+        }
+    }
+}
+
+/// Asks all nodes for groups that cannot be read from their locations, unless a silent node may
+/// still return with them. A group that is found counts as degraded. Returns whether any is lost.
+async fn search_all_nodes(
+    host: &impl NodeHost,
+    context: &PassContext,
+    asset: AssetId,
+    placements: &[GroupPlacement<'_>],
+    plans: &mut [RepairPlan],
+) -> bool {
+    let missing =
+        placements.iter().zip(plans).filter(|(_, plan)| plan.health == GroupHealth::Missing);
+    let missing: Vec<_> = missing.collect();
+    if missing.is_empty() || context.awaits_node() {
+        return false;
+    }
+
+    let up = context.nodes_up();
+    let mut desired = Vec::new();
+    for (placement, _) in &missing {
+        for member in &placement.group.members {
+            desired.extend(up.iter().map(|node| (*node, member.hash)));
+        }
+    }
+    let report = context.query_chunks(host, asset, desired, false).await;
+
+    let mut is_lost = false;
+    for (placement, plan) in missing {
+        let held = |node, chunk: &ChunkHash| report.status(node, chunk);
+        match placement.recoverability_from(&up, held) {
+            Recoverability::Yes => plan.health = GroupHealth::Degraded,
+            Recoverability::Unknown => {}
+            Recoverability::Lost => is_lost = true,
+        }
+    }
+    is_lost
+}
+
+impl Survey {
+    /// Surveys these assets again, to see which still have lost chunks.
+    pub(crate) async fn recheck_losses<S: NodeHost>(
+        host: &S,
+        context: &PassContext,
+        state: &S::State,
+        assets: &[AssetId],
+    ) -> Result<Self, TableError> {
+        let mut survey = Self::default();
+        for asset in assets {
+            let Some(asset) = state.view().asset(*asset)? else { continue };
+            if let Some(subject) = AssetPlacement::new(context, &state.view(), &asset)? {
+                survey.inspect_asset(host, context, state, &subject).await?;
+            }
+        }
+        Ok(survey)
+    }
+
+    /// Surveys all assets. Tasks that failed recently give way to others.
+    pub(crate) async fn run<S: NodeHost>(
+        host: &S,
+        context: &PassContext,
+        state: &S::State,
+        failed: HashSet<(AssetId, Hash)>,
+        task_limit: TaskLimit,
+    ) -> Result<Self, TableError> {
+        let mut survey = Self { recently_failed: failed, task_limit, ..Self::default() };
+        let mut after = None;
+        loop {
+            let page = asset_page(host, state, after).await?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.id);
+            for asset in &page {
+                if let Some(subject) = AssetPlacement::new(context, &state.view(), asset)? {
+                    survey.inspect_asset(host, context, state, &subject).await?;
+                }
+            }
+        }
+
+        survey.keep_most_urgent();
+        survey.made_at_ms = host.wall_ms();
+        Ok(survey)
+    }
+
+    async fn inspect_asset<S: NodeHost>(
+        &mut self,
+        host: &S,
+        context: &PassContext,
+        state: &S::State,
+        subject: &AssetPlacement<'_>,
+    ) -> Result<(), TableError> {
+        let asset = subject.asset;
+        let layouts = subject.epochs.layouts();
+        let to = subject.target_index(context);
+        let mut seen = AssetFindings {
+            settled: true,
+            readable: true,
+            are_tracks_readable: true,
+            survivable_losses: None,
+            is_lost: false,
+            can_finish: true,
+            tasks: Vec::new(),
+        };
+
+        // A newer layout that is not the target yet still has better locations than a node that is
+        // gone.
+        let fallback = layouts.last().filter(|_| to + 1 < layouts.len());
+
+        for name in part_ids(asset) {
+            let Some(part) = load_part(host, state, asset, name)? else { return Ok(()) };
+            let groups: Vec<_> = part.groups(asset.id, asset.scheme).collect();
+            let misplaced: Vec<_> =
+                groups.iter().map(|group| subject.misplaced.of_group(group)).collect();
+            let placements =
+                groups.iter().zip(&misplaced).map(|(group, misplaced)| GroupPlacement {
+                    group,
+                    placed_layout: &layouts[0],
+                    target: &layouts[to],
+                    fallback_layout: fallback,
+                    misplaced,
+                });
+            let placements: Vec<_> = placements.collect();
+
+            let queries = placements.iter().flat_map(GroupPlacement::replicas_to_query);
+            let report = context.query_chunks(host, asset.id, queries, false).await;
+            let plan_group = |placement: &GroupPlacement<'_>| {
+                placement.plan_repair(
+                    |node| context.node_state(node),
+                    |node, chunk| report.status(node, chunk),
+                )
+            };
+            let mut plans: Vec<_> = placements.iter().map(plan_group).collect();
+            let (track_at, _) = name;
+            let draft = rendition_of_draft(&asset.tracks[track_at]);
+            if search_all_nodes(host, context, asset.id, &placements, &mut plans).await {
+                match draft {
+                    Some(rendition) => {
+                        let key = RenditionKey { asset: asset.id, name: rendition.to_owned() };
+                        self.lost_drafts.insert(key, asset.rendition(rendition).generation);
+                    }
+                    None => seen.is_lost = true,
+                }
+            }
+            if draft.is_none() {
+                seen.add_margins(&placements, &plans, &report);
+            }
+
+            if let Some(newest) = layouts.last() {
+                for (node, chunk) in groups.iter().flat_map(|group| group.replica_locations(newest))
+                {
+                    *self.placed_bytes.entry(node).or_default() += u64::from(chunk.bytes);
+                }
+            }
+            for (placement, plan) in placements.into_iter().zip(plans) {
+                self.add_finding(context, subject, placement, plan, &mut seen);
+            }
+        }
+
+        if let Some(losses) = seen.survivable_losses {
+            self.margin.add(&state.view(), asset, losses, context.width)?;
+        }
+        self.add_asset(context, subject, to, seen);
+        Ok(())
+    }
+
+    /// Records what an asset needs, after all its groups were inspected. `to` is the index of its
+    /// target layout.
+    fn add_asset(
+        &mut self,
+        context: &PassContext,
+        subject: &AssetPlacement<'_>,
+        to: usize,
+        seen: AssetFindings,
+    ) {
+        let asset = subject.asset;
+        let layouts = subject.epochs.layouts();
+        let AssetFindings {
+            settled,
+            readable,
+            are_tracks_readable,
+            is_lost,
+            can_finish,
+            tasks,
+            ..
+        } = seen;
+
+        let needs_commit = subject.is_placeable() && (to > 0 || asset.has_misplaced_replicas());
+        if settled && needs_commit {
+            self.ready_to_place.push((asset.id, layouts[to].epoch));
+        } else if can_finish && needs_commit {
+            self.placeable_after_tasks.insert(asset.id, layouts[to].epoch);
+        }
+
+        if to + 1 < layouts.len() && subject.is_placeable() {
+            self.short_of_nodes += 1;
+        }
+        if readable && asset.damaged && asset.lost_object.is_none() {
+            self.readable_again.push(asset.id);
+        }
+        if is_lost && !asset.damaged {
+            self.lost.push(asset.id);
+        }
+        match (are_tracks_readable, asset.is_unreadable) {
+            (false, false) => self.newly_unreadable.push(asset.id),
+            (true, true) => self.no_longer_unreadable.push(asset.id),
+            (true, false) | (false, true) => {}
+        }
+
+        // All tasks of an asset get the same fullness, so that its moves stay together in the
+        // queue.
+        let targets = tasks.iter().flat_map(|task| &task.writes);
+        let fullness = targets.map(|(node, _)| context.used_percent(*node)).max().unwrap_or(0);
+        for task in tasks {
+            self.push_task(CopyTask { fullness, ..task });
+        }
+    }
+
+    /// Counts a group, and adds a task for what can be written now.
+    fn add_finding(
+        &mut self,
+        context: &PassContext,
+        subject: &AssetPlacement<'_>,
+        placement: GroupPlacement<'_>,
+        mut plan: RepairPlan,
+        seen: &mut AssetFindings,
+    ) {
+        let group = placement.group;
+
+        // A stripe is not whole in a layout that has too few nodes for it, although no location is
+        // empty.
+        let is_cut_short = subject.asset.scheme.is_erasure_coded()
+            && placement.placed_layout.width() < group.width;
+        let counted = match plan.health {
+            GroupHealth::Healthy if is_cut_short => &mut self.degraded,
+            GroupHealth::Healthy => &mut self.healthy,
+            GroupHealth::Degraded => &mut self.degraded,
+            GroupHealth::Missing => &mut self.missing,
+        };
+        *counted += u64::try_from(group.data_count).unwrap_or(0);
+
+        seen.settled &= plan.is_complete();
+        seen.readable &= plan.health != GroupHealth::Missing;
+        seen.can_finish &= plan.waiting_for.is_empty();
+        for node in &plan.waiting_for {
+            *self.waiting_for_node.entry(*node).or_default() += 1;
+        }
+
+        if plan.writes.is_empty() {
+            return;
+        }
+
+        let leaving = group
+            .replica_locations(placement.placed_layout)
+            .map(|(node, _)| node)
+            .find(|node| context.is_draining(*node));
+        let work = match plan.health {
+            GroupHealth::Healthy => leaving.map_or(TaskKind::Move, TaskKind::Drain),
+            GroupHealth::Degraded | GroupHealth::Missing => TaskKind::Repair,
+        };
+
+        if work != TaskKind::Repair && !context.may_move_to(placement.target.epoch) {
+            self.stopped_moves += u64::try_from(plan.writes.len()).unwrap_or(0);
+            seen.can_finish = false;
+            return;
+        }
+
+        let left = self.remaining.entry(work).or_default();
+        for (_, member) in &plan.writes {
+            left.add(group.members[*member].bytes.into());
+        }
+
+        // Writes to full nodes count as remaining work, but get no task.
+        let (full, writes): (Vec<_>, Vec<_>) =
+            plan.writes.drain(..).partition(|(node, _)| context.is_full(*node));
+        for (node, member) in &full {
+            self.waiting_for_space
+                .entry(*node)
+                .or_default()
+                .add(group.members[*member].bytes.into());
+        }
+
+        // A long asset may have more tasks than are kept, and is then not complete after them.
+        let fits = seen.tasks.len() < self.task_limit.get();
+        seen.can_finish &= full.is_empty() && fits;
+        if !writes.is_empty() && fits {
+            seen.tasks.push(CopyTask {
+                asset: subject.asset.id,
+                kind: work,
+                health: plan.health,
+                losses_tolerated: plan.losses_tolerated,
+                group: group.clone(),
+                epochs: subject.epochs.clone(),
+                misplaced: placement.misplaced.to_vec(),
+                writes,
+                fullness: 0,
+            });
+        }
+    }
+
+    /// Whether members wait for a node or for disk space.
+    pub(crate) fn has_waiting_work(&self) -> bool {
+        !self.waiting_for_node.is_empty() || !self.waiting_for_space.is_empty()
+    }
+
+    /// Whether there is a repair that has not failed recently.
+    pub(crate) fn is_urgent(&self) -> bool {
+        self.tasks.iter().any(|task| {
+            task.class() == TaskClass::Repair && !self.recently_failed.contains(&task.key())
+        })
+    }
+
+    fn push_task(&mut self, task: CopyTask) {
+        self.tasks.push(task);
+        if self.tasks.len() >= 2 * self.task_limit.get() {
+            self.keep_most_urgent();
+        }
+    }
+
+    /// Repairs come before moves. Repairs that tolerate the fewest losses come first. Moves to the
+    /// emptiest disks come first, which frees space on the fuller ones.
+    fn keep_most_urgent(&mut self) {
+        let failed = &self.recently_failed;
+        let rank = |task: &CopyTask| {
+            let class = task.class();
+            let weight = match class {
+                TaskClass::Repair | TaskClass::Lost => {
+                    u64::try_from(task.losses_tolerated).unwrap_or(u64::MAX)
+                }
+                TaskClass::Move => task.fullness / FULLNESS_STEP,
+            };
+            TaskPriority {
+                class,
+                has_failed: failed.contains(&task.key()),
+                weight,
+                asset: task.asset,
+            }
+        };
+
+        // An asset that loses a task here will not be complete after this pass.
+        for task in keep_most_urgent(&mut self.tasks, self.task_limit.get(), rank) {
+            self.placeable_after_tasks.remove(&task.asset);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use vs_core::{group::ChunkGroup, manifest::ChunkRef};
+
+    use super::*;
+
+    fn task(asset: u64, work: TaskKind, tolerated: usize, fullness: u64) -> CopyTask {
+        let health =
+            if work == TaskKind::Repair { GroupHealth::Degraded } else { GroupHealth::Healthy };
+        let chunk = ChunkRef { hash: Hash::of(&asset.to_be_bytes()), bytes: 1 };
+        CopyTask {
+            asset: AssetId(asset),
+            kind: work,
+            health,
+            losses_tolerated: tolerated,
+            group: ChunkGroup::replicated(chunk, 3),
+            epochs: LayoutHistory::none(),
+            misplaced: Vec::new(),
+            writes: vec![(NodeId(1), 0)],
+            fullness,
+        }
+    }
+
+    #[test]
+    fn tasks_are_ordered_by_repair_asset_and_target_fullness() {
+        let moves = TaskKind::Move;
+        let drain = TaskKind::Drain(NodeId(5));
+        let failed_task = task(9, TaskKind::Repair, 0, 0);
+        let mut survey =
+            Survey { recently_failed: [failed_task.key()].into(), ..Survey::default() };
+        let tasks = [
+            task(1, moves, 2, 94),
+            task(2, drain, 2, 41),
+            task(3, moves, 1, 43),
+            failed_task,
+            task(2, moves, 2, 41),
+            task(3, moves, 2, 43),
+            task(4, TaskKind::Repair, 1, 99),
+            task(5, TaskKind::Repair, 0, 99),
+        ];
+        tasks.into_iter().for_each(|task| survey.push_task(task));
+        survey.keep_most_urgent();
+        let order: Vec<_> = survey.tasks.iter().map(|task| task.asset.0).collect();
+        assert_eq!(order, [5, 4, 9, 2, 2, 3, 3, 1]);
+    }
+
+    #[test]
+    fn asset_with_dropped_tasks_is_not_placeable() {
+        let finishing = (0..3).map(|asset| (AssetId(asset), Epoch(2))).collect();
+        let task_limit = TaskLimit::after(Duration::from_secs(2), 1_000, Duration::from_secs(1));
+        let mut survey =
+            Survey { placeable_after_tasks: finishing, task_limit, ..Survey::default() };
+        for _ in 0..task_limit.get() {
+            survey.push_task(task(1, TaskKind::Move, 2, 0));
+        }
+        survey.push_task(task(0, TaskKind::Move, 2, 50));
+        survey.push_task(task(2, TaskKind::Repair, 2, 0));
+        survey.keep_most_urgent();
+        assert_eq!(survey.placeable_after_tasks, [(AssetId(2), Epoch(2))].into());
+        assert_eq!(survey.tasks.len(), 8_000);
+    }
+}

@@ -1,0 +1,161 @@
+//! Requests to the writer, and their results.
+
+use std::{fmt, io, sync::Arc};
+
+use bytes::Bytes;
+use vs_core::id::AssetId;
+
+use super::{
+    chunk::{ChunkKey, VerifiedChunk},
+    index::IndexEntry,
+};
+
+/// A change to a chunk directory. Changes that are written together share one fsync.
+#[derive(Clone, Debug)]
+pub enum WriteOp {
+    Put(Put),
+    /// Deletes the chunk and frees its blocks.
+    Delete(ChunkKey),
+    /// Rewrites a record so that its superblock can be removed. Created only by
+    /// [`Compaction`](super::compact::Compaction).
+    Move(Move),
+}
+
+impl From<Put> for WriteOp {
+    fn from(put: Put) -> Self {
+        Self::Put(put)
+    }
+}
+
+impl WriteOp {
+    /// Payload bytes to write.
+    #[must_use]
+    pub fn payload_bytes(&self) -> usize {
+        match self {
+            Self::Put(put) => put.chunk.bytes().len(),
+            Self::Delete(_) => 0,
+            Self::Move(Move { payload, .. }) => payload.len(),
+        }
+    }
+
+    /// Whether it writes a tombstone.
+    #[must_use]
+    pub fn is_tombstone(&self) -> bool {
+        match self {
+            Self::Put(_) => false,
+            Self::Delete(_) => true,
+            Self::Move(Move { entry, .. }) => entry.is_tombstone(),
+        }
+    }
+
+    /// The chunk that it changes.
+    #[must_use]
+    pub fn key(&self) -> ChunkKey {
+        match self {
+            Self::Put(put) => put.key(),
+            Self::Delete(key) => *key,
+            Self::Move(Move { entry, .. }) => entry.key,
+        }
+    }
+}
+
+/// A request to store a chunk for an asset.
+#[derive(Clone, Debug)]
+pub struct Put {
+    pub asset: AssetId,
+    pub chunk: VerifiedChunk,
+    /// The chunk holds recipes, which replace far more than they take. So it is stored beyond the
+    /// configured limit, until the disk is 99 % full.
+    pub frees_space: bool,
+}
+
+/// How full a disk may be before it refuses even chunks that free space, in percent.
+pub(crate) const LAST_FULL_PERCENT: u8 = 99;
+
+impl Put {
+    /// The request for an ordinary chunk.
+    #[must_use]
+    pub fn new(asset: AssetId, chunk: VerifiedChunk) -> Self {
+        Self { asset, chunk, frees_space: false }
+    }
+
+    #[must_use]
+    pub fn key(&self) -> ChunkKey {
+        ChunkKey { hash: self.chunk.hash(), asset: self.asset }
+    }
+}
+
+/// A record that compaction moves: a checked chunk, or a tombstone without payload.
+#[derive(Clone, Debug)]
+pub struct Move {
+    /// The original record. A chunk is moved only while the index points to it.
+    pub entry: IndexEntry,
+    pub payload: Bytes,
+    pub(crate) payload_crc: u32,
+}
+
+/// The result of a change. All of these are durable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WriteOutcome {
+    Created,
+    /// The chunk was already stored, and is valid.
+    AlreadyDurable,
+    Deleted,
+    /// There was nothing to delete.
+    Absent,
+    Moved,
+    /// The chunk was deleted or rewritten since it was read, so there is nothing to move.
+    Outdated,
+}
+
+/// Why a change was not acknowledged.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum WriteError {
+    /// Use another directory until there is space.
+    #[error("the disk is full")]
+    Full,
+    /// Use another directory. An operator has to look at this one.
+    #[error("the directory accepts no writes: {0}")]
+    ReadOnly(ReadOnlyReason),
+    /// This write failed. Others may succeed.
+    #[error("the disk failed to write: {0}")]
+    Io(#[source] Arc<io::Error>),
+}
+
+impl From<io::Error> for WriteError {
+    fn from(error: io::Error) -> Self {
+        match error.kind() {
+            _ if is_full(&error) => Self::Full,
+            io::ErrorKind::ReadOnlyFilesystem => Self::ReadOnly(ReadOnlyReason::ReadOnlyFilesystem),
+            _ => Self::Io(Arc::new(error)),
+        }
+    }
+}
+
+/// Whether the error says that the disk is full or the quota is used up.
+pub(crate) fn is_full(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
+}
+
+/// Why a directory is read-only until an operator has looked at it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ReadOnlyReason {
+    /// The kernel may have dropped unwritten data. Must be remembered across restarts.
+    FailedFsync(String),
+    ReadOnlyFilesystem,
+    /// Its chunks are unreadable, so new ones would be lost too. Ends when it is readable again.
+    Lost(&'static str),
+    /// The writer stopped because of a panic or a shutdown.
+    Stopped,
+}
+
+impl fmt::Display for ReadOnlyReason {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::FailedFsync(why) => f.write_str(why),
+            Self::Lost(why) => f.write_str(why),
+            Self::ReadOnlyFilesystem => f.write_str("the file system is read-only"),
+            Self::Stopped => f.write_str("the writer has stopped"),
+        }
+    }
+}

@@ -1,0 +1,13 @@
+//! Test tools: a simulated disk, a model test of the engine, fuzz targets, small MP4 files and an
+//! in-memory cluster. Not used by product code.
+
+#[cfg(any(test, feature = "sim"))]
+pub mod disk;
+#[cfg(any(test, feature = "sim"))]
+pub mod fuzz;
+#[cfg(any(test, feature = "sim"))]
+pub mod model;
+#[cfg(any(test, feature = "sim"))]
+mod platter;
+#[doc(hidden)]
+pub mod sparse;

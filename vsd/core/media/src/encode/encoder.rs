@@ -1,0 +1,79 @@
+//! ffmpeg as workers use it: it is fed a stored track, and needs no file.
+
+use std::sync::atomic::Ordering::Relaxed;
+
+use bytes::Bytes;
+use futures::{SinkExt, StreamExt, channel::mpsc, stream};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    manifest::{Segment, Track},
+};
+use vsd_core_cluster::cluster::NodeHost;
+
+use super::new_track::NewTrack;
+use crate::{
+    playlists::retime::Retimer,
+    upload::{ffmpeg_args::FfmpegVersion, host::Program, stored_part::StoredPart},
+};
+
+/// ffmpeg, reading from memory.
+pub trait Encoder: Sync {
+    type Process: Program;
+
+    /// The version of ffmpeg.
+    ///
+    /// # Errors
+    /// When it cannot be run.
+    fn version(&self) -> impl Future<Output = Result<FfmpegVersion, Failure>> + Send;
+
+    /// Starts it with one input and one output. Arguments are separated by spaces.
+    ///
+    /// # Errors
+    /// When it cannot be run.
+    fn start(
+        &self,
+        input_args: &str,
+        input: mpsc::Receiver<Bytes>,
+        output_args: &str,
+    ) -> impl Future<Output = Result<Self::Process, Failure>> + Send;
+}
+
+/// Sends the stored track to ffmpeg. Returns whether ffmpeg took all of it.
+pub(super) async fn feed<N: NodeHost>(
+    new: &NewTrack<'_, N>,
+    track: &Track,
+    mut input: mpsc::Sender<Bytes>,
+) -> Result<bool, Failure> {
+    let node = new.writer.host.0;
+    let head = new.asset.clone().into_head().ok_or_else(|| invalid("the video was purged"))?;
+    let (mut retimer, init) = Retimer::new(&track.init);
+    let mut slices = vec![init];
+
+    for no in 0..track.parts.len() {
+        let stored = StoredPart::load(node, &head, track, no).await?;
+        for Segment { chunks, .. } in &stored.part.segments {
+            for chunk in chunks {
+                slices.extend(retimer.push(stored.read(chunk).await?));
+                let mut batch = stream::iter(std::mem::take(&mut slices)).map(Ok);
+                if input.send_all(&mut batch).await.is_err() {
+                    return Ok(false);
+                }
+                new.bytes_done.fetch_add(chunk.bytes.into(), Relaxed);
+            }
+        }
+    }
+    Ok(true)
+}
+
+/// A failure that another attempt would not change.
+pub(super) fn invalid(why: impl ToString) -> Failure {
+    Failure::new(ErrorCode::MediaRejected, why.to_string())
+}
+
+/// How much of the processors a child gets while they are busy. The node itself comes before both.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Priority {
+    /// Somebody may be waiting for it, as for an upload.
+    Low,
+    Lowest,
+}

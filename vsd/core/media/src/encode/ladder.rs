@@ -1,0 +1,60 @@
+//! Which renditions a video gets.
+
+use std::collections::BTreeSet;
+
+use vs_core::media::{
+    picture::Picture,
+    rendition::{LADDER, Rendition},
+};
+
+use crate::playlists::presentation::{Audience, Presentation, Stream};
+
+/// The lines of the smallest frame of 16:9, upright or not, that holds a picture: 1920x800 has
+/// 1080.
+pub(super) fn lines_of(Picture { width, height, .. }: Picture) -> u32 {
+    width.min(height).max(width.max(height) * 9 / 16)
+}
+
+/// The track that a rendition is made of.
+pub(crate) fn source_of<'a>(
+    presentation: &'a Presentation,
+    rendition: &Rendition,
+) -> Option<&'a Stream> {
+    match rendition {
+        Rendition::Aac { source } => presentation.stream(source),
+        // A video that was cropped by up to 2 % still gets its step of the ladder.
+        Rendition::Quick { lines } | Rendition::H264 { lines } => presentation
+            .picture()
+            .filter(|video| lines - lines / 50 <= lines_of(video.track.picture())),
+    }
+}
+
+/// The names of the renditions that the video does not have yet: those of `wanted` that are not
+/// larger than its source, and those that browsers need. The quickest to make is first.
+#[must_use]
+pub fn missing_renditions(presentation: &Presentation, wanted: Vec<Rendition>) -> Vec<String> {
+    let mut all: BTreeSet<_> =
+        wanted.into_iter().filter(|wanted| source_of(presentation, wanted).is_some()).collect();
+
+    let unplayable_audio = presentation
+        .audio(Audience::Source)
+        .into_iter()
+        .filter(|stream| !stream.plays_in_browsers());
+    all.extend(unplayable_audio.map(|stream| Rendition::Aac { source: stream.track.name.clone() }));
+
+    // If browsers can play no video track and none is wanted, one is made in the size of the
+    // source, up to the top of the ladder. H.264 renditions sort last.
+    if let [source] = presentation.video(Audience::Browsers)[..]
+        && !source.plays_in_browsers()
+        && !matches!(all.last(), Some(Rendition::H264 { .. }))
+    {
+        all.insert(Rendition::H264 {
+            lines: lines_of(source.track.picture()).min(LADDER[LADDER.len() - 1].0),
+        });
+    }
+
+    all.iter()
+        .map(Rendition::to_string)
+        .filter(|name| presentation.stream(name).is_none())
+        .collect()
+}

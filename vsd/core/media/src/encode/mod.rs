@@ -1,0 +1,16 @@
+//! Adds tracks to a video that is playable already: renditions by workers, and subtitles or a
+//! poster by any node. Workers also make the tracks of a stored video anew.
+//!
+//! Each added track is written as a pending version under a lease, and committed alone
+//! (`meta/apply/tracks.rs` has the rules).
+
+pub mod blockers;
+pub mod encoder;
+pub mod ladder;
+pub mod new_track;
+pub mod planner;
+pub mod renditions;
+pub mod reprocess;
+mod revision;
+pub mod transcript;
+pub mod worker;

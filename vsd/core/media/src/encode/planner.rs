@@ -1,0 +1,241 @@
+//! Opens a job for each video with a missing rendition: one that its upload asked for, or one that
+//! browsers need. Also opens one for each video that an earlier release has probed, and for each that
+//! is to get a transcript.
+//!
+//! Every worker does this; the log takes one such job for an asset. Few are open at a time, so the
+//! library is the queue.
+
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::Duration,
+};
+
+use vs_core::{
+    id::AssetId,
+    limit::PAGE_ITEMS_MAX,
+    manifest::{Track, TrackKind},
+    media::{details::TrackFlag, rendition::Rendition, transcript::Transcript},
+};
+use vsd_core_cluster::cluster::{BackgroundWork, MetaState, NodeHost, Unavailable};
+use vsd_core_state::meta::{
+    Command, View,
+    table::{AssetRecord, AssetState, JobKind, JobState, SettingName},
+};
+
+use super::{ladder::missing_renditions, transcript::transcript_of};
+use crate::playlists::presentation::Presentation;
+
+/// Assets that are looked at between two pauses.
+const SCAN_ASSETS: u32 = 20;
+const SCAN_PAUSE: Duration = Duration::from_millis(50);
+const IDLE_PAUSE: Duration = Duration::from_secs(1);
+const PROBE_PAUSE: Duration = Duration::from_millis(400);
+/// Leaves room for the jobs of `vsctl track add`.
+const WAITING_JOBS_MAX: usize = 10;
+
+/// Few, so that the renditions of a new upload do not wait for an old library.
+const OPEN_PROBES_MAX: usize = 2;
+const WAITING_TRANSCRIPTS_MAX: usize = 2;
+
+/// What a planner opens jobs for. Each has its own, because it waits while its jobs do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Planned {
+    Renditions,
+    Probes,
+    Transcripts,
+}
+
+/// When a probe is opened again, if its job has failed by then.
+#[derive(Clone, Copy, Debug)]
+struct ProbeRetry {
+    at: Duration,
+    /// It doubles each time.
+    delay: Duration,
+}
+
+/// Looks at each asset once, and again later if it could not be planned. Never returns.
+pub async fn keep_planning(node: &impl NodeHost, planned: Planned) {
+    let work = match planned {
+        Planned::Renditions => BackgroundWork::PlanRenditions,
+        Planned::Probes => BackgroundWork::PlanProbes,
+        Planned::Transcripts => BackgroundWork::PlanTranscripts,
+    };
+
+    let mut last_seen = None;
+    let mut later = VecDeque::new();
+    let mut opened_probes = BTreeMap::new();
+    loop {
+        // After an error of the database the same page is read again in the next round.
+        let new = node.local_state().view().assets(last_seen, SCAN_ASSETS);
+        let new = new.unwrap_or_else(|error| {
+            work.report(node, error);
+            Vec::new()
+        });
+        last_seen = new.last().map(|asset| asset.id).or(last_seen);
+
+        let again: Vec<_> = later.drain(..later.len().min(SCAN_ASSETS as usize)).collect();
+        for asset in again.into_iter().chain(new.iter().map(|asset| asset.id)) {
+            // After an error, too, the asset is tried again later.
+            let is_planned = match planned {
+                Planned::Renditions => plan_renditions(node, asset).await,
+                Planned::Probes => plan_probe(node, asset, &mut opened_probes).await,
+                Planned::Transcripts => plan_transcript(node, asset).await,
+            };
+            let is_planned = is_planned.unwrap_or_else(|error| {
+                work.report(node, error);
+                false
+            });
+            if !is_planned {
+                later.push_back(asset);
+            }
+        }
+
+        node.sleep(if new.is_empty() { IDLE_PAUSE } else { SCAN_PAUSE }).await;
+    }
+}
+
+/// Returns whether nothing is left to plan for the asset.
+async fn plan_renditions(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
+    // The block ends the view of the database before anything is awaited.
+    let renditions = {
+        let state = node.local_state();
+        let view = state.view();
+        let asset = view
+            .asset(id)?
+            .filter(|asset| asset.state != AssetState::Dead && !asset.has_automatic_job);
+        let Some(asset) = asset else { return Ok(true) };
+
+        if !is_in_use(&view, &asset)? || !view.upgrade()?.has_track_changes() {
+            return Ok(false);
+        }
+
+        if !is_made_in_background(&view, &asset)? {
+            return Ok(false);
+        }
+
+        let Some(presentation) = Presentation::load(&view, &asset)? else { return Ok(false) };
+        let wanted =
+            asset.options.renditions.iter().filter_map(|name| Rendition::from_name(name)).collect();
+        missing_renditions(&presentation, wanted)
+    };
+    if renditions.is_empty() {
+        return Ok(true);
+    }
+
+    while waiting_jobs(node)? >= WAITING_JOBS_MAX {
+        node.sleep(IDLE_PAUSE).await;
+    }
+
+    let request = Command::EncodeRequest { asset: id, renditions, is_automatic: true };
+    let response = node.propose(request).await?;
+    Ok(response.into_result().is_ok())
+}
+
+/// Returns whether nothing is left to plan for the asset.
+async fn plan_probe(
+    node: &impl NodeHost,
+    id: AssetId,
+    opened: &mut BTreeMap<AssetId, ProbeRetry>,
+) -> Result<bool, Unavailable> {
+    let retry = opened.get(&id).copied();
+    loop {
+        // The asset is read again after each pause, because another worker may have probed it.
+        {
+            let state = node.local_state();
+            let view = state.view();
+            let asset = view.asset(id)?.filter(|asset| asset.state != AssetState::Dead);
+            let Some(asset) = asset.filter(|asset| !asset.is_finished() || asset.needs_probe())
+            else {
+                opened.remove(&id);
+                return Ok(true);
+            };
+            if retry.is_some_and(|retry| node.now() < retry.at) {
+                return Ok(false);
+            }
+            if !is_in_use(&view, &asset)? || asset.damaged || !view.upgrade()?.has_track_details() {
+                return Ok(false);
+            }
+
+            let mut probes = view.jobs(None, PAGE_ITEMS_MAX)?;
+            probes.retain(|job| job.kind == JobKind::Probe);
+            if probes.iter().any(|job| job.asset == Some(id) && job.state == JobState::Cancelled) {
+                return Ok(true);
+            }
+            if probes.iter().filter(|job| !job.state.is_over()).count() < OPEN_PROBES_MAX {
+                break;
+            }
+        }
+        node.sleep(PROBE_PAUSE).await;
+    }
+
+    let response =
+        node.propose(Command::ReprocessRequest { asset: id, is_automatic: true }).await?;
+    if response.into_result().is_ok() {
+        let delay = retry.map_or(node.timing().probe_retry, |retry| 2 * retry.delay);
+        opened.insert(id, ProbeRetry { at: node.now() + delay, delay });
+    }
+    Ok(false)
+}
+
+/// Returns whether nothing is left to plan for the asset.
+async fn plan_transcript(node: &impl NodeHost, id: AssetId) -> Result<bool, Unavailable> {
+    {
+        let state = node.local_state();
+        let view = state.view();
+        let asset = view
+            .asset(id)?
+            .filter(|asset| asset.state != AssetState::Dead && asset.wants_transcript);
+        let Some(asset) = asset else { return Ok(true) };
+        if !is_in_use(&view, &asset)? || view.setting(SettingName::TranscriptsAuto)? == 0 {
+            return Ok(false);
+        }
+
+        let is_full_subtitles =
+            |track: &Track| track.kind == TrackKind::Subtitle && !track.has_flag(TrackFlag::Forced);
+        let has_audio = asset.tracks.iter().any(|track| track.kind == TrackKind::Audio);
+        if !has_audio || asset.tracks.iter().any(is_full_subtitles) {
+            return Ok(true);
+        }
+
+        // What browsers need comes first, because a video takes one new track at a time.
+        let Some(presentation) = Presentation::load(&view, &asset)? else { return Ok(false) };
+        let awaits_renditions = !asset.has_automatic_job
+            && is_made_in_background(&view, &asset)?
+            && !missing_renditions(&presentation, Vec::new()).is_empty();
+        let mut waiting = view.jobs(None, PAGE_ITEMS_MAX)?;
+        waiting.retain(|job| job.state == JobState::Waiting && transcript_of(job).is_some());
+        if awaits_renditions || waiting.len() >= WAITING_TRANSCRIPTS_MAX {
+            return Ok(false);
+        }
+    }
+
+    // It is not the asset's one automatic job, which is for its renditions.
+    let renditions = vec![Transcript::default().to_string()];
+    let response =
+        node.propose(Command::EncodeRequest { asset: id, renditions, is_automatic: false }).await?;
+    Ok(response.into_result().is_ok())
+}
+
+/// Whether the asset gets a job for its renditions. Otherwise only what is watched is made.
+fn is_made_in_background(view: &View<'_>, asset: &AssetRecord) -> Result<bool, Unavailable> {
+    Ok(view.setting(SettingName::RenditionsBackground)? == 1
+        || !asset.options.renditions.is_empty())
+}
+
+/// Whether the asset is finished, and one of its videos is not in the trash.
+fn is_in_use(view: &View<'_>, asset: &AssetRecord) -> Result<bool, Unavailable> {
+    let videos = view.videos_of(asset.id, PAGE_ITEMS_MAX)?;
+    Ok(asset.is_finished() && videos.iter().any(|video| video.trashed.is_none()))
+}
+
+/// How many jobs for renditions are waiting or paused.
+fn waiting_jobs(node: &impl NodeHost) -> Result<usize, Unavailable> {
+    let jobs = node.local_state().view().jobs(None, PAGE_ITEMS_MAX)?;
+    let is_held = |state| matches!(state, JobState::Waiting | JobState::Paused);
+    Ok(jobs
+        .iter()
+        .filter(|job| {
+            job.kind == JobKind::Encode && transcript_of(job).is_none() && is_held(job.state)
+        })
+        .count())
+}

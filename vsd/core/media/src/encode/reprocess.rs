@@ -1,0 +1,228 @@
+//! Makes the tracks of a stored video anew from its original, with the code that an upload uses.
+//!
+//! Everything is written under one pending version, and one command commits it. A worker that dies
+//! before that has changed nothing.
+//!
+//! Invariant (DUR-3): a track that the original is rebuilt from is given up only if the new track
+//! has the same bytes, or after the original was derived or stored again with the right SHA-256.
+
+use std::sync::{
+    Arc, Mutex,
+    atomic::{AtomicU64, Ordering::Relaxed},
+};
+
+use futures::FutureExt;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    manifest::{REST_TRACK, Track},
+};
+use vsd_core_cluster::{
+    cluster::{MetaState, NodeHost, Unavailable},
+    derive::{
+        error::NotDerived,
+        policy::{expected_saving, is_deriving_on, sources_among},
+    },
+};
+use vsd_core_state::meta::{
+    Command,
+    command::TrackReplacement,
+    table::{AssetRecord, JobKind},
+};
+
+use super::{
+    new_track::NewTrack,
+    revision::{Revision, Scope},
+};
+use crate::upload::{
+    convert::{Conversion, Interruption, Until},
+    host::{MediaHost, UploadEvent},
+    index::index_commands,
+    original::{Derivation, OriginalFile},
+    truncation::check_end,
+    writer::TrackWriter,
+};
+
+/// Opens the originals of stored videos for ffmpeg.
+pub trait Originals: Sync {
+    type Host: StoredOriginal;
+
+    /// The host adds the bytes that are read of the original to `bytes_read`.
+    ///
+    /// # Errors
+    /// When the manifest cannot be read.
+    fn open(
+        &self,
+        asset: &AssetRecord,
+        bytes_read: Arc<AtomicU64>,
+    ) -> impl Future<Output = Result<Self::Host, Failure>> + Send;
+}
+
+/// A host whose file is read from chunks. It is cancelled when one cannot be read.
+pub trait StoredOriginal: MediaHost {
+    /// Why a read has failed, if one has. ffmpeg takes that for the end of the file, so nothing
+    /// that it has made may be used.
+    fn read_failure(&self) -> Option<Failure>;
+}
+
+/// What a worker remembers of a job that it has not finished.
+#[derive(Debug, Default)]
+pub(super) struct Attempts {
+    pub(super) failed: u32,
+    /// The clock of the recording jumps. A pass may find that out only after it has stored a part.
+    cuts_gaps: bool,
+}
+
+/// Does a reprocess or probe job, and commits its result.
+pub(super) async fn reprocess<N: NodeHost>(
+    new: &NewTrack<'_, N>,
+    kind: JobKind,
+    originals: &impl Originals,
+    attempts: &mut Attempts,
+) -> Result<(), Failure> {
+    let no_original = || Failure::new(ErrorCode::MediaRejected, "the video has no original");
+    let original = new.asset.original().ok_or_else(no_original)?;
+    new.bytes_total.store(original.bytes, Relaxed);
+
+    let host = originals.open(&new.asset, new.bytes_done.clone()).await?;
+    let TrackWriter { asset, version, ballot, scheme, ref layout, .. } = new.writer;
+    let writer = TrackWriter {
+        host: &host,
+        asset,
+        version,
+        ballot,
+        scheme,
+        layout: layout.clone(),
+        committed: Mutex::default(),
+    };
+
+    let scope = if kind == JobKind::Probe { Scope::Faulty } else { Scope::All };
+    let revision = Revision { asset: &new.asset, scope };
+    let made = new.while_leased(make_tracks(&writer, &revision, original, attempts).boxed()).await;
+    if let Some(failure) = host.read_failure() {
+        return Err(failure);
+    }
+
+    for command in made? {
+        new.propose(command).await?;
+    }
+    Ok(())
+}
+
+/// Stores the new tracks. Returns the commands that index and commit them.
+async fn make_tracks<W: MediaHost>(
+    writer: &TrackWriter<'_, W>,
+    revision: &Revision<'_>,
+    original: &Track,
+    attempts: &mut Attempts,
+) -> Result<Vec<Command>, Failure> {
+    let mut plan = writer.host.probe().await?;
+    check_end(writer.host, &mut plan, original.bytes).await?;
+
+    plan.keeps_gaps &= !attempts.cuts_gaps;
+    let wanted = revision.tracks_to_make(&plan, attempts.failed > 0);
+    let mut conversion = Conversion::of_some(wanted, plan);
+    let ended = conversion.run(writer, original.bytes, Until::End).await;
+    attempts.cuts_gaps = !conversion.media.keeps_gaps;
+
+    ended.map_err(|stopped| match stopped {
+        Interruption::Failed(failure) => failure,
+        Interruption::NewBallot => {
+            Failure::new(ErrorCode::Busy, "a track has failed after a part of it was stored")
+        }
+    })?;
+    // That says nothing about the file, so it must not count as probed.
+    if conversion.was_stopped && !conversion.lost.is_empty() {
+        return Err(Failure::new(ErrorCode::Busy, conversion.why_lost()));
+    }
+    if revision.scope == Scope::All
+        && let Some(why) = revision.why_worse(&conversion)
+    {
+        return Err(Failure::new(ErrorCode::MediaRejected, why));
+    }
+    conversion.made.retain(|made| revision.accepts(&made.track));
+
+    let mut tracks = revision.tracks(&conversion);
+    if !has_all_sources(original, &tracks) {
+        let Replaced { original, rest } = replace_original(writer, original, &conversion).await?;
+        tracks.retain(|track| track.name != REST_TRACK);
+        tracks[0] = original;
+        tracks.extend(rest);
+        check_all_replicas(writer, &tracks).await?;
+    }
+
+    let mut commands = index_commands(writer.asset, &conversion.made);
+    commands.push(Command::TracksReplace(Box::new(TrackReplacement {
+        asset: writer.asset,
+        version: writer.version,
+        source: revision.source(&conversion),
+        renditions: revision.missing_renditions(&tracks),
+        tracks,
+    })));
+    Ok(commands)
+}
+
+/// Whether the recipes of the original still fit these tracks. A stored original needs none.
+fn has_all_sources(original: &Track, tracks: &[Track]) -> bool {
+    original.sources.iter().all(|source| {
+        tracks.iter().any(|track| track.name == source.name && track.sha256 == source.sha256)
+    })
+}
+
+/// A quorum is enough for an upload, but here the old replicas of an original are given up.
+async fn check_all_replicas<W: MediaHost>(
+    writer: &TrackWriter<'_, W>,
+    tracks: &[Track],
+) -> Result<(), Failure> {
+    let state = writer.host.node().linearizable_state().await?;
+    let view = state.view();
+
+    for track in tracks.iter().filter(|track| writer.has_committed(&track.name)) {
+        for no in 0..track.parts.len() {
+            let part = view.verified_part(writer.asset, writer.version, track, no);
+            let part = part.map_err(Unavailable::from)?;
+            let mut misplaced = part.iter().flat_map(|part| &part.misplaced);
+            if misplaced.any(|replica| replica.handoff.is_none()) {
+                let what = "the original would have fewer replicas while a node is down or full";
+                return Err(Failure::new(ErrorCode::Busy, what));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// An original that does not depend on the old tracks, and its recipes if it is derived.
+struct Replaced {
+    original: Track,
+    rest: Option<Track>,
+}
+
+/// Derives the original from the new tracks, or else stores it as it is.
+async fn replace_original<W: MediaHost>(
+    writer: &TrackWriter<'_, W>,
+    old: &Track,
+    conversion: &Conversion,
+) -> Result<Replaced, Failure> {
+    let file = OriginalFile { writer, container: &old.codec, sha256: old.sha256, bytes: old.bytes };
+    let made = conversion.tracks_with(&[]);
+
+    let is_on =
+        is_deriving_on(&writer.host.node().local_state().view()).map_err(Unavailable::from)?;
+    if is_on && expected_saving(old.bytes, &made).is_some() {
+        match file.derive(&sources_among(&made)).boxed().await {
+            Ok(Derivation { original, rest }) => {
+                return Ok(Replaced { original, rest: Some(rest) });
+            }
+            Err(NotDerived::Failed(failure)) => return Err(failure),
+            Err(why) => writer.host.on_event(UploadEvent::OriginalNotDerived(&why)),
+        }
+    }
+
+    let original = file.store().boxed().await?;
+    if original.sha256 != old.sha256 {
+        return Err(Failure::new(
+            ErrorCode::Integrity,
+            "the original was read with another SHA-256",
+        ));
+    }
+    Ok(Replaced { original, rest: None })
+}

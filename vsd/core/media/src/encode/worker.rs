@@ -1,0 +1,136 @@
+//! The jobs that one worker does alone, under a lease on the whole asset: it makes a track of a
+//! [complete rendition](super::renditions), a transcript, or [all tracks anew](super::reprocess).
+
+use std::{collections::BTreeMap, time::Duration};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{AssetId, JobId},
+    limit::PAGE_ITEMS_MAX,
+};
+use vsd_core_cluster::cluster::{BackgroundWork, MetaState, NodeHost};
+use vsd_core_state::meta::{
+    Command, TableError,
+    apply::would_accept,
+    table::{JobKind, JobRecord},
+};
+
+use super::{
+    blockers::{is_short_of_space, waits_for_tier},
+    encoder::Encoder,
+    new_track::{NewTrack, OneTrack},
+    renditions::finish,
+    reprocess::{Attempts, Originals, reprocess},
+    transcript::{Transcriber, transcribe, transcript_of},
+};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// A job fails after this many failures in a row on one worker.
+const ATTEMPTS_MAX: u32 = 3;
+
+/// A transcript can take hours, and a rendition that somebody waits for must not queue behind it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lane {
+    Media,
+    Transcripts,
+}
+
+/// Does the jobs of one lane, one at a time. Never returns. `on_failure` is told of each failed
+/// attempt.
+pub async fn keep_encoding(
+    lane: Lane,
+    node: &impl NodeHost,
+    encoder: &impl Encoder,
+    originals: &impl Originals,
+    transcriber: &impl Transcriber,
+    on_failure: impl Fn(JobId, &Failure) + Send,
+) {
+    let host = OneTrack(node);
+    let mut failures = BTreeMap::new();
+    loop {
+        node.sleep(POLL_INTERVAL).await;
+        if lane == Lane::Transcripts && !transcriber.is_installed() {
+            continue;
+        }
+        let next = next_job(node, lane).unwrap_or_else(|error| {
+            BackgroundWork::Encode.report(node, error);
+            None
+        });
+        let Some((asset, job)) = next else { continue };
+
+        // A node without ffmpeg leaves the jobs to others.
+        if let Err(failure) = encoder.version().await {
+            BackgroundWork::Encode.report(node, failure);
+            node.sleep(node.timing().encode_retry).await;
+            continue;
+        }
+
+        let new = match NewTrack::begin(&host, asset, Some(job.id)).await {
+            Ok(new) => new,
+            // Another worker has taken the job first, or the job or its video is gone.
+            Err(failure) if matches!(failure.code, ErrorCode::Conflict | ErrorCode::NotFound) => {
+                continue;
+            }
+            Err(failure) => {
+                BackgroundWork::Encode.report(node, failure);
+                continue;
+            }
+        };
+
+        let mut attempts: Attempts = failures.remove(&job.id).unwrap_or_default();
+        let done = if let Some(transcript) = transcript_of(&job) {
+            new.commit(Box::pin(transcribe(&new, &transcript, encoder, transcriber))).await
+        } else if job.kind == JobKind::Encode {
+            new.commit(Box::pin(finish::write_track(&new, &job, encoder))).await
+        } else {
+            Box::pin(reprocess(&new, job.kind, originals, &mut attempts)).await
+        };
+        let Err(failure) = done else { continue };
+
+        // A fenced attempt has lost its lease, which is no failure of the job.
+        if failure.code == ErrorCode::Fenced {
+            new.abort(None).await;
+            continue;
+        }
+
+        on_failure(job.id, &failure);
+        // A tier that is away is no fault of the job.
+        if failure.code != ErrorCode::OtherServer {
+            attempts.failed += 1;
+        }
+        if attempts.failed >= ATTEMPTS_MAX || failure.code == ErrorCode::MediaRejected {
+            new.abort(Some(failure.to_string())).await;
+        } else {
+            failures.insert(job.id, attempts);
+            new.abort(None).await;
+            node.sleep(node.timing().encode_retry).await;
+        }
+    }
+}
+
+/// The oldest job that this node could begin. None also while a disk is too full.
+fn next_job(node: &impl NodeHost, lane: Lane) -> Result<Option<(AssetId, JobRecord)>, TableError> {
+    if is_short_of_space(node)? {
+        return Ok(None);
+    }
+
+    let state = node.local_state();
+    let view = state.view();
+    for job in view.jobs(None, PAGE_ITEMS_MAX)? {
+        let is_in_lane = transcript_of(&job).is_some() == (lane == Lane::Transcripts);
+        if !job.kind.is_for_workers() || job.state.is_over() || !is_in_lane {
+            continue;
+        }
+        let Some(asset) = view.asset(job.asset.unwrap_or_default())? else { continue };
+
+        let is_rendition = job.kind == JobKind::Encode && lane == Lane::Media;
+        let awaits_pieces =
+            is_rendition && view.upgrade()?.has_pieces() && !finish::is_due(&asset, &job);
+        let begin =
+            Command::TrackBegin { asset: asset.id, node: node.node_id(), job: Some(job.id) };
+        if !awaits_pieces && would_accept(&view, begin) && !waits_for_tier(&view, &asset)? {
+            return Ok(Some((asset.id, job)));
+        }
+    }
+    Ok(None)
+}

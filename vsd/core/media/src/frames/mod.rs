@@ -1,0 +1,9 @@
+//! Encoded frames of live streams and renditions: the containers around them, and how they are read and written.
+//!
+//! Nothing here decodes a picture or a sample. It reads headers, all of which are untrusted.
+
+pub mod flv;
+mod frame;
+pub mod mp4;
+
+pub use frame::{Frame, FrameKind, Input, unsupported};

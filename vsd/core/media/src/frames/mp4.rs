@@ -1,0 +1,294 @@
+//! Writes fragmented MP4 (ISO/IEC 14496-12).
+//!
+//! Video is track 1 and audio track 2, and each has fragments of its own. So the same bytes serve
+//! the recording, which stores the tracks apart, and live HLS, which sends them together.
+
+use bytes::{BufMut, Bytes};
+use vs_core::media::boxes::find;
+use vsd_core_state::stream_format::{AudioFormat, VideoCodec, VideoFormat};
+
+use super::frame::{Frame, FrameKind};
+
+const VIDEO_TRACK: u32 = 1;
+const AUDIO_TRACK: u32 = 2;
+const VIDEO_TIMESCALE: u32 = 90_000;
+
+/// 1.0 with 16 bits on each side of the point.
+const ONE: u32 = 1 << 16;
+const FULL_VOLUME: u32 = 1 << 24;
+const IDENTITY_MATRIX: [u32; 9] = [ONE, 0, 0, 0, ONE, 0, 0, 0, 1 << 30];
+const VERSION_1: u32 = 1 << 24;
+
+/// The nearest tick to a time.
+pub fn to_ticks(time_us: u64, timescale: u32) -> u64 {
+    time_us.saturating_mul(timescale.into()).saturating_add(500_000) / 1_000_000
+}
+
+/// [`to_ticks`] gives the same tick back.
+pub fn to_us(ticks: u64, timescale: u32) -> u64 {
+    ticks.saturating_mul(1_000_000) / u64::from(timescale)
+}
+
+/// The init segment of one track or of both.
+pub fn init(video: Option<&VideoFormat>, audio: Option<&AudioFormat>) -> Bytes {
+    let tracks: Vec<_> =
+        video.map(Track::video).into_iter().chain(audio.map(Track::audio)).collect();
+    let traks: Vec<_> = tracks.iter().flat_map(Track::trak).collect();
+    movie(&traks, tracks.iter().map(|track| track.id))
+}
+
+/// The init segment of a video track whose fragments show every picture `delay` ticks too late.
+pub fn delayed_video_init(format: &VideoFormat, timescale: u32, delay: u32) -> Bytes {
+    let track = Track { timescale, delay, ..Track::video(format) };
+    movie(&track.trak(), VIDEO_TRACK..=VIDEO_TRACK)
+}
+
+/// One init segment from those of video and then audio. `None` unless [`init`] has written them.
+#[must_use]
+pub fn joined_init(inits: &[&[u8]]) -> Option<Bytes> {
+    let mut traks = Vec::new();
+    for (id, init) in (VIDEO_TRACK..).zip(inits) {
+        let trak = boxed(b"trak", &[find(find(init, b"moov")?, b"trak")?]);
+        traks.extend((movie(&trak, id..=id) == init).then_some(trak)?);
+    }
+    Some(movie(&traks, (VIDEO_TRACK..).take(inits.len())))
+}
+
+/// A `sidx`, without which players read a whole file before they start. Each span begins with a
+/// keyframe, and has its bytes and its end in microseconds.
+#[must_use]
+pub fn seek_index(spans: &[(u64, u64)]) -> Vec<u8> {
+    const STARTS_WITH_KEY: u32 = 0x9000_0000;
+
+    let mut fields = vec![0, VIDEO_TRACK, VIDEO_TIMESCALE, 0, 0, word(spans.len())];
+    let mut start = 0;
+    for &(bytes, end_us) in spans {
+        let end = to_ticks(end_us, VIDEO_TIMESCALE);
+        fields.extend([word(bytes), word(end.saturating_sub(start)), STARTS_WITH_KEY]);
+        start = end;
+    }
+    table(b"sidx", &fields)
+}
+
+fn movie(traks: &[u8], ids: impl Iterator<Item = u32>) -> Bytes {
+    let defaults = ids.flat_map(|id| table(b"trex", &[0, id, 1, 0, 0, 0]));
+    let timing = [0, 0, 0, 1_000, 0, ONE, FULL_VOLUME, 0, 0];
+    let mvhd =
+        table(b"mvhd", &[&timing[..], &IDENTITY_MATRIX, &[0; 6], &[AUDIO_TRACK + 1]].concat());
+    let moov = boxed(b"moov", &[&mvhd, traks, &boxed(b"mvex", &[&Vec::from_iter(defaults)])]);
+    [boxed(b"ftyp", &[b"iso6", &[0; 4], b"iso6mp41"]), moov].concat().into()
+}
+
+/// What differs between the two kinds of `trak`.
+struct Track {
+    id: u32,
+    timescale: u32,
+    /// What its edit list takes from all times. With 0 it has no such list.
+    delay: u32,
+    volume: u32,
+    size: [u32; 2],
+    handler: &'static [u8; 4],
+    media_header: Vec<u8>,
+    sample_entry: Vec<u8>,
+}
+
+impl Track {
+    fn video(format: &VideoFormat) -> Self {
+        const DPI: u32 = 72 * ONE;
+        const ONE_FRAME: &[u8] = &[0, 1];
+        const NO_NAME: &[u8] = &[0; 32];
+        const IN_COLOUR: &[u8] = &[0, 24, 0xff, 0xff];
+
+        let (entry, config) = match format.codec {
+            VideoCodec::H264 => (b"avc1", b"avcC"),
+            VideoCodec::Hevc => (b"hvc1", b"hvcC"),
+            VideoCodec::Av1 => (b"av01", b"av1C"),
+        };
+        let width = u32::from(format.width);
+        let height = u32::from(format.height);
+        let fields = words(&[0, 1, 0, 0, 0, 0, width << 16 | height, DPI, DPI, 0]);
+        let config = boxed(config, &[&format.config]);
+
+        Self {
+            id: VIDEO_TRACK,
+            timescale: VIDEO_TIMESCALE,
+            delay: 0,
+            volume: 0,
+            size: [width * ONE, height * ONE],
+            handler: b"vide",
+            media_header: table(b"vmhd", &[1, 0, 0]),
+            sample_entry: boxed(entry, &[&fields, ONE_FRAME, NO_NAME, IN_COLOUR, &config]),
+        }
+    }
+
+    fn audio(format: &AudioFormat) -> Self {
+        const SAMPLE_BITS: u32 = 16;
+
+        let rate = format.rate();
+        let channels = format.channels();
+        let (entry, config) = match format {
+            AudioFormat::Aac { config, .. } => (b"mp4a", esds(config)),
+            AudioFormat::Opus => {
+                (b"Opus", boxed(b"dOps", &[&[0, channels, 0, 0], &words(&[rate]), &[0; 3]]))
+            }
+        };
+        // Decoders take a rate that does not fit here from the configuration.
+        let fixed_rate = rate.checked_mul(ONE).unwrap_or(0);
+        let fields = words(&[0, 1, 0, 0, u32::from(channels) << 16 | SAMPLE_BITS, 0, fixed_rate]);
+
+        Self {
+            id: AUDIO_TRACK,
+            timescale: rate,
+            delay: 0,
+            volume: FULL_VOLUME,
+            size: [0, 0],
+            handler: b"soun",
+            media_header: table(b"smhd", &[0, 0]),
+            sample_entry: boxed(entry, &[&fields, &config]),
+        }
+    }
+
+    fn trak(&self) -> Vec<u8> {
+        const IS_ENABLED: u32 = 3;
+        const NO_LANGUAGE: u32 = 0x55c4_0000;
+        const IN_THIS_FILE: u32 = 1;
+
+        // The tables of samples are empty, since all samples are in fragments.
+        let stsd = boxed(b"stsd", &[&words(&[0, 1]), &self.sample_entry]);
+        let empty = [b"stts", b"stsc", b"stco"].map(|kind| table(kind, &[0, 0])).concat();
+        let stbl = boxed(b"stbl", &[&stsd, &empty, &table(b"stsz", &[0, 0, 0])]);
+        let dref = boxed(b"dref", &[&words(&[0, 1]), &table(b"url ", &[IN_THIS_FILE])]);
+        let minf = boxed(b"minf", &[&self.media_header, &boxed(b"dinf", &[&dref]), &stbl]);
+
+        let mdhd = table(b"mdhd", &[0, 0, 0, self.timescale, 0, NO_LANGUAGE]);
+        let hdlr = boxed(b"hdlr", &[&[0; 8], self.handler, &[0; 13]]);
+        let identity = [IS_ENABLED, 0, 0, self.id, 0, 0, 0, 0, 0, self.volume];
+        let tkhd = table(b"tkhd", &[&identity[..], &IDENTITY_MATRIX, &self.size].concat());
+        let edts = match self.delay {
+            0 => Vec::new(),
+            delay => boxed(b"edts", &[&table(b"elst", &[0, 1, 0, delay, ONE])]),
+        };
+        boxed(b"trak", &[&tkhd, &edts, &boxed(b"mdia", &[&mdhd, &hdlr, &minf])])
+    }
+}
+
+/// The descriptors of ISO/IEC 14496-1 around the configuration of AAC.
+fn esds(config: &[u8]) -> Vec<u8> {
+    const MPEG4_AUDIO_STREAM: &[u8] = &[0x40, 0x15];
+
+    // A length has four bytes, as ffmpeg writes it. Ours all fit into the last.
+    let descriptor = |tag: u8, parts: &[&[u8]]| {
+        let body = parts.concat();
+        [vec![tag, 0x80, 0x80, 0x80, body.len().to_le_bytes()[0]], body].concat()
+    };
+    let decoder = descriptor(4, &[MPEG4_AUDIO_STREAM, &[0; 11], &descriptor(5, &[config])]);
+    let stream = descriptor(3, &[&[0; 3], &decoder, &descriptor(6, &[&[2]])]);
+    boxed(b"esds", &[&[0; 4], &stream])
+}
+
+/// A fragment of pictures. Each lasts until the next, and the last until `end_us`.
+pub fn video_fragment(frames: &[Frame], end_us: u64) -> Vec<u8> {
+    let ticks = |time_us| to_ticks(time_us, VIDEO_TIMESCALE);
+    let ends = frames.iter().skip(1).map(|next| next.time_us).chain([end_us]);
+    let durations = frames
+        .iter()
+        .zip(ends)
+        .map(|(frame, end_us)| word(ticks(end_us).saturating_sub(ticks(frame.time_us))));
+    fragment(VIDEO_TRACK, VIDEO_TIMESCALE, frames, durations)
+}
+
+/// A fragment of audio frames that follow each other without a gap.
+pub fn audio_fragment(frames: &[Frame], format: &AudioFormat) -> Vec<u8> {
+    let durations = frames.iter().map(|frame| format.samples_in(&frame.data));
+    fragment(AUDIO_TRACK, format.rate(), frames, durations)
+}
+
+/// A frame whose times are ticks of its track.
+#[derive(Clone, Copy, Debug)]
+pub struct TimedSample<'a> {
+    pub duration: u32,
+    /// How much later it is shown than it is decoded.
+    pub delay: i64,
+    pub is_independent: bool,
+    pub data: &'a [u8],
+}
+
+/// A fragment of pictures, of which the first is decoded at the tick `start`.
+pub fn timed_video_fragment(timescale: u32, start: u64, samples: &[TimedSample<'_>]) -> Vec<u8> {
+    write_fragment(VIDEO_TRACK, to_us(start, timescale), start, samples)
+}
+
+/// It is empty without frames.
+fn fragment(
+    track: u32,
+    timescale: u32,
+    frames: &[Frame],
+    durations: impl Iterator<Item = u32>,
+) -> Vec<u8> {
+    let Some(first) = frames.first() else { return Vec::new() };
+
+    let samples = frames.iter().zip(durations).map(|(frame, duration)| TimedSample {
+        duration,
+        delay: i64::from(frame.delay_us) * i64::from(timescale) / 1_000_000,
+        is_independent: frame.kind != FrameKind::Delta,
+        data: &frame.data,
+    });
+    write_fragment(
+        track,
+        first.time_us,
+        to_ticks(first.time_us, timescale),
+        &Vec::from_iter(samples),
+    )
+}
+
+fn write_fragment(track: u32, start_us: u64, start: u64, frames: &[TimedSample<'_>]) -> Vec<u8> {
+    const BASE_IS_MOOF: u32 = 0x2_0000;
+    const HAS_OFFSET_AND_ALL_COLUMNS: u32 = 0xf01;
+    const INDEPENDENT: u32 = 0x0200_0000;
+    const DEPENDENT: u32 = 0x0101_0000;
+    const HEADER_BYTES: usize = 8;
+
+    let mut rows = Vec::new();
+    for frame in frames {
+        rows.put_u32(frame.duration);
+        rows.put_u32(word(frame.data.len()));
+        rows.put_u32(if frame.is_independent { INDEPENDENT } else { DEPENDENT });
+        rows.put_int(frame.delay, 4);
+    }
+
+    // Sequence numbers only have to rise. Taken from the time, they are the same on every node.
+    let mfhd = table(b"mfhd", &[0, word(start_us / 1_000 + 1)]);
+    let tfhd = table(b"tfhd", &[BASE_IS_MOOF, track]);
+    let tfdt = boxed(b"tfdt", &[&words(&[VERSION_1]), &start.to_be_bytes()]);
+    let moof = |data_at: usize| {
+        let head =
+            words(&[VERSION_1 | HAS_OFFSET_AND_ALL_COLUMNS, word(frames.len()), word(data_at)]);
+        boxed(b"moof", &[&mfhd, &boxed(b"traf", &[&tfhd, &tfdt, &boxed(b"trun", &[&head, &rows])])])
+    };
+
+    let samples: Vec<_> = frames.iter().map(|frame| frame.data).collect();
+    [moof(moof(0).len() + HEADER_BYTES), boxed(b"mdat", &samples)].concat()
+}
+
+fn boxed(kind: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
+    let length = 8 + parts.iter().map(|part| part.len()).sum::<usize>();
+    let mut whole = Vec::with_capacity(length);
+    whole.put_u32(word(length));
+    whole.put_slice(kind);
+    parts.iter().for_each(|part| whole.put_slice(part));
+    whole
+}
+
+/// A box of 32-bit fields, of which the first has its version and its flags.
+fn table(kind: &[u8; 4], fields: &[u32]) -> Vec<u8> {
+    boxed(kind, &[&words(fields)])
+}
+
+fn words(fields: &[u32]) -> Vec<u8> {
+    fields.iter().flat_map(|field| field.to_be_bytes()).collect()
+}
+
+/// The limits of a stream keep lengths and durations far below 32 bits.
+fn word(number: impl TryInto<u32>) -> u32 {
+    number.try_into().unwrap_or(u32::MAX)
+}

@@ -1,0 +1,162 @@
+//! Which bytes and filters give a poster or a strip of the storyboard.
+
+use std::ops::Range;
+
+use vs_core::{manifest::Track, subtitles::webvtt::timestamp};
+
+use super::presentation::Stream;
+
+const POSTER_AT_US: u64 = 1_000_000;
+/// Where else a poster is looked for, in percent of the length.
+const LATER_POSTER_PERCENTS: [u64; 4] = [10, 25, 50, 75];
+/// Caches ask again for a poster whose tag has changed. Raise this when another frame is chosen.
+pub const POSTER_REVISION: u8 = 2;
+/// Smaller differences of brightness are noise.
+const CONTRAST_STEP: u8 = 8;
+/// No later frame is looked at once one has this [`contrast`].
+pub const CONTRAST_ENOUGH: u8 = 5;
+const POSTER_SIDE_MAX: u32 = 640;
+const TILE_SIDE_MAX: u32 = 160;
+const STRIP_TILES: usize = 10;
+/// A long video has one tile for several pieces, so that it has at most this many.
+const TILES_MAX: usize = 300;
+const IMAGE_INPUT: &str = "-format_whitelist jpeg_pipe,png_pipe,webp_pipe,mjpeg";
+const JPEG: &str = "-frames:v 1 -c:v mjpeg -q:v 4 -f image2pipe";
+const PPM: &str = "-frames:v 1 -c:v ppm -f image2pipe";
+
+/// One run of ffmpeg. Its arguments are separated by spaces.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Recipe {
+    /// What it reads after the init segment.
+    pub ranges: Vec<Range<u64>>,
+    pub input_args: &'static str,
+    pub output_args: String,
+}
+
+/// The pictures that may become the poster, the best first: the one that is shown a second after
+/// the first, and later ones in case that is blank.
+#[must_use]
+pub fn poster_candidates(stream: &Stream) -> Vec<Recipe> {
+    let first_us = stream.boundaries[0].time_us;
+    let length_us = stream.track.duration_us.saturating_sub(first_us);
+    let early_us = if POSTER_AT_US < length_us { POSTER_AT_US } else { 0 };
+
+    let later = LATER_POSTER_PERCENTS.map(|percent| length_us / 100 * percent);
+    let times = std::iter::once(early_us).chain(later.into_iter().filter(|us| *us > early_us));
+    times.map(|us| picture_at(stream, first_us + us)).collect()
+}
+
+/// The input and output arguments of ffmpeg that turn a poster into the input of [`contrast`].
+#[must_use]
+pub fn brightness_args() -> (&'static str, &'static str) {
+    (IMAGE_INPUT, "-vf scale=32:18:flags=area,format=gray -frames:v 1 -c:v rawvideo -f rawvideo")
+}
+
+/// How much a picture shows, from 0 for a blank one to [`CONTRAST_ENOUGH`]. The brightest and the
+/// darkest spots do not count, so that a logo or a line of text on black is still blank.
+#[must_use]
+pub fn contrast(brightness: &[u8]) -> u8 {
+    let mut sorted = brightness.to_vec();
+    sorted.sort_unstable();
+    let spots = sorted.len() / 20;
+
+    match sorted[spots..sorted.len() - spots] {
+        [darkest, .., brightest] => ((brightest - darkest) / CONTRAST_STEP).min(CONTRAST_ENOUGH),
+        _ => 0,
+    }
+}
+
+fn picture_at(stream: &Stream, at_us: u64) -> Recipe {
+    let (bytes, key_us) = stream.bytes_for(at_us);
+
+    // `tpad` repeats a frame that stands still until the wanted time.
+    let select = format!(
+        "setpts=PTS-STARTPTS,tpad=stop=-1:stop_mode=clone,fps=25,trim=start={}us",
+        at_us - key_us
+    );
+    let output_args = format!("-vf {select},{} {JPEG}", scale(&stream.track, POSTER_SIDE_MAX));
+    Recipe { ranges: vec![bytes], input_args: "-f mp4", output_args }
+}
+
+/// The input and output arguments of ffmpeg that make an uploaded poster no larger than one that is
+/// made of a frame.
+#[must_use]
+pub fn small_poster_args() -> (&'static str, String) {
+    let size = format!("'min({POSTER_SIDE_MAX},iw)':'min({POSTER_SIDE_MAX},ih)'");
+    (
+        IMAGE_INPUT,
+        format!("-vf scale={size}:force_original_aspect_ratio=decrease,format=yuvj420p {JPEG}"),
+    )
+}
+
+/// The input and output arguments of ffmpeg that make any poster as small as a terminal draws it:
+/// `width` pixels wide, at 16 to 9.
+#[must_use]
+pub fn terminal_poster_args(width: u32) -> (&'static str, String) {
+    let size = format!("{width}:{}", width * 9 / 16);
+    let fit =
+        format!("format=rgb24,scale={size}:force_original_aspect_ratio=decrease,pad={size}:-1:-1");
+    (IMAGE_INPUT, format!("-vf {fit} {PPM}"))
+}
+
+/// Strip `no` of the storyboard, a row of tiles in one JPEG; none beyond the last strip.
+#[must_use]
+pub fn strip(stream: &Stream, no: usize) -> Option<Recipe> {
+    let times = tile_times_us(stream);
+    let times = times.chunks(STRIP_TILES).nth(no)?;
+
+    // Select the first keyframe of each range, which in an open GOP is not the first frame shown.
+    let from = times.iter().map(|us| us.cast_signed() - 10_000);
+    let wanted: Vec<_> =
+        from.map(|us| format!("gte(t*1e6,{us})*not(gte(prev_selected_t*1e6,{us}))")).collect();
+    let select = format!("select='{}'", wanted.join("+"));
+
+    Some(Recipe {
+        ranges: times.iter().map(|us| stream.bytes_for(*us).0).collect(),
+        input_args: "-copyts -skip_frame nokey -f mp4",
+        output_args: format!(
+            "-vf {select},{},tile={STRIP_TILES}x1,setpts=0 {JPEG}",
+            scale(&stream.track, TILE_SIDE_MAX)
+        ),
+    })
+}
+
+/// WebVTT whose cues name the tiles of the strips `0.jpg`, `1.jpg` …
+#[must_use]
+pub fn storyboard(stream: &Stream) -> String {
+    let times = tile_times_us(stream);
+    let (width, height) = fit(&stream.track, TILE_SIDE_MAX);
+
+    let mut text = "WEBVTT\n".to_owned();
+    for (at, &start_us) in times.iter().enumerate() {
+        let end_us = times.get(at + 1).copied().unwrap_or(stream.track.duration_us);
+        let from = timestamp(start_us);
+        let to = timestamp(end_us);
+        let strip = at / STRIP_TILES;
+        let x = at % STRIP_TILES * width as usize;
+        text += &format!("\n{from} --> {to}\n{strip}.jpg#xywh={x},0,{width},{height}\n");
+    }
+    text
+}
+
+fn tile_times_us(stream: &Stream) -> Vec<u64> {
+    stream
+        .pieces
+        .iter()
+        .step_by(stream.pieces.len().div_ceil(TILES_MAX).max(1))
+        .map(|piece| piece.start_us)
+        .collect()
+}
+
+/// The size of the picture when its longer side is at most `side_max`.
+fn fit(track: &Track, side_max: u32) -> (u32, u32) {
+    let picture = track.picture();
+    picture.scaled(side_max, picture.width.max(picture.height))
+}
+
+/// The filters that bring a frame to that size and to the colours of a JPEG.
+fn scale(track: &Track, side_max: u32) -> String {
+    let (width, height) = fit(track, side_max);
+    let tone_map = track.picture().hdr.map(|hdr| hdr.tone_map_filter() + ",").unwrap_or_default();
+    format!("scale={width}:{height},setsar=1,{tone_map}format=rgb24,format=yuvj420p")
+}

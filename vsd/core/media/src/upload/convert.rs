@@ -1,0 +1,232 @@
+//! Makes all tracks of a file: in one pass, and in further ones for those that fail.
+//!
+//! A track that cannot be copied is trimmed or transcoded in the next pass. If ffmpeg itself fails,
+//! the tracks of its pass are halved until the one that causes it is alone.
+
+use std::time::Duration;
+
+use vs_core::{
+    error::Failure,
+    manifest::{Track, TrackKind},
+};
+use vsd_core_cluster::cluster::NodeHost;
+use vsd_core_state::meta::table::SourceInfo;
+
+use super::{
+    cutter::TrackError,
+    host::{MediaHost, ProcessError, UploadEvent, unless_cancelled},
+    pass::{MadeTrack, PassError, run_pass},
+    track_plan::{MediaPlan, TrackPlan},
+    writer::TrackWriter,
+};
+
+/// How often a killed ffmpeg is started again, and after which pause. After that the file counts as
+/// the reason.
+const RESTARTS_MAX: u32 = 2;
+const RESTART_DELAY: Duration = Duration::from_secs(1);
+
+/// Why a conversion stopped before all its passes had run.
+#[derive(Debug)]
+pub(crate) enum Interruption {
+    /// Storing failed or processing stops. The file may be fine.
+    Failed(Failure),
+    /// A track that is made again has committed parts under this ballot.
+    NewBallot,
+}
+
+/// How far a conversion runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Until {
+    End,
+    /// It stops before a pass that transcodes video. That may take hours, in which the file should
+    /// not be in one spool only.
+    VideoIsTranscoded,
+}
+
+/// The progress of a file. It lasts over all attempts of this node.
+#[derive(Debug)]
+pub(crate) struct Conversion {
+    pub(crate) media: MediaPlan,
+    /// The tracks of each pass that is left. The last one is next.
+    passes: Vec<Vec<TrackPlan>>,
+    restarts: u32,
+    pub(crate) made: Vec<MadeTrack>,
+    /// Streams that did not become a track, and why.
+    pub(crate) lost: Vec<(TrackPlan, String)>,
+    pub(crate) had_read_errors: bool,
+    /// ffmpeg was killed, or took too long, in some pass.
+    pub(crate) was_stopped: bool,
+}
+
+impl Conversion {
+    pub(crate) fn new(media: MediaPlan) -> Self {
+        Self::of_some(media.tracks.clone(), media)
+    }
+
+    /// A conversion that makes only these tracks of the file.
+    pub(crate) fn of_some(tracks: Vec<TrackPlan>, media: MediaPlan) -> Self {
+        Self {
+            passes: if tracks.is_empty() { Vec::new() } else { vec![tracks] },
+            media,
+            restarts: 0,
+            made: Vec::new(),
+            lost: Vec::new(),
+            had_read_errors: false,
+            was_stopped: false,
+        }
+    }
+
+    /// Runs the passes that are left, until each track is made or lost.
+    pub(crate) async fn run<W: MediaHost>(
+        &mut self,
+        writer: &TrackWriter<'_, W>,
+        file_bytes: u64,
+        until: Until,
+    ) -> Result<(), Interruption> {
+        let host = writer.host;
+        while let Some(mut tracks) =
+            self.passes.last().filter(|_| !self.has_lost_all_video()).cloned()
+        {
+            if until == Until::VideoIsTranscoded && self.transcodes_video() {
+                return Ok(());
+            }
+            if tracks.iter().any(|plan| writer.has_committed(&plan.track.name)) {
+                return Err(Interruption::NewBallot);
+            }
+
+            // `next` are the passes that take the place of this one.
+            let next = match run_pass(writer, &self.media, &tracks, file_bytes).await {
+                Ok(pass) => {
+                    self.made.extend(pass.made);
+                    self.had_read_errors |= pass.had_read_errors;
+                    vec![self.fall_back(host, pass.failed)]
+                }
+                Err(
+                    PassError::Interrupted(failure)
+                    | PassError::Process(ProcessError::NotRunnable(failure)),
+                ) => {
+                    self.restarts = 0;
+                    return Err(Interruption::Failed(failure));
+                }
+                Err(PassError::Process(ProcessError::Killed(why)))
+                    if self.restarts < RESTARTS_MAX =>
+                {
+                    self.restarts += 1;
+                    self.was_stopped = true;
+                    host.on_event(UploadEvent::ProcessKilled { why: &why });
+                    unless_cancelled(host, host.node().sleep(RESTART_DELAY))
+                        .await
+                        .map_err(Interruption::Failed)?;
+                    continue;
+                }
+                Err(PassError::Process(ProcessError::TimedOut(why))) => {
+                    self.was_stopped = true;
+
+                    // Only transcoding video takes that long, so the last such track is given up.
+                    // Without one, all tracks of the pass are.
+                    let slowest = tracks
+                        .iter()
+                        .rposition(TrackPlan::decodes_video)
+                        .map_or(0..tracks.len(), |at| at..at + 1);
+                    self.fall_back(
+                        host,
+                        tracks.drain(slowest).map(|plan| (plan, TrackError::Unusable(why.clone()))),
+                    );
+                    vec![tracks]
+                }
+                Err(PassError::ClockJump) => {
+                    self.media.keeps_gaps = false;
+                    continue;
+                }
+                Err(PassError::Process(_)) if tracks.len() > 1 => {
+                    vec![tracks.split_off(tracks.len() / 2), tracks]
+                }
+                Err(PassError::Process(ProcessError::Failed(why) | ProcessError::Killed(why))) => {
+                    let failed = tracks.pop().map(|plan| (plan, TrackError::Failed(why)));
+                    vec![self.fall_back(host, failed)]
+                }
+            };
+
+            self.passes.pop();
+            self.passes.extend(next.into_iter().filter(|tracks| !tracks.is_empty()));
+            host.on_event(UploadEvent::TracksFinished(self.made.len() + self.lost.len()));
+        }
+
+        self.made.sort_by_key(|made| (made.track.kind == TrackKind::Poster, made.stream));
+        Ok(())
+    }
+
+    /// Whether a pass that is left transcodes video.
+    pub(crate) fn transcodes_video(&self) -> bool {
+        self.passes.iter().flatten().any(TrackPlan::decodes_video)
+    }
+
+    /// Whether what was made can be played: a video needs a video track, and an audio file an audio
+    /// track.
+    pub(crate) fn has_main_track(&self) -> bool {
+        let has_video = self.media.tracks.iter().any(|plan| plan.track.kind == TrackKind::Video);
+        let main = if has_video { TrackKind::Video } else { TrackKind::Audio };
+        self.made.iter().any(|made| made.track.kind == main)
+    }
+
+    /// The tracks that were made, and then these.
+    pub(crate) fn tracks_with(&self, sidecars: &[Track]) -> Vec<Track> {
+        self.made.iter().map(|made| &made.track).chain(sidecars).cloned().collect()
+    }
+
+    /// Why the lost tracks are lost, in one line.
+    pub(crate) fn why_lost(&self) -> String {
+        let why = |(plan, why): &(TrackPlan, String)| {
+            format!("{} {}: {why}", plan.track.kind.as_str(), plan.codec)
+        };
+        self.lost.iter().map(why).collect::<Vec<_>>().join("; ")
+    }
+
+    /// What the probe has found, with what making the tracks has revealed. `has_media_details` is
+    /// that of the cluster's command version.
+    pub(crate) fn describe_source(&self, has_media_details: bool) -> SourceInfo {
+        let mut plan = self.media.clone();
+        for (track, why) in &self.lost {
+            plan.leave_out(track.stream, why);
+        }
+
+        if self.has_main_track() {
+            let end_us = self.made.iter().map(|made| made.track.duration_us).max();
+            plan.note_damage(end_us.unwrap_or(0), self.had_read_errors, has_media_details);
+        }
+        plan.source
+    }
+
+    /// Whether every video track is lost. Then the upload fails, whatever becomes of the others.
+    fn has_lost_all_video(&self) -> bool {
+        let is_video = |plan: &&TrackPlan| plan.track.kind == TrackKind::Video;
+        let planned = self.media.tracks.iter().filter(is_video).count();
+        let lost = self.lost.iter().map(|(plan, _)| plan).filter(is_video).count();
+        lost > 0 && lost >= planned
+    }
+
+    /// The next way to make each of these tracks. Those without one are lost.
+    fn fall_back(
+        &mut self,
+        host: &impl MediaHost,
+        failed: impl IntoIterator<Item = (TrackPlan, TrackError)>,
+    ) -> Vec<TrackPlan> {
+        let mut again = Vec::new();
+        for (plan, error) in failed {
+            let track = &plan.track.name;
+            let why = error.to_string();
+            let next = plan.clone().fallback(error == TrackError::HiddenStart);
+            if let Some(next) = next.filter(|_| !matches!(error, TrackError::Unusable(_))) {
+                host.on_event(UploadEvent::Fallback { track, why: &why, means: next.mode });
+                if let Some(note) = next.note() {
+                    self.media.set_note(next.stream, &format!("{note}: {why}"));
+                }
+                again.push(next);
+            } else {
+                host.on_event(UploadEvent::TrackSkipped { track, why: &why });
+                self.lost.push((plan, why));
+            }
+        }
+        again
+    }
+}

@@ -1,0 +1,236 @@
+//! `UploadHost`: what upload processing needs from its node besides the cluster: spool, ffmpeg,
+//! memory and events.
+//!
+//! Implementations make no decisions, and every future may be dropped at any time.
+
+use std::pin::pin;
+
+use bytes::Bytes;
+use futures::future::{Either, select};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    limit::CHUNK_BYTES_MAX,
+};
+use vsd_core_cluster::{cluster::NodeHost, derive::error::NotDerived};
+
+use super::{
+    sidecar::Sidecar,
+    track_plan::{ConversionMode, MediaPlan, TrackPlan},
+};
+
+/// What the writer of a track needs.
+pub trait TrackHost: Send + Sync {
+    type Node: NodeHost;
+    /// Held while this part of a track is in memory.
+    type MemoryPermit: Send + Sync;
+
+    /// The cluster, as this node reaches it.
+    fn node(&self) -> &Self::Node;
+
+    /// Waits until this much memory may be used.
+    fn reserve_memory(&self, bytes: usize) -> impl Future<Output = Self::MemoryPermit> + Send;
+
+    /// Simulated files are small, and have smaller chunks.
+    fn chunk_bytes_max(&self) -> usize {
+        CHUNK_BYTES_MAX
+    }
+
+    /// For logs, metrics and traces. Nothing depends on it.
+    fn on_event(&self, event: UploadEvent<'_>);
+}
+
+/// What making tracks needs: one file, ffprobe and ffmpeg.
+pub trait MediaHost: TrackHost {
+    type MediaProcess: Program;
+
+    /// Completes when processing is to stop. The upload itself continues later.
+    fn cancelled(&self) -> impl Future<Output = ()> + Send;
+
+    /// Exactly this many bytes of the file.
+    fn read_file(
+        &self,
+        at: u64,
+        bytes: usize,
+    ) -> impl Future<Output = Result<Bytes, Failure>> + Send;
+
+    /// Runs ffprobe on the file and plans its tracks.
+    ///
+    /// # Errors
+    /// When ffprobe fails or finds nothing playable.
+    fn probe(&self) -> impl Future<Output = Result<MediaPlan, ProcessError>> + Send;
+
+    /// Starts ffmpeg, which converts the file to these tracks of its plan.
+    ///
+    /// # Errors
+    /// When it cannot be started. The file is not the reason.
+    fn start_process(
+        &self,
+        media: &MediaPlan,
+        tracks: &[TrackPlan],
+    ) -> impl Future<Output = Result<Self::MediaProcess, Failure>> + Send;
+}
+
+/// What the processing of one upload needs. Its file is in the spool.
+pub trait UploadHost: MediaHost {
+    /// Held while an upload is processed. A node processes few at a time.
+    type UploadSlot: Send;
+    /// Writes the file to the spool again.
+    type SpoolWriter: Send;
+
+    /// Waits until the node may process one more upload.
+    fn acquire_slot(&self) -> impl Future<Output = Self::UploadSlot> + Send;
+
+    /// Makes [`cancelled`](MediaHost::cancelled) complete.
+    fn cancel(&self);
+
+    /// Whether the whole file of this length is durable in the spool. Anything behind its end is
+    /// cut off.
+    ///
+    /// # Errors
+    /// When the spool cannot be used.
+    fn is_spooled(&self, bytes: u64) -> Result<bool, Failure>;
+
+    /// Whether the spool has room for this many more bytes.
+    ///
+    /// # Errors
+    /// `NoSpace` if it has not.
+    fn check_spool_space(&self, more: u64) -> Result<(), Failure>;
+
+    /// What the client sent with the file.
+    fn read_sidecars(&self) -> impl Future<Output = Result<Vec<Sidecar>, Failure>> + Send;
+
+    /// Creates the file in the spool, and replaces an old one.
+    fn create_spool(&self) -> impl Future<Output = Result<Self::SpoolWriter, Failure>> + Send;
+
+    fn append_spool(
+        &self,
+        file: Self::SpoolWriter,
+        bytes: Bytes,
+    ) -> impl Future<Output = Result<Self::SpoolWriter, Failure>> + Send;
+
+    /// Makes the complete file durable.
+    fn sync_spool(
+        &self,
+        file: Self::SpoolWriter,
+    ) -> impl Future<Output = Result<(), Failure>> + Send;
+}
+
+/// The result of `work`, unless processing stops first.
+pub(crate) async fn unless_cancelled<T>(
+    host: &impl MediaHost,
+    work: impl Future<Output = T>,
+) -> Result<T, Failure> {
+    match select(pin!(host.cancelled()), pin!(work)).await {
+        Either::Left(_) => {
+            Err(Failure::new(ErrorCode::Unreachable, "upload processing was cancelled"))
+        }
+        Either::Right((ended, _)) => Ok(ended),
+    }
+}
+
+/// A running ffmpeg with an output for each track: fragmented MP4, text or an image.
+pub trait Program: Send {
+    /// The next bytes of any track, with its position in the pass; `None` at the end of all.
+    ///
+    /// # Errors
+    /// When there will be no more, because it hangs or takes too long.
+    fn read(&mut self)
+    -> impl Future<Output = Result<Option<(usize, Bytes)>, ProcessError>> + Send;
+
+    /// Waits for the exit after the end of the output. Returns whether it reported errors and
+    /// continued after them.
+    ///
+    /// # Errors
+    /// When the output is incomplete.
+    fn wait(&mut self) -> impl Future<Output = Result<bool, ProcessError>> + Send;
+
+    /// Stops it if it still runs.
+    fn kill(self) -> impl Future<Output = ()> + Send;
+}
+
+/// Why a process has not done its work. The texts are for operators.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ProcessError {
+    /// It rejected its input.
+    Failed(String),
+    /// It ran longer than any file needs.
+    TimedOut(String),
+    /// It was killed, or produced nothing for long. That may be chance unless it repeats.
+    Killed(String),
+    /// It cannot be run here.
+    NotRunnable(Failure),
+}
+
+impl From<ProcessError> for Failure {
+    fn from(error: ProcessError) -> Self {
+        match error {
+            ProcessError::Failed(why) | ProcessError::TimedOut(why) => {
+                Self::new(ErrorCode::MediaRejected, why)
+            }
+            ProcessError::Killed(why) => Self::new(ErrorCode::Busy, why),
+            ProcessError::NotRunnable(failure) => failure,
+        }
+    }
+}
+
+/// What a node is doing with an upload.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProcessingStage {
+    Probing,
+    /// The original is stored or derived. This is its length.
+    Storing {
+        bytes: u64,
+    },
+    /// Tracks, with their duration.
+    Segmenting {
+        duration_ms: u64,
+        tracks: usize,
+    },
+}
+
+/// What upload processing reports to its host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UploadEvent<'a> {
+    /// A stage begins. Its data is stored as this many replicas or members, of which a quorum is
+    /// enough.
+    StageStarted {
+        stage: ProcessingStage,
+        copies: usize,
+        quorum: usize,
+    },
+    /// The original is stored and the library lists the video.
+    Listed(VideoId),
+    /// Progress of the stage: bytes, or milliseconds of the current pass.
+    Progress(u64),
+    /// This many tracks are complete, or were given up.
+    TracksFinished(usize),
+    /// A chunk group was stored, or failed and is retried.
+    GroupAttempted(Option<&'a Failure>),
+    /// The upload is retried later.
+    RetryScheduled(&'a Failure),
+    /// The upload is left to other nodes.
+    Declined(&'a Failure),
+    /// Another node owns the upload now.
+    OwnershipLost,
+    LeaseNotRenewed(&'a Failure),
+    /// The Raft log rejected a command, which is a bug.
+    CommandRefused(&'a Failure),
+    /// ffmpeg was killed, and is started again.
+    ProcessKilled {
+        why: &'a str,
+    },
+    /// A stream cannot be converted in one way. This is the next.
+    Fallback {
+        track: &'a str,
+        why: &'a str,
+        means: ConversionMode,
+    },
+    /// The original is stored as it is, and this is why.
+    OriginalNotDerived(&'a NotDerived),
+    /// A stream did not become a track.
+    TrackSkipped {
+        track: &'a str,
+        why: &'a str,
+    },
+}

@@ -1,0 +1,30 @@
+//! Upload processing: probe the file, convert its streams to tracks, cut segments, store chunks and
+//! manifest parts, commit.
+//!
+//! Media files are untrusted input. Every length is checked before memory is allocated, and every
+//! invalid value is an error with a readable reason.
+
+pub(crate) mod audio_mix;
+pub(crate) mod convert;
+mod cutter;
+
+pub mod ffmpeg_args;
+pub mod host;
+pub mod index;
+pub mod lease;
+pub(crate) mod original;
+
+pub(crate) mod pass;
+pub mod probe;
+pub mod process;
+mod rescue;
+pub mod segment;
+pub mod sidecar;
+pub mod space;
+pub mod state;
+pub(crate) mod stored_part;
+pub mod stored_track;
+pub mod track_plan;
+pub(crate) mod truncation;
+pub mod warnings;
+pub mod writer;

@@ -1,0 +1,701 @@
+//! From a received file to a playable video: take the upload over, probe the file, convert the
+//! tracks, derive the original from them, commit. If the original is not derived, it is stored as
+//! early as possible.
+//!
+//! Every step can be repeated from its start under a higher ballot. So after any error (full disk,
+//! no quorum, crash) the upload is retried later, and only an invalid file makes it fail.
+//!
+//! Invariants:
+//! - Only the owner of the ballot can commit. After a takeover, this node stops.
+//! - The lease is renewed until the upload is finished, also while it waits for a retry.
+//! - A stored original is kept, whatever happens to the tracks.
+
+use std::{pin::pin, sync::Mutex, time::Duration};
+
+use futures::{
+    future::{FutureExt, pending, select, try_join_all},
+    stream,
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::{AssetId, Ballot, UploadId},
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
+    media::details::TrackDetails,
+};
+use vsd_core_cluster::{
+    cluster::{MetaState, NodeHost, Unavailable},
+    derive::{
+        error::NotDerived,
+        policy::{expected_saving, is_deriving_on, sources_among},
+    },
+};
+use vsd_core_state::meta::{
+    Command, TableError,
+    table::{
+        Reason, Rejection, Response, SettingName, SourceInfo, UpgradeRecord, UploadPhase,
+        UploadRecord,
+    },
+};
+
+use super::{
+    convert::{Conversion, Interruption, Until},
+    host::{ProcessError, ProcessingStage, UploadEvent, UploadHost, unless_cancelled},
+    index::index_commands,
+    lease::{UploadRole, keep_lease, upload_role},
+    original::{Derivation, OriginalFile},
+    rescue::{Rescue, rescue_tracks},
+    sidecar::{Sidecar, empty_tracks},
+    stored_part::StoredPart,
+    track_plan::{MediaPlan, TrackPlan},
+    truncation::check_end,
+    writer::{ChunkedSegment, TrackWriter},
+};
+
+/// The delay before a retry doubles up to the maximum.
+const RETRY_MIN: Duration = Duration::from_secs(1);
+const RETRY_MAX: Duration = Duration::from_secs(60);
+/// After this many killed probes in a row, over a minute at least, the file counts as the reason.
+const PROBE_KILLS_MAX: u32 = 6;
+/// After this many failed attempts the original is stored first, so that it does not stay in one
+/// spool for as long as its tracks keep failing. The job that shrinks derives it later.
+const DERIVING_FAILURES_MAX: u32 = 3;
+const REASON_CHARS_MAX: usize = 1_000;
+/// The reason begins with this if there was only room for the original.
+pub const NO_SPACE_PREFIX: &str = "no room for its tracks";
+
+/// Why this node stops processing an upload.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UploadOutcome {
+    /// It is finished, or belongs to another node.
+    Finished,
+    /// There is no room for it here. Other nodes may have room.
+    Declined,
+    /// Processing was cancelled and continues later.
+    Cancelled,
+}
+
+/// What the attempts of this node pass on to each other.
+#[derive(Debug, Default)]
+struct History {
+    /// This node has not received the file, and fetches the stored original.
+    is_guest: bool,
+    probe_kills: u32,
+    failures: u32,
+    conversion: Option<Conversion>,
+    /// Why the original is stored, once deriving it was tried.
+    not_derived: Option<NotDerived>,
+}
+
+/// How deriving an original has ended.
+#[derive(Debug)]
+enum Deriving {
+    Proven(Box<Derivation>),
+    GivenUp(NotDerived),
+    NotWorthTrying,
+}
+
+/// Why an attempt did not finish the upload.
+#[derive(Debug)]
+enum AttemptError {
+    /// The upload is finished, or belongs to another node.
+    NotOurs,
+    /// The file is invalid.
+    Rejected(Failure),
+    /// Something else failed, so the upload is retried.
+    Retry(Failure),
+    /// This node cannot finish it. Other nodes may.
+    Decline(Failure),
+    /// A track is made in another way, which needs a new ballot.
+    NewBallot,
+}
+
+impl From<Failure> for AttemptError {
+    fn from(failure: Failure) -> Self {
+        match failure.code {
+            ErrorCode::Fenced | ErrorCode::NotFound | ErrorCode::Conflict => Self::NotOurs,
+            _ => Self::Retry(failure),
+        }
+    }
+}
+
+impl From<Interruption> for AttemptError {
+    fn from(interruption: Interruption) -> Self {
+        match interruption {
+            Interruption::Failed(failure) => failure.into(),
+            Interruption::NewBallot => Self::NewBallot,
+        }
+    }
+}
+
+impl From<Unavailable> for AttemptError {
+    fn from(Unavailable(failure): Unavailable) -> Self {
+        Self::from(failure)
+    }
+}
+
+impl From<TableError> for AttemptError {
+    fn from(error: TableError) -> Self {
+        Self::Retry(internal(error.to_string()))
+    }
+}
+
+fn rejected(why: impl Into<String>) -> Failure {
+    Failure::new(ErrorCode::MediaRejected, "the file was rejected").because(why.into())
+}
+
+/// Processes an upload whose file is complete in the spool or stored, with retries, and renews its
+/// lease.
+pub async fn process_upload<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
+    let renewing = async {
+        keep_lease(host, upload).await;
+        host.on_event(UploadEvent::OwnershipLost);
+        host.cancel();
+        // The attempt notices the cancellation and ends by itself.
+        pending().await
+    };
+    select(pin!(retry_until_done(host, upload)), pin!(renewing)).await.factor_first().0
+}
+
+/// Makes one attempt after another, with a growing pause between them.
+async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
+    let mut wait = RETRY_MIN;
+    let mut history = History::default();
+    loop {
+        let Ok(turn) = unless_cancelled(host, host.acquire_slot()).await else {
+            return UploadOutcome::Cancelled;
+        };
+        let mut result = Box::pin(attempt(host, upload, &mut history)).await;
+        drop(turn);
+        if host.cancelled().now_or_never().is_some() {
+            return UploadOutcome::Cancelled;
+        }
+
+        // The log may reject a command for other reasons than a takeover, so the record decides.
+        if matches!(result, Err(AttemptError::NotOurs)) && !is_over(host, upload).await {
+            result = Err(AttemptError::Retry(internal(
+                "the metadata log refused a command of this upload",
+            )));
+        }
+        // `Busy` may mean that another node has taken the upload over.
+        if matches!(&result, Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::Busy)
+            && is_over(host, upload).await
+        {
+            return UploadOutcome::Finished;
+        }
+
+        match result {
+            Ok(()) | Err(AttemptError::NotOurs) => return UploadOutcome::Finished,
+            Err(AttemptError::NewBallot) => continue,
+            Err(AttemptError::Decline(failure)) => {
+                host.on_event(UploadEvent::Declined(&failure));
+                return UploadOutcome::Declined;
+            }
+            Err(AttemptError::Rejected(failure) | AttemptError::Retry(failure)) => {
+                history.failures += 1;
+                host.on_event(UploadEvent::RetryScheduled(&failure));
+            }
+        }
+
+        if unless_cancelled(host, host.node().sleep(wait)).await.is_err() {
+            return UploadOutcome::Cancelled;
+        }
+        wait = (wait * 2).min(RETRY_MAX);
+    }
+}
+
+/// Whether the upload is finished or belongs to another node; `false` if unknown.
+async fn is_over<W: UploadHost>(host: &W, upload: UploadId) -> bool {
+    let Ok(state) = host.node().linearizable_state().await else { return false };
+    let record = state.view().upload(upload);
+    record.is_ok_and(|record| {
+        record.is_none_or(|record| record.is_over() || record.node != host.node().node_id())
+    })
+}
+
+/// Checks that this node may process the upload, takes it over, and processes it.
+async fn attempt<W: UploadHost>(
+    host: &W,
+    upload: UploadId,
+    history: &mut History,
+) -> Result<(), AttemptError> {
+    let record = {
+        let state = host.node().linearizable_state().await?;
+        let view = state.view();
+        let record = view.upload(upload)?.ok_or(AttemptError::NotOurs)?;
+        let lease_ms = view.setting(SettingName::UploadLease)?;
+        if upload_role(&record, host.node().node_id(), view.cluster_time()?, lease_ms)
+            == UploadRole::NotInvolved
+        {
+            return Err(AttemptError::NotOurs);
+        }
+        record
+    };
+
+    if let UploadPhase::Stored { bytes, .. } = record.phase
+        && !host.is_spooled(bytes)?
+    {
+        // Check this before the takeover, because the former owner then deletes its spool.
+        host.check_spool_space(bytes).map_err(AttemptError::Decline)?;
+        history.is_guest = true;
+    }
+    Attempt::begin(host, upload).await?.finish(history).await
+}
+
+/// One attempt with its own ballot.
+struct Attempt<'a, W> {
+    host: &'a W,
+    record: UploadRecord,
+    writer: TrackWriter<'a, W>,
+    upgrade: UpgradeRecord,
+    is_deriving_on: bool,
+    sha256: Hash,
+    bytes: u64,
+}
+
+impl<'a, W: UploadHost> Attempt<'a, W> {
+    /// Takes the upload over, which stops all earlier attempts.
+    async fn begin(host: &'a W, upload: UploadId) -> Result<Self, AttemptError> {
+        let take = Command::UploadTakeOver { upload, node: host.node().node_id() };
+        let opened = host.node().propose(take).await?.into_result().map_err(Failure::from)?;
+        let Response::Opened { ballot, asset, version, scheme, since, .. } = opened else {
+            return Err(AttemptError::NotOurs);
+        };
+
+        let state = host.node().linearizable_state().await?;
+        let view = state.view();
+        let record = view.upload(upload)?.ok_or(AttemptError::NotOurs)?;
+        let (UploadPhase::Received { sha256, bytes } | UploadPhase::Stored { sha256, bytes }) =
+            record.phase
+        else {
+            return Err(AttemptError::NotOurs);
+        };
+
+        let layout = view
+            .layout(since)?
+            .ok_or_else(|| internal("the layout that this upload writes to no longer exists"))?;
+        let writer = TrackWriter {
+            host,
+            asset,
+            version,
+            ballot,
+            scheme,
+            layout,
+            committed: Mutex::default(),
+        };
+        let upgrade = view.upgrade()?;
+        Ok(Self {
+            host,
+            record,
+            writer,
+            upgrade,
+            is_deriving_on: is_deriving_on(&view)?,
+            sha256,
+            bytes,
+        })
+    }
+
+    fn asset(&self) -> AssetId {
+        self.writer.asset
+    }
+
+    fn ballot(&self) -> Ballot {
+        self.writer.ballot
+    }
+
+    fn is_stored(&self) -> bool {
+        matches!(self.record.phase, UploadPhase::Stored { .. })
+    }
+
+    /// Runs the steps, and ends the upload if the file is invalid or there is no room for it.
+    async fn finish(self, history: &mut History) -> Result<(), AttemptError> {
+        match self.steps(history).await {
+            Err(AttemptError::Rejected(failure)) => self.reject(failure).await,
+            // Another node may have enough room to finish it.
+            Err(AttemptError::Retry(failure))
+                if failure.code == ErrorCode::NoSpace && history.is_guest =>
+            {
+                Err(AttemptError::Decline(failure))
+            }
+            // Waiting would keep the file in the spool, which needs room itself.
+            Err(AttemptError::Retry(failure)) if failure.code == ErrorCode::NoSpace => {
+                self.give_up(failure).await
+            }
+            ended => ended,
+        }
+    }
+
+    async fn steps(&self, history: &mut History) -> Result<(), AttemptError> {
+        self.report_stage(ProcessingStage::Probing);
+        if !self.host.is_spooled(self.bytes)? {
+            if !self.is_stored() {
+                return Err(AttemptError::Rejected(Failure::new(
+                    ErrorCode::Integrity,
+                    "the uploaded file is missing from the spool: upload it again",
+                )));
+            }
+            unless_cancelled(self.host, self.fetch_original()).await??;
+        }
+
+        let mut plan = match self.probe(&mut history.probe_kills).await? {
+            Ok(plan) => plan,
+            Err(why) if self.is_stored() => return self.commit(Vec::new(), None, Some(why)).await,
+            Err(why) => return Err(AttemptError::Rejected(rejected(why))),
+        };
+
+        check_end(self.host, &mut plan, self.bytes).await?;
+
+        let mut sidecars = unless_cancelled(self.host, self.store_sidecars(&plan)).await??;
+        self.fit_plan(&mut plan, &sidecars);
+
+        let conversion = history.conversion.get_or_insert_with(|| Conversion::new(plan.clone()));
+
+        let needs_original = self.record.options.keep_original && !self.is_stored();
+        let may_derive = history.not_derived.is_none() && history.failures < DERIVING_FAILURES_MAX;
+        if needs_original && self.is_deriving_on && may_derive {
+            self.convert(conversion, Until::VideoIsTranscoded).await?;
+            match self.derive_original(conversion, &sidecars).await? {
+                Deriving::Proven(derivation) => {
+                    return self.commit_derived(conversion, &sidecars, *derivation).await;
+                }
+                Deriving::GivenUp(why) => {
+                    self.host.on_event(UploadEvent::OriginalNotDerived(&why));
+                    history.not_derived = Some(why);
+                }
+                Deriving::NotWorthTrying => {}
+            }
+        }
+
+        if needs_original {
+            self.list_with_original(plan.source, &sidecars).await?;
+        }
+        if history.not_derived == Some(NotDerived::LittleGain) {
+            self.propose(Command::OriginalNotDerivable { asset: self.asset() }).await?;
+        }
+        if self.record.options.keep_original {
+            // They were committed with the original.
+            sidecars.clear();
+        }
+
+        self.convert(conversion, Until::End).await?;
+        self.commit_or_reject(conversion, &sidecars).await
+    }
+
+    async fn convert(&self, conversion: &mut Conversion, until: Until) -> Result<(), AttemptError> {
+        self.report_stage(ProcessingStage::Segmenting {
+            duration_ms: conversion.media.source.duration_us / 1_000,
+            tracks: conversion.media.tracks.len(),
+        });
+        Ok(conversion.run(&self.writer, self.bytes, until).await?)
+    }
+
+    /// Derives the original from the tracks that were made. The error ends the attempt.
+    async fn derive_original(
+        &self,
+        conversion: &Conversion,
+        sidecars: &[Track],
+    ) -> Result<Deriving, AttemptError> {
+        let tracks = conversion.tracks_with(sidecars);
+        let is_complete = !conversion.transcodes_video() && conversion.has_main_track();
+        if !is_complete || expected_saving(self.bytes, &tracks).is_none() {
+            return Ok(Deriving::NotWorthTrying);
+        }
+
+        self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
+        let original = self.original_file(&conversion.media.source.container);
+        let sources = sources_among(&tracks);
+
+        Ok(match unless_cancelled(self.host, original.derive(&sources).boxed()).await? {
+            Ok(derivation) => Deriving::Proven(Box::new(derivation)),
+            Err(why) => Deriving::GivenUp(why),
+        })
+    }
+
+    fn original_file<'b>(&'b self, container: &'b str) -> OriginalFile<'b, W> {
+        OriginalFile { writer: &self.writer, container, sha256: self.sha256, bytes: self.bytes }
+    }
+
+    /// Stores the original, and lists the video with it.
+    async fn list_with_original(
+        &self,
+        source: SourceInfo,
+        sidecars: &[Track],
+    ) -> Result<(), AttemptError> {
+        if self.writer.has_committed(ORIGINAL_TRACK) {
+            return Err(AttemptError::NewBallot);
+        }
+        self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
+        let track = unless_cancelled(self.host, self.store_original(&source.container)).await??;
+
+        let stored = Command::OriginalStored {
+            upload: self.record.id,
+            ballot: self.ballot(),
+            source,
+            track: Box::new(track),
+            sidecars: sidecars.to_vec(),
+        };
+        let Response::Listed { video, .. } = self.propose(stored).await? else {
+            return Err(AttemptError::NotOurs);
+        };
+        self.host.on_event(UploadEvent::Listed(video));
+        Ok(())
+    }
+
+    /// The tracks of the subtitles and the poster that came with the file. An earlier attempt may
+    /// have committed them.
+    async fn store_sidecars(&self, plan: &MediaPlan) -> Result<Vec<Track>, AttemptError> {
+        if !self.upgrade.has_media_details() {
+            return Ok(Vec::new());
+        }
+        if self.is_stored() {
+            let head = self.host.node().linearizable_state().await?.view().head(self.asset())?;
+            return Ok(head
+                .into_iter()
+                .flat_map(|head| head.tracks)
+                .filter(|track| track.kind != TrackKind::Original)
+                .collect());
+        }
+
+        let sent = self.host.read_sidecars().await?;
+        let mut sidecars = self.with_rescued_tracks(sent).boxed().await?;
+        if !self.upgrade.has_track_details() {
+            sidecars.iter_mut().for_each(|sidecar| sidecar.details = TrackDetails::default());
+        }
+
+        let embedded =
+            plan.tracks.iter().filter(|plan| plan.track.kind == TrackKind::Subtitle).count();
+        let tracks = empty_tracks(&sidecars, embedded).map_err(AttemptError::Rejected)?;
+        let writes = tracks.into_iter().zip(sidecars).map(|(track, sidecar)| {
+            let whole = ChunkedSegment::untimed(self.writer.chunks(sidecar.data));
+            self.writer.write(track, stream::iter([whole]), |_, _| {})
+        });
+        Ok(try_join_all(writes).await?)
+    }
+
+    /// The sidecars that were sent, behind the added tracks of the asset that this upload replaces.
+    async fn with_rescued_tracks(&self, sent: Vec<Sidecar>) -> Result<Vec<Sidecar>, AttemptError> {
+        let node = self.host.node();
+        let old = node.local_state().view().asset_replaced_by(&self.record, &self.sha256)?;
+        let Some(old) = old else {
+            return match self.record.repair.target {
+                Some(_) => {
+                    Err(AttemptError::Rejected(Rejection::from(Reason::NothingToRepair).into()))
+                }
+                None => Ok(sent),
+            };
+        };
+
+        let Rescue { sidecars, lost, obstacle } =
+            rescue_tracks(node, &old, &self.sha256, sent).await;
+
+        // Any other upload becomes a second video then, and the old one stays.
+        if let Some(obstacle) = obstacle.filter(|_| self.record.repair.target.is_some()) {
+            let why = "subtitles or the poster of the video cannot be read now, and a repair would \
+                       lose them; start the nodes that are down, and the store of its tier";
+            let refusal = Failure::new(ErrorCode::Integrity, "the video was not repaired");
+            return Err(AttemptError::Rejected(refusal.because(why).because(obstacle)));
+        }
+
+        if lost != self.record.repair.lost_tracks && self.upgrade.has_recovery() {
+            let upload = self.record.id;
+            let give_up =
+                Command::UploadGiveUpTracks { upload, ballot: self.ballot(), tracks: lost };
+            self.propose(give_up).await?;
+        }
+        Ok(sidecars)
+    }
+
+    /// Leaves out what the asset cannot have: in this cluster, and beside its original and these
+    /// sidecars.
+    fn fit_plan(&self, plan: &mut MediaPlan, sidecars: &[Track]) {
+        if !self.upgrade.has_track_details() {
+            plan.drop_details();
+        }
+
+        let room = self.upgrade.tracks_max() - 1 - sidecars.len();
+        for (at, TrackPlan { stream, track, .. }) in plan.tracks.clone().into_iter().enumerate() {
+            if sidecars.iter().any(|sidecar| sidecar.name == track.name) {
+                plan.leave_out(stream, "a file beside the video takes its place");
+            } else if track.kind == TrackKind::Poster && !self.upgrade.has_media_details() {
+                plan.leave_out(stream, "cover art, not video");
+            } else if at >= room {
+                plan.leave_out(stream, &format!("more than {room} tracks"));
+            }
+        }
+    }
+
+    /// The planned tracks, or what is wrong with the file. A killed probe is repeated with the next
+    /// retry.
+    async fn probe(&self, kills: &mut u32) -> Result<Result<MediaPlan, String>, AttemptError> {
+        match unless_cancelled(self.host, self.host.probe()).await? {
+            Ok(plan) => {
+                *kills = 0;
+                Ok(Ok(plan))
+            }
+            Err(ProcessError::NotRunnable(failure)) => Err(AttemptError::Retry(failure)),
+            Err(ProcessError::Killed(why)) if *kills < PROBE_KILLS_MAX => {
+                *kills += 1;
+                Err(AttemptError::Retry(internal(why)))
+            }
+            Err(
+                ProcessError::Failed(why) | ProcessError::TimedOut(why) | ProcessError::Killed(why),
+            ) => Ok(Err(why)),
+        }
+    }
+
+    fn report_stage(&self, stage: ProcessingStage) {
+        let (copies, quorum) = self.writer.copies_and_quorum();
+        self.host.on_event(UploadEvent::StageStarted { stage, copies, quorum });
+    }
+
+    /// Restores the spool from the stored and verified chunks of the original.
+    async fn fetch_original(&self) -> Result<(), AttemptError> {
+        let host = self.host;
+        let node = host.node();
+        let head = node
+            .linearizable_state()
+            .await?
+            .view()
+            .head(self.asset())?
+            .ok_or(AttemptError::NotOurs)?;
+        let original = head.tracks.iter().find(|track| track.name == ORIGINAL_TRACK);
+        let original =
+            original.ok_or_else(|| internal("the manifest does not list the original"))?;
+
+        let mut file = host.create_spool().await?;
+        let mut left = self.bytes;
+        for no in 0..original.parts.len() {
+            host.check_spool_space(left)?;
+            let stored = StoredPart::load(node, &head, original, no).await?;
+            for segment in &stored.part.segments {
+                for chunk in &segment.chunks {
+                    file = host.append_spool(file, stored.read(chunk).await?).await?;
+                }
+                left = left.saturating_sub(segment.bytes());
+            }
+        }
+        Ok(host.sync_spool(file).await?)
+    }
+
+    /// Stores the spooled file as the original track, and checks it against the upload's hash.
+    async fn store_original(&self, container: &str) -> Result<Track, AttemptError> {
+        let track = self.original_file(container).store().await?;
+        if track.sha256 != self.sha256 {
+            return Err(AttemptError::Rejected(Failure::new(
+                ErrorCode::Integrity,
+                "checksum mismatch: the spool file differs from what was received",
+            )));
+        }
+        Ok(track)
+    }
+
+    /// The upload fails if a video has no video track, or an audio file no audio track. Other lost
+    /// tracks are recorded.
+    async fn commit_or_reject(
+        &self,
+        conversion: &Conversion,
+        sidecars: &[Track],
+    ) -> Result<(), AttemptError> {
+        let source = self.describe_source(conversion);
+        if conversion.has_main_track() {
+            self.store_indexes(conversion).await?;
+            return self.commit(conversion.tracks_with(sidecars), Some(source), None).await;
+        }
+
+        // Nothing can be played. The upload ends with only its original, or fails without one.
+        let why = conversion.why_lost();
+        if self.record.options.keep_original {
+            self.commit(Vec::new(), Some(source), Some(why)).await
+        } else {
+            Err(AttemptError::Rejected(rejected(why)))
+        }
+    }
+
+    fn describe_source(&self, conversion: &Conversion) -> SourceInfo {
+        conversion.describe_source(self.upgrade.has_media_details())
+    }
+
+    async fn store_indexes(&self, conversion: &Conversion) -> Result<(), AttemptError> {
+        if self.upgrade.has_media_details() {
+            for command in index_commands(self.asset(), &conversion.made) {
+                self.propose(command).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Ends the upload with its tracks and its derived original. Only now is it stored (DUR-1).
+    async fn commit_derived(
+        &self,
+        conversion: &Conversion,
+        sidecars: &[Track],
+        Derivation { original, rest }: Derivation,
+    ) -> Result<(), AttemptError> {
+        self.store_indexes(conversion).await?;
+
+        let mut tracks = conversion.tracks_with(sidecars);
+        tracks.push(rest);
+        let commit = Command::CommitDerived {
+            upload: self.record.id,
+            ballot: self.ballot(),
+            source: self.describe_source(conversion),
+            original: Box::new(original),
+            tracks,
+        };
+        self.propose(commit).await.map(drop)
+    }
+
+    /// Ends the upload with these tracks. `failure` says why there are none.
+    async fn commit(
+        &self,
+        tracks: Vec<Track>,
+        source: Option<SourceInfo>,
+        failure: Option<String>,
+    ) -> Result<(), AttemptError> {
+        let failure = failure.map(|why| why.chars().take(REASON_CHARS_MAX).collect());
+        let upload = self.record.id;
+        let ballot = self.ballot();
+        self.propose(Command::Commit { upload, ballot, tracks, source, failure }).await.map(drop)
+    }
+
+    /// Ends the upload as failed.
+    async fn reject(&self, failure: Failure) -> Result<(), AttemptError> {
+        let upload = self.record.id;
+        let ballot = self.ballot();
+        let code = failure.code.name().to_owned();
+        let reason = text_of(&failure).chars().take(REASON_CHARS_MAX).collect();
+        self.propose(Command::UploadFail { upload, ballot, code, reason }).await.map(drop)
+    }
+
+    /// There is no room. A stored original is kept; otherwise the upload fails.
+    async fn give_up(&self, failure: Failure) -> Result<(), AttemptError> {
+        let reason = text_of(&failure);
+        match self.reject(failure).await {
+            Err(AttemptError::NotOurs) => {
+                self.commit(Vec::new(), None, Some(format!("{NO_SPACE_PREFIX}: {reason}"))).await
+            }
+            ended => ended,
+        }
+    }
+
+    async fn propose(&self, command: Command) -> Result<Response, AttemptError> {
+        let refused = match self.host.node().propose(command).await?.into_result() {
+            Ok(response) => return Ok(response),
+            Err(refused) => Failure::from(refused),
+        };
+
+        // The command breaks a rule of the log, which a retry will not change.
+        if refused.code == ErrorCode::Invalid {
+            self.host.on_event(UploadEvent::CommandRefused(&refused));
+        }
+        Err(refused.into())
+    }
+}
+
+fn text_of(failure: &Failure) -> String {
+    if failure.why.is_empty() { failure.what.clone() } else { failure.why.join("; ") }
+}
+
+fn internal(what: impl Into<String>) -> Failure {
+    Failure::new(ErrorCode::Internal, what.into())
+}

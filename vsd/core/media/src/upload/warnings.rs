@@ -1,0 +1,70 @@
+//! What somebody who uploads or watches a video has to know about the streams of its file.
+
+use vs_core::{
+    manifest::{LEFT_OUT, TrackKind},
+    media::language::LanguageTag,
+    text::counted,
+};
+use vsd_core_state::meta::table::{AssetRecord, SourceStream};
+
+use super::{
+    probe::IMAGE_CODECS,
+    track_plan::{BITMAP_SUBTITLE_CODECS, DAMAGED},
+};
+
+/// A sentence for each audio, video or text stream that is damaged or has no track, and one for all
+/// bitmap subtitles, and for added tracks that were lost.
+#[must_use]
+pub fn source_warnings(asset: &AssetRecord) -> Vec<String> {
+    let streams = asset.source.as_ref().map_or(&[][..], |source| &source.streams);
+    let mut warnings: Vec<_> = streams.iter().enumerate().filter_map(stream_warning).collect();
+    warnings.extend(bitmap_warning(streams, asset.original().is_some()));
+    if !asset.lost_tracks.is_empty() {
+        warnings.push(format!(
+            "{} with subtitles or a poster could not be read when the video was repaired; add the \
+             files again, or run `vsctl backup restore DIR`",
+            counted(asset.lost_tracks.len(), "track")
+        ));
+    }
+    warnings
+}
+
+fn stream_warning(
+    (at, SourceStream { kind, codec, note, .. }): (usize, &SourceStream),
+) -> Option<String> {
+    let is_played = match TrackKind::from_name(kind)? {
+        TrackKind::Video => !IMAGE_CODECS.contains(&codec.as_str()),
+        TrackKind::Subtitle => !BITMAP_SUBTITLE_CODECS.contains(&codec.as_str()),
+        _ => true,
+    };
+    match note.as_deref()? {
+        DAMAGED => Some(DAMAGED.to_owned()),
+        note => (is_played && note.starts_with(LEFT_OUT))
+            .then(|| format!("{kind} stream {at} is {note}")),
+    }
+}
+
+fn bitmap_warning(streams: &[SourceStream], has_original: bool) -> Option<String> {
+    let is_bitmap =
+        |stream: &&SourceStream| BITMAP_SUBTITLE_CODECS.contains(&stream.codec.as_str());
+    streams.iter().find(is_bitmap)?;
+
+    let language_of =
+        |stream: &SourceStream| Some(LanguageTag::parse(stream.language.as_ref()?)?.name());
+    let mut languages: Vec<_> = streams.iter().filter(is_bitmap).filter_map(language_of).collect();
+    languages.sort();
+    languages.dedup();
+    let languages =
+        if languages.is_empty() { String::new() } else { format!(" ({})", languages.join(", ")) };
+
+    Some(if has_original {
+        format!(
+            "the video has bitmap subtitles{languages}, which browsers and vsplay do not show; mpv \
+             shows them from the original"
+        )
+    } else {
+        format!(
+            "the file had bitmap subtitles{languages}, which are not stored without its original"
+        )
+    })
+}

@@ -1,9 +1,0 @@
-//! Who may do what, and how often.
-
-pub mod audit;
-pub mod caller;
-pub mod events;
-pub mod limits;
-pub mod routes;
-pub mod sight;
-pub mod widening;

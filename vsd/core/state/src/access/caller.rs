@@ -1,0 +1,223 @@
+//! Who makes a request, and what that allows.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::{AccountId, NodeId},
+    unit::human_duration,
+};
+
+use super::routes::Need;
+use crate::meta::{
+    TableError, View,
+    table::{AccountRecord, AccountRole, Grant, Scope, TokenRecord, VideoAccess, ViewerId},
+};
+
+/// The hint for a caller who has to log in.
+pub const LOGIN_HINT: &str = "log in: `vsctl login --user NAME`, or with a token `vsctl login`";
+
+/// Who makes a request.
+#[derive(Clone, Debug, Default)]
+pub enum Caller {
+    /// A caller without a valid token, who gets only what needs none.
+    #[default]
+    Nobody,
+    /// Whoever reaches a library that requires no token.
+    Anybody,
+    /// A node of the cluster.
+    Node(NodeId),
+    /// The holder of a valid token: a session, an API token, a link or a join token.
+    Token(Box<TokenHolder>),
+}
+
+/// A valid token and the account that it belongs to.
+#[derive(Clone, Debug)]
+pub struct TokenHolder {
+    pub token: TokenRecord,
+    pub account: AccountRecord,
+}
+
+/// Stands for the hash of all JWTs that the OpenID provider makes for an account. No secret has it.
+#[must_use]
+pub fn provider_token_hash(account: AccountId) -> Hash {
+    Hash::of(format!("provider of {account}").as_bytes())
+}
+
+impl TokenHolder {
+    /// Whether the token is a JWT of the OpenID provider, and so is not in the table of tokens.
+    #[must_use]
+    pub fn is_from_provider(&self) -> bool {
+        self.token.hash == provider_token_hash(self.account.id)
+    }
+
+    /// The record of the token in a later state.
+    ///
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn token_in(&self, view: &View<'_>) -> Result<Option<TokenRecord>, TableError> {
+        if self.is_from_provider() {
+            Ok(Some(self.token.clone()))
+        } else {
+            view.token(self.token.hash)
+        }
+    }
+}
+
+/// Returns the record of a token that is known, not revoked and not expired. `noun` is what error
+/// messages call the token.
+///
+/// # Errors
+/// `Unauthenticated`, saying whether it is unknown, revoked or expired.
+pub fn check_token(
+    token: Option<TokenRecord>,
+    noun: &str,
+    now_ms: u64,
+) -> Result<TokenRecord, Failure> {
+    let refused =
+        |what: &str| Failure::new(ErrorCode::Unauthenticated, format!("the {noun} {what}"));
+    let token = token.ok_or_else(|| {
+        refused("is not known to this library").because("it is wrong, or has ended long ago")
+    })?;
+
+    match token.ended_ms(now_ms) {
+        None => Ok(token),
+        Some(_) if token.revoked_ms.is_some() => Err(refused("was revoked")),
+        Some(at_ms) => {
+            let ago = human_duration(Duration::from_millis(now_ms - at_ms));
+            Err(refused("has expired").because(format!("{ago} ago, by the clock of the server")))
+        }
+    }
+}
+
+impl Caller {
+    /// The caller's token and account, if it has sent a token.
+    #[must_use]
+    pub fn holder(&self) -> Option<&TokenHolder> {
+        if let Self::Token(holder) = self { Some(holder) } else { None }
+    }
+
+    /// Whether it has come with a link, and so has no account of its own.
+    #[must_use]
+    pub fn is_guest(&self) -> bool {
+        self.holder().is_some_and(|holder| holder.token.grant.is_link())
+    }
+
+    #[must_use]
+    pub fn account(&self) -> Option<AccountId> {
+        self.holder().map(|holder| holder.account.id)
+    }
+
+    /// Whether the caller has a scope. Both the token and the role of its account have to allow it.
+    #[must_use]
+    pub fn has(&self, scope: Scope) -> bool {
+        match self {
+            Self::Nobody => false,
+            Self::Anybody | Self::Node(_) => true,
+            Self::Token(holder) => {
+                let is_granted = match &holder.token.grant {
+                    Grant::Session => true,
+                    // Any scope but `Metrics` includes reading: to change a thing, one has to look
+                    // it up.
+                    Grant::Api { scopes } if scope == Scope::Read => {
+                        scopes.iter().any(|scope| *scope != Scope::Metrics)
+                    }
+                    Grant::Api { scopes } => {
+                        scopes.contains(&scope) || scopes.contains(&Scope::Admin)
+                    }
+                    Grant::Join { .. }
+                    | Grant::Link { .. }
+                    | Grant::FolderLink { .. }
+                    | Grant::Invitation => false,
+                };
+                is_granted && holder.account.role >= scope.lowest_role()
+            }
+        }
+    }
+
+    /// All scopes that the caller [has](Self::has).
+    #[must_use]
+    pub fn scopes(&self) -> BTreeSet<Scope> {
+        AccountRole::Admin.scopes().into_iter().filter(|scope| self.has(*scope)).collect()
+    }
+
+    /// Checks that the caller has what a route needs. Access to a particular video is checked by
+    /// [`Visibility`](super::visibility::Visibility) and [`may_change`](Self::may_change).
+    ///
+    /// # Errors
+    /// `Unauthenticated` without a token, and `Denied` with one that does not allow it.
+    pub fn require(&self, need: Need) -> Result<(), Failure> {
+        let denied = |why: String| Failure::new(ErrorCode::Denied, "not allowed").because(why);
+        let TokenHolder { token, account } = match (self, need) {
+            (Self::Anybody | Self::Node(_), _) | (_, Need::Nothing) => return Ok(()),
+            (Self::Nobody, _) => {
+                return Err(Failure::new(
+                    ErrorCode::Unauthenticated,
+                    "this library needs a log-in",
+                )
+                .hint(LOGIN_HINT));
+            }
+            (Self::Token(holder), _) => &**holder,
+        };
+
+        // The kind of token decides some needs by itself. The others come down to a scope.
+        let scope = match (&token.grant, need) {
+            (link, Need::Play) if link.is_link() => return Ok(()),
+            (link, Need::Download) if link.is_link_with_downloads() => return Ok(()),
+            (Grant::Link { .. }, _) => {
+                return Err(denied("the link is only for watching its video".to_owned()));
+            }
+            (Grant::FolderLink { .. }, _) => {
+                return Err(denied("the link is only for watching its folder".to_owned()));
+            }
+            (Grant::Join { .. }, _) => {
+                return Err(
+                    denied("this token is for `vsd serve --join`".to_owned()).hint(LOGIN_HINT)
+                );
+            }
+            (_, Need::Nothing | Need::Account) => return Ok(()),
+            (_, Need::Node) => return Err(denied("only nodes of the cluster do this".to_owned())),
+            (_, Need::Play | Need::Download) => Scope::Read,
+            (_, Need::Scope(scope)) => scope,
+        };
+        if self.has(scope) {
+            return Ok(());
+        }
+
+        // Say whether the account or the token is in the way, because the remedy differs.
+        let name = &account.name;
+        let role = account.role;
+        let needed = scope.lowest_role();
+        if role < needed {
+            Err(denied(format!("this needs the role {needed}, and {name} is {role}"))
+                .hint(format!("ask an admin for `vsctl user set {name} --role {needed}`")))
+        } else {
+            Err(denied(format!("the token lacks the scope {scope}"))
+                .hint(format!("make another: `vsctl token create --scope {scope}`")))
+        }
+    }
+
+    /// Whose positions and languages apply. Whoever has a link is no viewer.
+    #[must_use]
+    pub fn viewer(&self) -> Option<ViewerId> {
+        match self {
+            Self::Anybody => Some(ViewerId::FIRST),
+            Self::Token(holder) if self.has(Scope::Read) => Some(ViewerId::of(&holder.account)),
+            Self::Token(_) | Self::Node(_) | Self::Nobody => None,
+        }
+    }
+
+    /// The account whose videos alone the caller may change. `None` for an operator.
+    #[must_use]
+    pub fn confined_to(&self) -> Option<AccountId> {
+        self.account().filter(|_| !self.has(Scope::Operate))
+    }
+
+    /// Whether the caller may change a video or an upload: operators any, uploaders their own.
+    #[must_use]
+    pub fn may_change(&self, access: &VideoAccess) -> bool {
+        let is_owner = access.owner == self.account();
+        self.has(Scope::Operate) || (self.has(Scope::Upload) && is_owner)
+    }
+}

@@ -1,0 +1,304 @@
+//! Making an upload visible: a stored original and then the tracks, or everything at once if the
+//! original is derived or not kept.
+
+use vs_core::{
+    hash::Hash,
+    id::{Ballot, UploadId, VideoId},
+    limit::{CAPTION_CHARS_MAX, CHAPTERS_MAX},
+    manifest::{ORIGINAL_TRACK, Track, TrackKind},
+};
+
+use super::{
+    context::{ApplyContext, ApplyError, ApplyResult, check_count, check_text, reject},
+    derived::check_self_contained,
+};
+use crate::meta::table::{
+    assets::{
+        AssetRecord, AssetState, Assets, Cleanup, CleanupCursor, Dedup, IngestStatus,
+        SOURCE_STREAMS_MAX, SourceInfo, dedup_key,
+    },
+    events::EventKind,
+    rejection::{Reason, Subject},
+    response::Response,
+    uploads::{REASON_CHARS_MAX, UploadEnd, UploadPhase, UploadRecord, Uploads},
+};
+
+/// Longest text in a description of the source, in characters.
+pub const SOURCE_TEXT_CHARS_MAX: usize = 500;
+
+impl ApplyContext<'_, '_> {
+    /// Makes the asset live and lists its video, now that the original is stored. If the library
+    /// already has this content, the upload ends as a duplicate.
+    pub(crate) fn original_stored(
+        &mut self,
+        id: UploadId,
+        ballot: Ballot,
+        source: &SourceInfo,
+        track: &Track,
+        sidecars: &[Track],
+    ) -> ApplyResult {
+        if let Some(answer) = self.repeated_response(id, ballot)? {
+            return Ok(answer);
+        }
+        let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
+        let (sha256, bytes) = match upload.phase {
+            UploadPhase::Received { sha256, bytes } if upload.options.keep_original => {
+                (sha256, bytes)
+            }
+            UploadPhase::Stored { .. } => {
+                return Ok(Response::Listed { video: upload.video, asset: asset.id });
+            }
+            _ => return reject(Reason::OriginalNotExpected),
+        };
+
+        check_source(source)?;
+        check_self_contained(std::slice::from_ref(track))?;
+        self.check_original(&asset, track, sha256, bytes)?;
+        self.check_new_tracks(&asset, sidecars)?;
+
+        // Another upload of the same file may have gone live since this one was received.
+        if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
+            return self.end_as_duplicate(upload, duplicate);
+        }
+
+        asset.status = IngestStatus::Processing;
+        asset.tracks = std::iter::once(track).chain(sidecars).cloned().collect();
+        upload.video = self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
+        upload.phase = UploadPhase::Stored { sha256, bytes };
+        upload.last_active = self.now;
+        self.txn.put::<Uploads>(&id, &upload);
+        Ok(Response::Listed { video: upload.video, asset: asset.id })
+    }
+
+    /// Adds the tracks to the asset, or records why there are none, and ends the upload.
+    pub(crate) fn commit(
+        &mut self,
+        id: UploadId,
+        ballot: Ballot,
+        tracks: &[Track],
+        source: Option<&SourceInfo>,
+        failure: Option<&str>,
+    ) -> ApplyResult {
+        if let Some(answer) = self.repeated_response(id, ballot)? {
+            return Ok(answer);
+        }
+        let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
+        self.check_tracks(&asset, tracks, failure)?;
+
+        asset.status = match failure {
+            Some(reason) => IngestStatus::Failed { reason: reason.to_owned() },
+            None => IngestStatus::Ready,
+        };
+        // The tracks go between the original and its sidecars.
+        let at = asset.tracks.len().min(1);
+        asset.tracks.splice(at..at, tracks.iter().cloned());
+
+        match (&upload.phase, source) {
+            (UploadPhase::Stored { .. }, None) => {}
+            // Making the tracks has revealed more about the streams than the probe did.
+            (UploadPhase::Stored { .. }, Some(source)) => {
+                check_source(source)?;
+                asset.source = Some(source.clone());
+            }
+            // Without an original, the asset goes live only now (DUR-1).
+            (UploadPhase::Received { sha256, bytes }, Some(source))
+                if !upload.options.keep_original =>
+            {
+                let sha256 = *sha256;
+                let bytes = *bytes;
+                check_source(source)?;
+                if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
+                    return self.end_as_duplicate(upload, duplicate);
+                }
+                upload.video =
+                    self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
+            }
+            _ => return reject(Reason::NotCommittable),
+        }
+
+        self.finish_upload(upload, asset, failure)
+    }
+
+    /// Makes the asset live with all its tracks and a derived original, and ends the upload.
+    pub(crate) fn commit_derived(
+        &mut self,
+        id: UploadId,
+        ballot: Ballot,
+        source: &SourceInfo,
+        original: &Track,
+        tracks: &[Track],
+    ) -> ApplyResult {
+        if let Some(answer) = self.repeated_response(id, ballot)? {
+            return Ok(answer);
+        }
+        let (mut upload, mut asset) = self.require_upload_writer(id, ballot)?;
+        let UploadPhase::Received { sha256, bytes } = upload.phase else {
+            return reject(Reason::NotCommittable);
+        };
+        let Some((rest, played)) = tracks.split_last() else {
+            return reject(Reason::TracksMissing);
+        };
+        if !upload.options.keep_original || !original.is_derived() {
+            return reject(Reason::OriginalNotExpected);
+        }
+
+        check_source(source)?;
+        self.check_original(&asset, original, sha256, bytes)?;
+        asset.tracks = vec![original.clone()];
+        self.check_new_tracks(&asset, played)?;
+        asset.tracks.extend_from_slice(played);
+        self.check_added_tracks(&asset, std::slice::from_ref(rest))?;
+        asset.tracks.push(rest.clone());
+        self.check_ingredients(asset.id, asset.version, &asset.tracks)?;
+
+        if let Some(duplicate) = self.find_duplicate(&sha256, &upload)? {
+            return self.end_as_duplicate(upload, duplicate);
+        }
+        asset.status = IngestStatus::Ready;
+        upload.video = self.go_live(&mut upload, &mut asset, source.clone(), sha256, bytes)?;
+        self.finish_upload(upload, asset, None)
+    }
+
+    /// Refuses a track that is not the received file, or does not match its parts.
+    pub(super) fn check_original(
+        &self,
+        asset: &AssetRecord,
+        track: &Track,
+        sha256: Hash,
+        bytes: u64,
+    ) -> Result<(), ApplyError> {
+        if track.kind != TrackKind::Original || track.name != ORIGINAL_TRACK {
+            return reject(Reason::NotOriginal);
+        }
+        if (track.sha256, track.bytes) != (sha256, bytes) {
+            return reject(Reason::OriginalMismatch);
+        }
+        self.check_track(asset, asset.version, asset.scheme, track).map(drop)
+    }
+
+    /// Makes an asset live and lists its video.
+    fn go_live(
+        &mut self,
+        upload: &mut UploadRecord,
+        asset: &mut AssetRecord,
+        source: SourceInfo,
+        sha256: Hash,
+        bytes: u64,
+    ) -> Result<VideoId, ApplyError> {
+        asset.state = AssetState::Live;
+        asset.source = Some(source);
+        asset.sha256 = Some(sha256);
+        asset.bytes = bytes;
+        self.txn.put::<Assets>(&asset.id, asset);
+
+        // This looks for an older asset of the same content, so the index must still point to that.
+        let video = self.show_or_replace(upload, asset, &sha256)?;
+        self.txn.put::<Dedup>(&dedup_key(&sha256, &asset.options), &asset.id);
+        Ok(video)
+    }
+
+    /// Stores the finished asset, records an event for each of its videos, and ends the upload.
+    fn finish_upload(
+        &mut self,
+        upload: UploadRecord,
+        mut asset: AssetRecord,
+        failure: Option<&str>,
+    ) -> ApplyResult {
+        asset.forget_found_tracks();
+        self.txn.put::<Assets>(&asset.id, &asset);
+        self.txn.put::<Cleanup>(&asset.id, &CleanupCursor::default());
+
+        for shown in self.view().videos_of(asset.id, u32::MAX)? {
+            self.event(match failure {
+                Some(reason) => {
+                    EventKind::VideoFailed { video: shown.id, reason: reason.to_owned() }
+                }
+                None => EventKind::VideoReady { video: shown.id },
+            })?;
+        }
+
+        if failure.is_none() {
+            self.remake_renditions(&upload, asset.id)?;
+        }
+
+        let video = upload.video;
+        let end = match failure {
+            Some(reason) => UploadEnd::Unplayable { reason: reason.to_owned() },
+            None => UploadEnd::Ready,
+        };
+        self.end_upload(upload, end)?;
+        Ok(Response::Listed { video, asset: asset.id })
+    }
+
+    /// Refuses tracks that the asset cannot have, and a failure that does not fit its state.
+    fn check_tracks(
+        &self,
+        asset: &AssetRecord,
+        tracks: &[Track],
+        failure: Option<&str>,
+    ) -> Result<(), ApplyError> {
+        match failure {
+            Some(_) if !tracks.is_empty() => return reject(Reason::FailureWithTracks),
+            Some(_) if asset.tracks.is_empty() => return reject(Reason::NothingStored),
+            None if tracks.is_empty() => return reject(Reason::TracksMissing),
+            _ => check_text(Subject::FailureReason, failure.unwrap_or_default(), REASON_CHARS_MAX)?,
+        }
+        self.check_new_tracks(asset, tracks)
+    }
+
+    /// Rejects ordinary tracks that cannot be added to the asset's current version.
+    pub(crate) fn check_new_tracks(
+        &self,
+        asset: &AssetRecord,
+        tracks: &[Track],
+    ) -> Result<(), ApplyError> {
+        check_self_contained(tracks)?;
+        self.check_added_tracks(asset, tracks)
+    }
+
+    /// The same for tracks of any kind.
+    pub(super) fn check_added_tracks(
+        &self,
+        asset: &AssetRecord,
+        tracks: &[Track],
+    ) -> Result<(), ApplyError> {
+        check_count(
+            Subject::Tracks,
+            asset.tracks.len().saturating_add(tracks.len()),
+            self.view().upgrade()?.tracks_max(),
+        )?;
+
+        for (i, track) in tracks.iter().enumerate() {
+            if track.kind == TrackKind::Original || track.name == ORIGINAL_TRACK {
+                return reject(Reason::OriginalAmongTracks);
+            }
+            if tracks[..i].iter().chain(&asset.tracks).any(|other| other.name == track.name) {
+                return reject(Reason::TrackRepeated { track: track.name.clone() });
+            }
+            self.check_track(asset, asset.version, asset.scheme, track)?;
+        }
+        Ok(())
+    }
+}
+
+pub(super) fn check_source(source: &SourceInfo) -> Result<(), ApplyError> {
+    check_count(Subject::Streams, source.streams.len(), SOURCE_STREAMS_MAX)?;
+    check_text(Subject::SourceText, &source.container, SOURCE_TEXT_CHARS_MAX)?;
+    for stream in &source.streams {
+        let texts = [
+            Some(&stream.kind),
+            Some(&stream.codec),
+            stream.language.as_ref(),
+            stream.note.as_ref(),
+        ];
+        for text in texts.into_iter().flatten() {
+            check_text(Subject::SourceText, text, SOURCE_TEXT_CHARS_MAX)?;
+        }
+    }
+
+    check_count(Subject::Chapters, source.chapters.len(), CHAPTERS_MAX)?;
+    for chapter in &source.chapters {
+        check_text(Subject::Caption, &chapter.title, CAPTION_CHARS_MAX)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,138 @@
+//! The commands about TLS, accounts, tokens and the audit log. None holds a secret.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use vs_core::{
+    hash::Hash,
+    id::{AccountId, NodeId, VideoId},
+};
+
+use crate::meta::table::{
+    accounts::{AccountRole, ExternalId},
+    audit::AuditEntry,
+    security::TlsStage,
+    tokens::TokenRecord,
+};
+
+/// A change of who may access the cluster, or an addition to the audit log.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AccessCommand {
+    /// Sets the certificate authority, and the stage of TLS to reach. Another authority is replaced
+    /// only if `replaces` names it.
+    Secure {
+        authority: Hash,
+        replaces: Option<Hash>,
+        goal: TlsStage,
+    },
+    /// A node has the authority's key, and has made this stage durable.
+    StageReached {
+        node: NodeId,
+        authority: Hash,
+        stage: TlsStage,
+    },
+    /// Gives a token to the oldest admin. Without one, `admin` is added under this id.
+    AdminToken {
+        account: AccountId,
+        hash: Hash,
+    },
+    AccountAdd {
+        account: AccountId,
+        name: String,
+        changes: AccountChanges,
+    },
+    /// A new password ends the account's sessions, except for the one that sets it.
+    AccountSet {
+        account: AccountId,
+        changes: AccountChanges,
+        by_token: Option<Hash>,
+    },
+    /// Removes an account and revokes its tokens and links. Its videos stay.
+    AccountRemove {
+        account: AccountId,
+    },
+    /// Gives a role to this person's account. If there is none, it is added with the id `account`, and
+    /// with a number behind `name` if that is taken.
+    ExternalLogin {
+        account: AccountId,
+        name: String,
+        external_id: ExternalId,
+        role: AccountRole,
+        /// The role of a newer token stays.
+        issued_s: u64,
+    },
+    /// Prolongs a session that was refreshed so many times. With any other number it revokes the session.
+    SessionRefresh {
+        hash: Hash,
+        refreshes: u64,
+        expires_ms: u64,
+    },
+    TokenAdd(TokenRecord),
+    /// Revokes a token. The links that it has made stay valid, as after a log-out.
+    TokenRevoke {
+        hash: Hash,
+    },
+    /// Revokes a token and the links that it has made, even if the token has ended before.
+    TokenRevokeWithLinks {
+        hash: Hash,
+    },
+    /// Sets the password of the account that an open invitation is for, which ends the invitation.
+    InvitationAccept {
+        hash: Hash,
+        password_hash: String,
+    },
+    /// The join request with this key uses a token.
+    TokenUse {
+        hash: Hash,
+        key: Uuid,
+    },
+    /// Sets who can see a video besides its owner and operators. `None` means every account.
+    ViewersSet {
+        video: VideoId,
+        viewers: Option<BTreeSet<AccountId>>,
+    },
+    /// Gives a video to another account. It counts against that account's quota, even if it exceeds
+    /// it.
+    OwnerSet {
+        video: VideoId,
+        owner: AccountId,
+    },
+    /// Adds entries to the audit log, and drops some of those that are too old.
+    Audit {
+        entries: Vec<AuditEntry>,
+    },
+}
+
+impl AccessCommand {
+    /// See [`Command::version`](super::Command::version).
+    pub fn version(&self) -> u32 {
+        match self {
+            Self::ExternalLogin { .. } | Self::SessionRefresh { .. } => 14,
+            Self::TokenAdd(token) if token.refreshes.is_some() => 14,
+            Self::InvitationAccept { .. } => 10,
+            Self::TokenRevokeWithLinks { .. } | Self::OwnerSet { .. } => 9,
+            Self::TokenAdd(token) if token.made_by.is_some() => token.grant.version().max(9),
+            Self::TokenAdd(token) => token.grant.version(),
+            Self::Secure { .. }
+            | Self::StageReached { .. }
+            | Self::AdminToken { .. }
+            | Self::AccountAdd { .. }
+            | Self::AccountSet { .. }
+            | Self::AccountRemove { .. }
+            | Self::TokenRevoke { .. }
+            | Self::TokenUse { .. }
+            | Self::ViewersSet { .. }
+            | Self::Audit { .. } => 8,
+        }
+    }
+}
+
+/// Changes to an account. A field that is `None` stays as it is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccountChanges {
+    pub role: Option<AccountRole>,
+    pub password_hash: Option<String>,
+    /// 0 removes the quota.
+    pub quota_bytes: Option<u64>,
+}

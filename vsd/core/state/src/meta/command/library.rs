@@ -1,0 +1,77 @@
+//! The commands about folders, series and watching.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    id::{AccountId, UploadId, VideoId},
+    library::{folder::FolderPath, naming::VideoFacts, watching::Languages},
+};
+
+use crate::meta::table::{
+    folders::FolderRename,
+    watching::{Progress, ViewerId},
+};
+
+/// A change of how the library is organised, or of what was watched.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LibraryCommand {
+    /// As [`Command::VideoEdit`](crate::meta::Command::VideoEdit), and sets the facts that are given.
+    VideoEdit {
+        video: VideoId,
+        expected_revision: Option<u64>,
+        title: Option<String>,
+        description: Option<String>,
+        tags_set: BTreeMap<String, String>,
+        tags_unset: BTreeSet<String>,
+        facts: VideoFacts,
+    },
+    /// Moves all of these videos, or none. They are at most a page.
+    VideosMove {
+        videos: Vec<VideoId>,
+        folder: FolderPath,
+    },
+    /// One step of a rename, for at most a page of videos and of open uploads. Those that are no
+    /// longer in the folder are ignored. Its rules are copied, and its links move with the last step.
+    FolderRename {
+        rename: FolderRename,
+        videos: Vec<VideoId>,
+        uploads: Vec<UploadId>,
+        is_last: bool,
+    },
+    /// Sets the rule of this owner for a folder. Without viewers it removes that rule, and without
+    /// an owner too, everybody's rules for the folder.
+    FolderViewersSet {
+        folder: FolderPath,
+        owner: Option<AccountId>,
+        viewers: Option<BTreeSet<AccountId>>,
+    },
+    /// Stores the reports that are newer than the stored ones. Deleted videos and accounts are
+    /// ignored.
+    ProgressPut {
+        reports: Vec<(ViewerId, VideoId, Progress)>,
+    },
+    LanguagesSet {
+        viewer: ViewerId,
+        languages: Languages,
+    },
+    /// A completed backup has listed its videos at this wall time.
+    BackupListed {
+        listed_ms: u64,
+    },
+}
+
+impl LibraryCommand {
+    /// See [`Command::version`](super::Command::version).
+    pub fn version(&self) -> u32 {
+        match self {
+            Self::VideoEdit { .. }
+            | Self::VideosMove { .. }
+            | Self::FolderRename { .. }
+            | Self::FolderViewersSet { .. }
+            | Self::ProgressPut { .. }
+            | Self::LanguagesSet { .. }
+            | Self::BackupListed { .. } => 10,
+        }
+    }
+}

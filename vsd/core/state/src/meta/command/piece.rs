@@ -1,0 +1,114 @@
+//! The commands that make a rendition piece by piece.
+
+use std::ops::Range;
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    hash::Hash,
+    id::{Epoch, JobId},
+    layout::Scheme,
+    manifest::{MisplacedReplica, Segment, StripeParity},
+    running_hash::RunningHash,
+};
+
+use crate::meta::table::renditions::{EncoderId, LeaseId};
+
+/// A change of one unfinished rendition.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PieceCommand {
+    /// A viewer has asked for this piece.
+    Want {
+        piece: u32,
+    },
+    /// The viewer has stopped waiting for it.
+    Withdraw {
+        piece: u32,
+    },
+    Take(RunRequest),
+    Renew {
+        lease: LeaseId,
+    },
+    Put(Box<StoredPiece>),
+    Release {
+        lease: LeaseId,
+    },
+    /// Begins again with another encoder, unless it has left `from` already.
+    ChangeEncoder {
+        from: EncoderId,
+        to: EncoderId,
+    },
+    /// It cannot be made, and its jobs fail. The stored pieces stay for a retry.
+    Fail {
+        why: String,
+    },
+    /// A chunk of this generation cannot be rebuilt, so its draft is given up.
+    Lost {
+        generation: u32,
+    },
+}
+
+impl PieceCommand {
+    /// See [`Command::version`](super::Command::version).
+    pub fn version(&self) -> u32 {
+        match self {
+            Self::Want { .. }
+            | Self::Withdraw { .. }
+            | Self::Take(_)
+            | Self::Renew { .. }
+            | Self::Put(_)
+            | Self::Release { .. }
+            | Self::ChangeEncoder { .. }
+            | Self::Fail { .. }
+            | Self::Lost { .. } => 14,
+        }
+    }
+}
+
+/// A worker asks for a lease on consecutive pieces that nobody has.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunRequest {
+    pub lease: LeaseId,
+    pub pieces: Range<u32>,
+    /// The SHA-256 of the track that the pieces were planned from, and how many there are.
+    pub source: Hash,
+    pub total: u32,
+    pub encoder: Option<EncoderId>,
+    /// `None` if the pieces are for a viewer.
+    pub job: Option<JobId>,
+    /// Leases that end, because their node is gone or would come too late.
+    pub replaces: Vec<LeaseId>,
+}
+
+/// The next piece of a lease, whose chunks are on a quorum.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredPiece {
+    pub lease: LeaseId,
+    pub piece: u32,
+    pub init: Bytes,
+    pub chunks: PieceChunks,
+    /// Of the draft's track before and with this piece. Another piece may have come first.
+    pub hash_before: Hash,
+    pub hash: RunningHash,
+    /// The worker's speed, if this piece has shown it.
+    pub pixels_per_s: Option<u64>,
+}
+
+/// The chunks of a piece, and what has placed them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PieceChunks {
+    pub place: DraftPlace,
+    pub segment: Segment,
+    pub parity: Vec<StripeParity>,
+    pub misplaced: Vec<MisplacedReplica>,
+}
+
+/// All that decides on which nodes the chunks of the next piece belong.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DraftPlace {
+    pub scheme: Scheme,
+    pub epoch: Epoch,
+    pub track: String,
+    /// It is 0 without erasure coding.
+    pub first_stripe: u64,
+}

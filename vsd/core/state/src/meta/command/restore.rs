@@ -1,0 +1,73 @@
+//! The commands that restore from a backup what an upload cannot set. None of them replaces an
+//! account or a link.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    id::{AccountId, ClusterId, VideoId},
+    media::details::{Chapter, TrackDetails},
+};
+
+use super::access::AccountChanges;
+use crate::meta::table::{accounts::ExternalId, tokens::TokenRecord};
+
+/// One step of restoring a backup.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RestoreCommand {
+    /// Adds an account. Rejected if one has this name.
+    Account {
+        account: AccountId,
+        name: String,
+        changes: AccountChanges,
+        created_ms: u64,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        external_id: Option<ExternalId>,
+    },
+    /// Adds a link. Changes nothing if the link is known, so a revoked one stays revoked.
+    Link(TokenRecord),
+    /// All accounts and links that this library had at this time were restored.
+    AccessDone { source: ClusterId, saved_ms: u64 },
+    /// Sets the dates, the owner and the viewers of a video that was uploaded again, and raises its
+    /// views to these.
+    ///
+    /// Rejected if somebody has changed the video since. It keeps its revision, so that a restore
+    /// can be repeated.
+    Video(RestoredVideo),
+}
+
+impl RestoreCommand {
+    /// See [`Command::version`](super::Command::version).
+    pub fn version(&self) -> u32 {
+        match self {
+            Self::Link(link) => link.grant.version().max(9),
+            Self::Account { external_id: Some(_), .. } => 14,
+            Self::Account { .. } | Self::AccessDone { .. } | Self::Video(_) => 9,
+        }
+    }
+}
+
+/// What a backup knows about a video besides its content and description.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RestoredVideo {
+    pub video: VideoId,
+    pub created_ms: u64,
+    pub file_modified_ms: Option<u64>,
+    pub views: u64,
+    pub viewed_ms: Option<u64>,
+    pub owner: Option<AccountId>,
+    /// `None` means every account.
+    pub viewers: Option<BTreeSet<AccountId>>,
+    /// Ignored for a video with an original.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub media: Option<Box<RestoredMedia>>,
+}
+
+/// What the uploaded file said of a video whose original was not kept.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RestoredMedia {
+    pub chapters: Vec<Chapter>,
+    pub recorded_ms: Option<u64>,
+    /// In the order of the audio tracks.
+    pub audio: Vec<TrackDetails>,
+}

@@ -1,0 +1,77 @@
+//! What operators have told the cluster: hidden nodes, and backups and snapshots that were
+//! made or restored.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+use vs_core::id::{ClusterId, NodeId};
+
+use super::jobs::is_zero;
+use crate::meta::{
+    table_def::{TableDef, load},
+    view::{Read, View},
+};
+
+/// The most backups that a library remembers. The one that was noted longest ago makes room.
+pub const KNOWN_BACKUPS_MAX: usize = 32;
+pub const PLACE_CHARS_MAX: usize = 4_096;
+
+/// The one record that holds all notes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OperatorNotes {
+    /// Removed nodes that lists leave out.
+    pub hidden_nodes: BTreeSet<NodeId>,
+    /// Wall time of the last complete backup.
+    pub backup_ms: Option<u64>,
+    /// When it listed its videos, if it has said so. Those uploaded later are not in it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup_listed_ms: Option<u64>,
+    /// For each library whose accounts and links were restored here: when they were saved, by that
+    /// library's clock. If one of them is missing now, it was removed on purpose, so no later
+    /// restore adds it again.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub access_restored_ms: BTreeMap<ClusterId, u64>,
+    /// Wall time at which a stored original was last given up, unless a snapshot was saved since.
+    /// Earlier snapshots name chunks that are gone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shrunk_ms: Option<u64>,
+    /// The highest id of a removed node whose record was deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forgotten_node: Option<NodeId>,
+    /// The places that this library was backed up to, the most recently noted last.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub backups: Vec<KnownBackup>,
+    /// The most nodes that a slot of a replaced layout had. It tells a cluster that has lost nodes
+    /// from one that never had more.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub widest_layout: u64,
+}
+
+/// A backup, as `vsctl` has last reported it. The times are wall times of that machine.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KnownBackup {
+    /// The absolute path of a folder, or `s3://BUCKET/PREFIX`.
+    pub place: String,
+    /// When the last run that has ended began.
+    pub run_ms: Option<u64>,
+    /// All its files were read since then.
+    pub all_read_ms: Option<u64>,
+    /// Videos with a file that was found damaged, and is not repaired.
+    pub damaged_videos: u64,
+    /// Its bucket keeps deleted objects for ever, as old versions.
+    pub keeps_versions: bool,
+}
+
+pub(crate) struct Notes;
+
+impl TableDef for Notes {
+    const TAG: u8 = 0x54;
+    type Id = ();
+    type Value = OperatorNotes;
+}
+
+impl View<'_> {
+    pub fn notes(&self) -> Read<OperatorNotes> {
+        Ok(load::<Notes>(self.tables, &())?.unwrap_or_default())
+    }
+}

@@ -1,0 +1,140 @@
+//! Live streams. A stream belongs to a video that is listed from the start, and whose asset is
+//! `processing` until the stream ends. Meanwhile the last manifest part of each track grows.
+
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use vs_core::{
+    hash::Hash,
+    id::{AssetId, Ballot, NodeId, VideoId},
+    limit::PAGE_ITEMS_MAX,
+    running_hash::RunningHash,
+};
+
+use super::clock::ClusterTime;
+use crate::{
+    meta::{
+        table_def::{TableDef, load, page},
+        view::{Read, View},
+    },
+    stream_format::Format,
+};
+
+/// Most streams that are scheduled or live.
+pub const OPEN_STREAMS_MAX: usize = 100;
+pub const TAKES_MAX: usize = 500;
+/// A stream ends by itself at this length.
+pub const STREAM_US_MAX: u64 = 48 * 3_600_000_000;
+/// A publisher of which nothing was recorded for this long counts as gone.
+pub const PUBLISHER_SILENCE_MS: u64 = 8_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StreamState {
+    Scheduled,
+    /// It has a publisher, or waits for it to come back.
+    Live,
+    Ended,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StreamRecord {
+    pub video: VideoId,
+    pub asset: AssetId,
+    /// The SHA-256 of its key.
+    pub key: Hash,
+    pub publisher: Option<Publisher>,
+    /// When a take last grew or ended. Before the first one, when a publisher last came or went.
+    pub last_active: ClusterTime,
+    pub takes: Vec<Take>,
+    /// The number that the next segment has in live playlists.
+    pub next_sequence: u64,
+    /// Whether the next slice continues the last segment.
+    pub is_segment_open: bool,
+    /// Of each track so far.
+    pub hashes: Vec<RunningHash>,
+    /// Why the last publisher was disconnected, if it was.
+    pub trouble: Option<String>,
+    /// Wall time, for display.
+    pub ended_ms: Option<u64>,
+}
+
+impl StreamRecord {
+    pub fn state(&self) -> StreamState {
+        if self.ended_ms.is_some() {
+            StreamState::Ended
+        } else if self.publisher.is_none() && self.takes.is_empty() {
+            StreamState::Scheduled
+        } else {
+            StreamState::Live
+        }
+    }
+
+    pub fn is_open(&self) -> bool {
+        self.ended_ms.is_none()
+    }
+
+    /// That of its publisher.
+    pub fn ballot(&self) -> Option<Ballot> {
+        self.publisher.map(|publisher| publisher.ballot)
+    }
+
+    /// The take of its publisher, once a slice of that is recorded.
+    pub fn running_take(&self) -> Option<&Take> {
+        self.takes.last().filter(|take| Some(take.ballot) == self.ballot())
+    }
+}
+
+/// The one connection that may add to the recording.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Publisher {
+    pub node: NodeId,
+    pub ballot: Ballot,
+    pub connection: Uuid,
+}
+
+/// What one connection of a publisher has sent. The recording has the takes without pauses between them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Take {
+    pub ballot: Ballot,
+    pub format: Format,
+    /// The number of its first segment in the tracks, and in live playlists.
+    pub first_segment: u32,
+    pub first_sequence: u64,
+    /// The wall time at which the video would have begun without those pauses.
+    pub origin_ms: u64,
+}
+
+pub(crate) struct Streams;
+
+impl TableDef for Streams {
+    const TAG: u8 = 0x80;
+    type Id = VideoId;
+    type Value = StreamRecord;
+}
+
+/// The streams that have not ended.
+pub(crate) struct OpenStreams;
+
+impl TableDef for OpenStreams {
+    const TAG: u8 = 0x81;
+    type Id = VideoId;
+    type Value = ();
+}
+
+impl View<'_> {
+    pub fn stream(&self, video: VideoId) -> Read<Option<StreamRecord>> {
+        load::<Streams>(self.tables, &video)
+    }
+
+    /// A page of all streams, in the order of their videos' ids.
+    pub fn streams(&self, after: Option<VideoId>) -> Read<Vec<StreamRecord>> {
+        let rows =
+            page::<Streams>(self.tables, &[Streams::TAG], after.as_ref(), PAGE_ITEMS_MAX as usize)?;
+        Ok(rows.into_iter().map(|(_, stream)| stream).collect())
+    }
+
+    /// All that are scheduled or live.
+    pub fn open_streams(&self) -> Read<Vec<StreamRecord>> {
+        let rows = page::<OpenStreams>(self.tables, &[OpenStreams::TAG], None, OPEN_STREAMS_MAX)?;
+        rows.into_iter().filter_map(|(video, ())| self.stream(video).transpose()).collect()
+    }
+}

@@ -1,0 +1,342 @@
+//! Tiers and the nightly backup: the buckets that the cluster itself writes to.
+
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    bucket::BucketSpec,
+    error::Failure,
+    id::{AssetId, NodeId, TierId},
+    manifest::ObjectId,
+};
+
+use super::{clock::ClusterTime, jobs::is_zero, sealed::Sealed, sinks::DETAIL_CHARS_MAX};
+use crate::meta::{
+    table_def::{TableDef, load},
+    view::{Read, View},
+};
+
+pub const TIERS_MAX: usize = 16;
+const MINUTE_MS: u64 = 60_000;
+const HOUR_MS: u64 = 60 * MINUTE_MS;
+const DAY_MS: u64 = 24 * HOUR_MS;
+
+/// All that a node needs to use a bucket.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BucketAccess {
+    pub spec: BucketSpec,
+    /// Without them, each node uses its own `AWS_*` variables.
+    pub credentials: Option<Sealed>,
+    /// Present if the nodes encrypt what they write.
+    pub key: Option<SealedKey>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SealedKey {
+    /// Tells whether a key that is entered again is the right one.
+    pub id: String,
+    pub secret: Sealed,
+}
+
+impl BucketAccess {
+    pub fn secrets(self) -> impl Iterator<Item = Sealed> {
+        self.credentials.into_iter().chain(self.key.map(|key| key.secret))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TierRecord {
+    pub id: TierId,
+    pub name: String,
+    pub access: BucketAccess,
+    /// The policy sends videos here.
+    pub is_default: bool,
+    /// A random number that the marker in the bucket has too, as long as the prefix is this library's.
+    /// A recovery clears it, because the lost entries may have written objects.
+    pub claim: Option<u64>,
+    /// The metadata was recovered after this tier was added.
+    pub was_recovered: bool,
+    pub trouble: Option<Trouble>,
+    /// Each move may have left objects that no asset tells of any more.
+    pub moves_begun: u64,
+    pub scrub: TierScrub,
+    /// Why the scrub does not get on, until it does again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scrub_failure: Option<String>,
+    /// Its bucket keeps deleted objects for ever, as old versions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_versions: bool,
+    #[serde(default, skip_serializing_if = "TierSnapshots::is_default")]
+    pub snapshots: TierSnapshots,
+}
+
+/// The snapshots of the metadata that the leader keeps in a tier.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TierSnapshots {
+    /// Their key, if the tier has none for its objects.
+    pub key: Option<SealedKey>,
+    pub last: Option<TierSnapshot>,
+    /// The log index at which an operator has last asked for one.
+    pub requested_index: u64,
+    /// Why the last attempt has failed, if it has.
+    pub failure: Option<String>,
+}
+
+/// A snapshot that was written and read back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TierSnapshot {
+    /// It has the log up to this index at least.
+    pub index: u64,
+    /// The number of the last event by then. A higher one tells that the library has changed.
+    pub last_event: u64,
+    /// The claim that it was written under.
+    pub claim: u64,
+    /// Wall time.
+    pub taken_ms: u64,
+}
+
+impl TierSnapshots {
+    fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Whether the last one has the log entry with this index.
+    #[must_use]
+    pub fn covers(&self, index: u64) -> bool {
+        self.last.is_some_and(|last| last.index >= index)
+    }
+
+    #[must_use]
+    pub fn is_requested(&self) -> bool {
+        self.requested_index > 0 && !self.covers(self.requested_index)
+    }
+}
+
+/// What is known of the objects that one asset has in a tier.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ObjectHistory {
+    /// The log index at which it last got new objects. Earlier snapshots do not name them.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub written_index: u64,
+    /// The wall time at which all of them were last read intact.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verified_ms: Option<u64>,
+    /// An object that somebody could not read, and that no check has looked at since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed_read: Option<ObjectId>,
+    /// Why its lost object counts as lost, unless that is missing or changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loss_cause: Option<LossCause>,
+}
+
+impl ObjectHistory {
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// Why an object that may still exist counts as lost.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LossCause {
+    /// The store returns other objects, but answers like this for that one.
+    Unreadable(String),
+    /// An operator has given the tier up.
+    GivenUp,
+}
+
+/// Why the leader cannot write to a tier.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Trouble {
+    pub cause: String,
+    /// Videos can still leave a store that is full, or that another library has claimed.
+    pub allows_reads: bool,
+    /// The largest write that has failed. The tier works again only when it takes as much.
+    pub refused_bytes: u32,
+}
+
+impl Trouble {
+    #[must_use]
+    pub fn unusable(cause: &Failure) -> Self {
+        let cause = cause.to_string().chars().take(DETAIL_CHARS_MAX).collect();
+        Self { cause, allows_reads: false, refused_bytes: 0 }
+    }
+
+    #[must_use]
+    pub fn read_only(cause: &Failure) -> Self {
+        Self { allows_reads: true, ..Self::unusable(cause) }
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TierScrub {
+    /// How many passes have begun.
+    pub pass: u64,
+    /// When the last one began, or the tier was added.
+    pub began_at: ClusterTime,
+    /// While a pass runs, all assets up to this one are done.
+    pub done_until: Option<AssetId>,
+    /// Wall time.
+    pub ended_ms: Option<u64>,
+    pub is_paused: bool,
+}
+
+impl TierRecord {
+    #[must_use]
+    pub fn is_encrypted(&self) -> bool {
+        self.access.key.is_some()
+    }
+
+    /// The key of its snapshots, which are always encrypted.
+    #[must_use]
+    pub fn snapshot_key(&self) -> Option<&SealedKey> {
+        self.access.key.as_ref().or(self.snapshots.key.as_ref())
+    }
+
+    #[must_use]
+    pub fn is_readable(&self) -> bool {
+        self.trouble.as_ref().is_none_or(|trouble| trouble.allows_reads)
+    }
+
+    #[must_use]
+    pub fn is_writable(&self) -> bool {
+        self.claim.is_some() && self.trouble.is_none()
+    }
+}
+
+/// The policy has sent an asset to a tier.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TierAssignment {
+    pub tier: TierId,
+    /// Wall time, as that of the views that it is compared with.
+    pub at_ms: u64,
+}
+
+pub(crate) struct Tiers;
+
+impl TableDef for Tiers {
+    const TAG: u8 = 0x59;
+    type Id = u32;
+    type Value = TierRecord;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BackupSchedule {
+    /// Empty if there is a `folder`.
+    pub access: BucketAccess,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folder: Option<NodeFolder>,
+    /// In UTC.
+    pub minute_of_day: u32,
+    /// The wall time at which an admin has set it.
+    pub set_ms: u64,
+    pub last_run: Option<ScheduledRun>,
+}
+
+/// A folder that only one node can reach, such as a USB disk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeFolder {
+    pub node: NodeId,
+    /// It is absolute.
+    pub path: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScheduledRun {
+    /// Wall time.
+    pub ended_ms: u64,
+    pub failure: Option<String>,
+    /// How many runs before this one have failed in a row.
+    pub earlier_failures: u32,
+}
+
+impl BackupSchedule {
+    /// The path of its folder, or `s3://BUCKET/PREFIX`.
+    #[must_use]
+    pub fn place(&self) -> String {
+        match &self.folder {
+            Some(folder) => folder.path.clone(),
+            None => self.access.spec.place.to_string(),
+        }
+    }
+
+    /// When the next run is due, in wall time. The first is due at once, and a failed one is repeated
+    /// after an hour, then after two, and so on.
+    #[must_use]
+    pub fn next_run_ms(&self, now_ms: u64) -> u64 {
+        // A run in the future was recorded by a clock that was wrong.
+        let Some(last) = self.last_run.as_ref().filter(|last| last.ended_ms < now_ms + DAY_MS)
+        else {
+            return now_ms;
+        };
+
+        let on_that_day =
+            last.ended_ms / DAY_MS * DAY_MS + u64::from(self.minute_of_day) * MINUTE_MS;
+        let next_night =
+            if on_that_day > last.ended_ms { on_that_day } else { on_that_day + DAY_MS };
+        if last.failure.is_none() {
+            return next_night;
+        }
+
+        let pause_ms = HOUR_MS.saturating_mul(2_u64.saturating_pow(last.earlier_failures));
+        next_night.min(last.ended_ms.saturating_add(pause_ms))
+    }
+}
+
+pub(crate) struct NightlyBackup;
+
+impl TableDef for NightlyBackup {
+    const TAG: u8 = 0x5a;
+    type Id = ();
+    type Value = BackupSchedule;
+}
+
+impl View<'_> {
+    pub fn tier(&self, id: TierId) -> Read<Option<TierRecord>> {
+        load::<Tiers>(self.tables, &id.0)
+    }
+
+    pub fn tier_name(&self, id: Option<TierId>) -> Read<Option<String>> {
+        Ok(id.map_or(Ok(None), |id| self.tier(id))?.map(|tier| tier.name))
+    }
+
+    /// The oldest first.
+    pub fn tiers(&self) -> Read<Vec<TierRecord>> {
+        self.all::<Tiers>(TIERS_MAX)
+    }
+
+    pub fn backup_schedule(&self) -> Read<Option<BackupSchedule>> {
+        load::<NightlyBackup>(self.tables, &())
+    }
+
+    /// Those of the tiers and of the nightly backup.
+    pub fn buckets(&self) -> Read<Vec<BucketAccess>> {
+        let schedule = self.backup_schedule()?.filter(|schedule| schedule.folder.is_none());
+        let of_backup = schedule.map(|schedule| schedule.access);
+        Ok(self.tiers()?.into_iter().map(|tier| tier.access).chain(of_backup).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backup_is_due_at_the_next_three_o_clock_or_four_hours_after_a_third_failure() {
+        let due_hour = |ended_hour: u64, failure: Option<&str>| {
+            let last = ScheduledRun {
+                ended_ms: ended_hour * HOUR_MS,
+                failure: failure.map(str::to_owned),
+                earlier_failures: 2,
+            };
+            let schedule = BackupSchedule {
+                access: BucketAccess::default(),
+                folder: None,
+                minute_of_day: 180,
+                set_ms: 0,
+                last_run: Some(last),
+            };
+            schedule.next_run_ms(30 * HOUR_MS) / HOUR_MS
+        };
+        assert_eq!([2, 3, 23, 28, 999].map(|hour| due_hour(hour, None)), [3, 27, 27, 51, 30]);
+        assert_eq!([25, 28].map(|hour| due_hour(hour, Some("no store"))), [27, 32]);
+    }
+}

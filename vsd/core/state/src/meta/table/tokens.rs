@@ -1,0 +1,133 @@
+//! Tokens, sessions and links, by the SHA-256 of their secret.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use vs_core::{
+    hash::Hash,
+    id::{AccountId, VideoId},
+    library::folder::FolderPath,
+};
+
+use super::accounts::Scope;
+use crate::meta::{
+    table_def::{TableDef, load},
+    view::{Read, View},
+};
+
+pub const TOKENS_MAX: usize = 20_000;
+/// The most tokens of one account. A further one replaces a token that has ended, or else the
+/// oldest session.
+pub const ACCOUNT_TOKENS_MAX: usize = 500;
+/// How long a token is remembered after it has ended, so that its holder can be told why.
+pub const ENDED_KEEP_MS: u64 = 30 * 86_400_000;
+
+/// What a token allows.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Grant {
+    /// Calls to the API, within these scopes.
+    Api { scopes: BTreeSet<Scope> },
+    /// A login, which ends when the password changes. It has all scopes.
+    Session,
+    /// Lets a node join. `used_by` is the key of the join request that has used it.
+    Join { is_reusable: bool, used_by: Option<Uuid> },
+    /// Lets its holder play one video.
+    Link { video: VideoId, may_download: bool },
+    /// Lets its holder list and play the videos in a folder and below it.
+    FolderLink { folder: FolderPath, may_download: bool },
+    /// Lets its holder choose the password of its account, once.
+    Invitation,
+}
+
+impl Grant {
+    #[must_use]
+    pub fn is_link(&self) -> bool {
+        matches!(self, Self::Link { .. } | Self::FolderLink { .. })
+    }
+
+    #[must_use]
+    pub fn is_link_with_downloads(&self) -> bool {
+        matches!(
+            self,
+            Self::Link { may_download: true, .. } | Self::FolderLink { may_download: true, .. }
+        )
+    }
+
+    /// The command version that a node needs to decode it.
+    pub fn version(&self) -> u32 {
+        match self {
+            Self::FolderLink { .. } | Self::Invitation => 10,
+            Self::Api { .. } | Self::Session | Self::Join { .. } | Self::Link { .. } => 8,
+        }
+    }
+}
+
+/// A token. Its times are wall time, so it also expires while the cluster is off.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TokenRecord {
+    pub hash: Hash,
+    pub grant: Grant,
+    /// It ends with this account. None for a join token that a node has made.
+    pub account: Option<AccountId>,
+    pub label: String,
+    pub created_ms: u64,
+    pub expires_ms: Option<u64>,
+    pub revoked_ms: Option<u64>,
+    /// For a link, the token that made it. `None` before command version 9, and after a restore.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub made_by: Option<Hash>,
+    /// For the session of an application: how often it was refreshed. Only the refresh token with this
+    /// number is valid.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refreshes: Option<u64>,
+}
+
+impl TokenRecord {
+    #[must_use]
+    pub fn new(hash: Hash, grant: Grant, account: Option<AccountId>, label: &str) -> Self {
+        Self {
+            hash,
+            grant,
+            account,
+            label: label.to_owned(),
+            created_ms: 0,
+            expires_ms: None,
+            revoked_ms: None,
+            made_by: None,
+            refreshes: None,
+        }
+    }
+
+    /// Whether it is a link that still plays its video.
+    #[must_use]
+    pub fn is_open_link(&self, now_ms: u64) -> bool {
+        self.grant.is_link() && self.ended_ms(now_ms).is_none()
+    }
+
+    /// When it was revoked or has expired.
+    #[must_use]
+    pub fn ended_ms(&self, now_ms: u64) -> Option<u64> {
+        self.revoked_ms.or(self.expires_ms.filter(|at| *at <= now_ms))
+    }
+}
+
+pub(crate) struct Tokens;
+
+impl TableDef for Tokens {
+    const TAG: u8 = 0x62;
+    type Id = Hash;
+    type Value = TokenRecord;
+}
+
+impl View<'_> {
+    /// The token whose secret has this SHA-256, even if it has ended.
+    pub fn token(&self, hash: Hash) -> Read<Option<TokenRecord>> {
+        load::<Tokens>(self.tables, &hash)
+    }
+
+    pub fn tokens(&self) -> Read<Vec<TokenRecord>> {
+        self.all::<Tokens>(TOKENS_MAX)
+    }
+}

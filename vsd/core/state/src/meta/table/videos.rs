@@ -1,0 +1,365 @@
+//! Listed videos, with indexes by exact title, asset, age and file name.
+
+use std::{collections::BTreeMap, fmt, str::FromStr};
+
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    hash::Hash,
+    id::{AssetId, InvalidId, VideoId},
+    library::{
+        folder::{FOLDER_TAG, FolderPath},
+        naming::{Naming, StoredNames, VideoFacts},
+    },
+};
+
+use super::{accounts::VideoAccess, clock::ClusterTime, upgrade::Upgrade};
+use crate::meta::{
+    kv::{KvStore, TableError, Txn},
+    table_def::{TableDef, key, load, page},
+    view::{Read, View, clamped},
+};
+
+/// The revision of a video that nobody has changed.
+pub const FIRST_REVISION: u64 = 1;
+
+/// When a video was put into the trash.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TrashTime {
+    pub at: ClusterTime,
+    /// Wall time, for display.
+    pub wall_ms: u64,
+}
+
+/// A listed video. Its asset is live.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VideoRecord {
+    pub id: VideoId,
+    pub asset: AssetId,
+    /// As it was uploaded or set. [`Self::naming`] has the title that is shown.
+    pub title: String,
+    pub description: String,
+    pub tags: BTreeMap<String, String>,
+    /// Name of the uploaded file, without its folder.
+    pub file_name: String,
+    /// Wall time of the listing, for display.
+    pub created_ms: u64,
+    /// Counts the changes of this record, so that an edit that is based on an older one is
+    /// rejected.
+    pub revision: u64,
+    #[serde(default)]
+    pub trashed: Option<TrashTime>,
+    /// Views do not change the revision.
+    #[serde(default)]
+    pub views: u64,
+    /// Index of the log entry that listed it; none before command version 4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub listed_index: Option<u64>,
+    /// When the file was last modified, in wall time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file_modified_ms: Option<u64>,
+    /// Wall time of the last view; none before command version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub viewed_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "VideoAccess::is_default")]
+    pub access: VideoAccess,
+    #[serde(default, skip_serializing_if = "VideoFacts::is_empty")]
+    pub facts: VideoFacts,
+}
+
+impl VideoRecord {
+    #[must_use]
+    pub fn folder(&self) -> FolderPath {
+        folder_in(&self.tags)
+    }
+
+    /// Its title and series as they are shown. The state machine must not use this, because the
+    /// rules differ between builds.
+    #[must_use]
+    pub fn naming(&self) -> Naming {
+        let Self { title, file_name, facts, .. } = self;
+        StoredNames { title, file_name, folder: &self.folder(), facts }.naming()
+    }
+
+    /// Its place in the list by age.
+    #[must_use]
+    pub fn position(&self) -> ListPosition {
+        ListPosition {
+            index: self.listed_index.unwrap_or(0),
+            created_ms: self.created_ms,
+            id: self.id,
+        }
+    }
+
+    /// The name of its file, with and without the extension.
+    pub fn file_names(&self) -> impl Iterator<Item = &str> {
+        let stem = self.file_name.rsplit_once('.').map(|(stem, _)| stem);
+        stem.into_iter().chain([self.file_name.as_str()]).filter(|name| !name.is_empty())
+    }
+}
+
+/// The folder that the tags of a video or an upload name.
+#[must_use]
+pub fn folder_in(tags: &BTreeMap<String, String>) -> FolderPath {
+    tags.get(FOLDER_TAG).map(|value| FolderPath::of_tag(value)).unwrap_or_default()
+}
+
+/// Where a video stands among all by age: in log order, or by wall time if it has no index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ListPosition {
+    index: u64,
+    created_ms: u64,
+    id: VideoId,
+}
+
+impl ListPosition {
+    /// Inverted, so that the newest sorts first.
+    pub fn key(self) -> (u64, u64, VideoId) {
+        (!self.index, !self.created_ms, self.id)
+    }
+}
+
+impl fmt::Display for ListPosition {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}.{}", self.index, self.created_ms, self.id)
+    }
+}
+
+impl FromStr for ListPosition {
+    type Err = InvalidId;
+
+    fn from_str(text: &str) -> Result<Self, InvalidId> {
+        let [index, created_ms, id] = text.split('.').collect::<Vec<_>>()[..] else {
+            return Err(InvalidId);
+        };
+        let number = |text: &str| text.parse().map_err(|_| InvalidId);
+        Ok(Self { index: number(index)?, created_ms: number(created_ms)?, id: id.parse()? })
+    }
+}
+
+#[derive(Debug)]
+pub struct Videos;
+
+impl TableDef for Videos {
+    const TAG: u8 = 0x10;
+    type Id = VideoId;
+    type Value = VideoRecord;
+}
+
+/// Titles vary in length and may hold any character, so the index goes by their hash.
+pub(crate) struct ByTitle;
+
+impl TableDef for ByTitle {
+    const TAG: u8 = 0x11;
+    type Id = (Hash, VideoId);
+    type Value = ();
+}
+
+pub(crate) struct ByAsset;
+
+impl TableDef for ByAsset {
+    const TAG: u8 = 0x12;
+    type Id = (AssetId, VideoId);
+    type Value = ();
+}
+
+pub(crate) struct ByAge;
+
+impl TableDef for ByAge {
+    const TAG: u8 = 0x13;
+    /// [`ListPosition::key`].
+    type Id = (u64, u64, VideoId);
+    type Value = ();
+}
+
+pub(crate) struct ByFileName;
+
+impl TableDef for ByFileName {
+    const TAG: u8 = 0x14;
+    type Id = (Hash, VideoId);
+    type Value = ();
+}
+
+/// The video that the last upload was answered with, if the library had it already.
+pub(crate) struct UploadedAgain;
+
+impl TableDef for UploadedAgain {
+    const TAG: u8 = 0x15;
+    type Id = ();
+    type Value = VideoId;
+}
+
+/// Adds a video to the indexes of command version 4.
+pub(crate) fn add_to_v4_indexes(txn: &mut Txn<'_>, video: &VideoRecord) {
+    txn.put::<ByAge>(&video.position().key(), &());
+    video.file_names().for_each(|name| txn.put::<ByFileName>(&(name_hash(name), video.id), &()));
+}
+
+fn updates_age_index(txn: &Txn<'_>) -> Result<bool, TableError> {
+    Ok(txn.load::<Upgrade>(&())?.unwrap_or_default().updates_age_index())
+}
+
+fn name_hash(name: &str) -> Hash {
+    Hash::of(name.as_bytes())
+}
+
+/// Stores a video in place of what was stored under its id.
+pub(crate) fn put(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
+    if let Some(old) = txn.load::<Videos>(&video.id)? {
+        if has_same_index_keys(&old, video)
+            && txn.load::<Upgrade>(&())?.unwrap_or_default().has_batches()
+        {
+            txn.put::<Videos>(&video.id, video);
+            return Ok(());
+        }
+        remove_record(txn, &old)?;
+    }
+
+    txn.put::<Videos>(&video.id, video);
+    txn.put::<ByTitle>(&(name_hash(&video.title), video.id), &());
+    txn.put::<ByAsset>(&(video.asset, video.id), &());
+    if updates_age_index(txn)? {
+        add_to_v4_indexes(txn, video);
+    }
+    Ok(())
+}
+
+fn has_same_index_keys(old: &VideoRecord, new: &VideoRecord) -> bool {
+    old.position() == new.position()
+        && old.asset == new.asset
+        && old.title == new.title
+        && old.file_name == new.file_name
+}
+
+/// Removes a video and its entries in the indexes.
+pub(crate) fn remove(txn: &mut Txn<'_>, id: VideoId) -> Result<(), TableError> {
+    txn.load::<Videos>(&id)?.map_or(Ok(()), |video| remove_record(txn, &video))
+}
+
+fn remove_record(txn: &mut Txn<'_>, video: &VideoRecord) -> Result<(), TableError> {
+    txn.delete::<Videos>(&video.id);
+    txn.delete::<ByTitle>(&(name_hash(&video.title), video.id));
+    txn.delete::<ByAsset>(&(video.asset, video.id));
+    if updates_age_index(txn)? {
+        txn.delete::<ByAge>(&video.position().key());
+        video.file_names().for_each(|name| txn.delete::<ByFileName>(&(name_hash(name), video.id)));
+    }
+    Ok(())
+}
+
+/// Looks a name up in [`ByTitle`] or [`ByFileName`].
+pub(crate) fn named<I: TableDef<Id = (Hash, VideoId), Value = ()>>(
+    tables: &dyn KvStore,
+    name: &str,
+    limit: usize,
+) -> Result<Vec<VideoRecord>, TableError> {
+    let found = page::<I>(tables, &key::<I>(&name_hash(name)), None, limit)?;
+    records(tables, found.into_iter().map(|((_, video), ())| video))
+}
+
+pub(crate) fn of_asset(
+    tables: &dyn KvStore,
+    asset: AssetId,
+    limit: usize,
+) -> Result<Vec<VideoRecord>, TableError> {
+    let found = page::<ByAsset>(tables, &key::<ByAsset>(&asset), None, limit)?;
+    records(tables, found.into_iter().map(|((_, video), ())| video))
+}
+
+pub(crate) fn newest_first(
+    tables: &dyn KvStore,
+    after: Option<ListPosition>,
+    limit: usize,
+) -> Result<Vec<VideoRecord>, TableError> {
+    let found = page::<ByAge>(tables, &[ByAge::TAG], after.map(ListPosition::key).as_ref(), limit)?;
+    records(tables, found.into_iter().map(|((.., video), ())| video))
+}
+
+fn records(
+    tables: &dyn KvStore,
+    ids: impl Iterator<Item = VideoId>,
+) -> Result<Vec<VideoRecord>, TableError> {
+    ids.filter_map(|id| load::<Videos>(tables, &id).transpose()).collect()
+}
+
+impl View<'_> {
+    pub fn video(&self, id: VideoId) -> Read<Option<VideoRecord>> {
+        load::<Videos>(self.tables, &id)
+    }
+
+    /// Videos in the order of their ids, including those in the trash.
+    pub fn videos(&self, after: Option<VideoId>, limit: u32) -> Read<Vec<VideoRecord>> {
+        self.list::<Videos>(after, limit)
+    }
+
+    /// Videos, newest first, including those in the trash. The list is complete only if
+    /// [`UpgradeRecord::has_age_index`] holds.
+    pub fn newest_videos(&self, after: Option<ListPosition>, limit: u32) -> Read<Vec<VideoRecord>> {
+        newest_first(self.tables, after, clamped(limit))
+    }
+
+    /// The video of the last upload, if that added none and the video is not in the trash.
+    pub fn uploaded_again(&self) -> Read<Option<VideoId>> {
+        let Some(id) = load::<UploadedAgain>(self.tables, &())? else { return Ok(None) };
+        Ok(self.video(id)?.filter(|video| video.trashed.is_none()).map(|video| video.id))
+    }
+
+    /// The videos that share an asset.
+    pub fn videos_of(&self, asset: AssetId, limit: u32) -> Read<Vec<VideoRecord>> {
+        of_asset(self.tables, asset, clamped(limit))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::meta::{kv::MemKvStore, table_def::test::round_trip};
+
+    fn video(id: [u8; 16], asset: u64, title: String, trashed: Option<u64>) -> VideoRecord {
+        VideoRecord {
+            facts: Default::default(),
+            access: Default::default(),
+            viewed_ms: None,
+            listed_index: None,
+            id: VideoId::from_random(id),
+            asset: AssetId(asset),
+            tags: BTreeMap::from([("key".to_owned(), title.clone())]),
+            description: title.repeat(2),
+            file_name: title.clone(),
+            title,
+            created_ms: 7,
+            revision: 1,
+            views: asset,
+            trashed: trashed.map(|at| TrashTime { at: ClusterTime(at), wall_ms: at }),
+            file_modified_ms: None,
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn videos_round_trip(a: ([u8; 16], u64, String, Option<u64>), b: ([u8; 16], u64, String, Option<u64>)) {
+            let a = video(a.0, a.1, a.2, a.3);
+            let b = video(b.0, b.1, b.2, b.3);
+            round_trip::<Videos>((a.id, a.clone()), (b.id, b.clone()));
+            round_trip::<ByTitle>(((name_hash(&a.title), a.id), ()), ((name_hash(&b.title), b.id), ()));
+            round_trip::<ByAsset>(((a.asset, a.id), ()), ((b.asset, b.id), ()));
+        }
+
+        #[test]
+        fn the_indexes_follow_the_record(first: String, second: String) {
+            let tables = MemKvStore::default();
+            let mut txn = Txn::new(&tables);
+            let before = video([1; 16], 1, first.clone(), None);
+            let after = video([1; 16], 2, second.clone(), None);
+            put(&mut txn, &before).expect("memory");
+            put(&mut txn, &after).expect("memory");
+            prop_assert_eq!(named::<ByTitle>(&txn, &second, 9), Ok(vec![after.clone()]));
+            prop_assert_eq!(named::<ByTitle>(&txn, &first, 9).map(|found| found.len()), Ok(usize::from(first == second)));
+            prop_assert_eq!(of_asset(&txn, AssetId(1), 9), Ok(vec![]));
+            prop_assert_eq!(of_asset(&txn, AssetId(2), 9), Ok(vec![after]));
+            remove(&mut txn, before.id).expect("memory");
+            prop_assert!(txn.into_writes().values().all(Option::is_none));
+        }
+    }
+}

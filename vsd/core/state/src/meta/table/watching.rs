@@ -1,0 +1,102 @@
+//! What each viewer has watched, and in which languages.
+
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use vs_core::{
+    id::{AccountId, VideoId},
+    library::watching::Languages,
+    limit::PAGE_ITEMS_MAX,
+};
+
+use super::accounts::{AccountRecord, FIRST_ACCOUNT};
+use crate::meta::{
+    table_def::{KeyPart, TableDef, key, load, page},
+    view::{Read, View, clamped},
+};
+
+/// The most positions in one command, which is then about as long as a part of a manifest.
+pub const PROGRESS_BATCH_MAX: usize = 2_000;
+
+/// Somebody who watches: an account, or whoever uses a library without accounts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct ViewerId(pub(crate) AccountId);
+
+impl ViewerId {
+    /// The viewer of a library without accounts. It is also that of the account `admin`, so that
+    /// nothing is forgotten when the library gets accounts.
+    pub const FIRST: Self = Self(AccountId(Uuid::nil()));
+
+    #[must_use]
+    pub fn of(account: &AccountRecord) -> Self {
+        if account.name == FIRST_ACCOUNT { Self::FIRST } else { Self(account.id) }
+    }
+}
+
+impl KeyPart for ViewerId {
+    fn ser_key(&self, out: &mut Vec<u8>) {
+        self.0.ser_key(out);
+    }
+
+    fn deser_key(bytes: &mut &[u8]) -> Option<Self> {
+        AccountId::deser_key(bytes).map(Self)
+    }
+}
+
+/// How far a viewer has come in a video.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Progress {
+    /// Where playing goes on. It is 0 again once the video was played to its end.
+    pub position_ms: u64,
+    pub is_watched: bool,
+    /// Wall time of the report. Of two reports, the later one counts.
+    pub at_ms: u64,
+}
+
+pub(crate) struct Progresses;
+
+impl TableDef for Progresses {
+    const TAG: u8 = 0x70;
+    type Id = (ViewerId, VideoId);
+    type Value = Progress;
+}
+
+/// Finds the rows to remove when a video is purged.
+pub(crate) struct ProgressByVideo;
+
+impl TableDef for ProgressByVideo {
+    const TAG: u8 = 0x71;
+    type Id = (VideoId, ViewerId);
+    type Value = ();
+}
+
+pub(crate) struct ViewerLanguages;
+
+impl TableDef for ViewerLanguages {
+    const TAG: u8 = 0x72;
+    type Id = ViewerId;
+    type Value = Languages;
+}
+
+impl View<'_> {
+    pub fn progress(&self, viewer: ViewerId, video: VideoId) -> Read<Option<Progress>> {
+        load::<Progresses>(self.tables, &(viewer, video))
+    }
+
+    /// A page of what a viewer has played, in the order of the videos' ids.
+    pub fn progress_of(
+        &self,
+        viewer: ViewerId,
+        after: Option<VideoId>,
+    ) -> Read<Vec<(VideoId, Progress)>> {
+        let prefix = key::<Progresses>(&viewer);
+        let after = after.map(|video| (viewer, video));
+        let rows =
+            page::<Progresses>(self.tables, &prefix, after.as_ref(), clamped(PAGE_ITEMS_MAX))?;
+        Ok(rows.into_iter().map(|((_, video), progress)| (video, progress)).collect())
+    }
+
+    pub fn languages(&self, viewer: ViewerId) -> Read<Languages> {
+        Ok(load::<ViewerLanguages>(self.tables, &viewer)?.unwrap_or_default())
+    }
+}

@@ -1,0 +1,21 @@
+//! Tests of the state machine as a whole, by subject. Those that mix all commands at random need
+//! what the leader decides, so they are in `vsd-core-cluster`.
+
+mod access;
+mod derived;
+mod events;
+mod golden;
+mod jobs;
+mod library;
+pub mod live;
+mod nodes;
+mod organisation;
+mod pieces;
+mod placement;
+mod recovery;
+mod restore;
+mod rules;
+mod tiers;
+mod tracks;
+mod upgrade;
+mod versions;

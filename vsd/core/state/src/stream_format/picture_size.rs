@@ -1,0 +1,170 @@
+//! Reads width and height from the sequence header of each codec. The comments name the fields that are skipped.
+
+use super::bits::Bits;
+
+/// These have 8 bits and 4:2:0, and do not say so.
+const H264_PLAIN_PROFILES: [u32; 3] = [66, 77, 88];
+const CHROMA_420: u32 = 1;
+const CHROMA_422: u32 = 2;
+const CHROMA_444: u32 = 3;
+
+/// ITU-T H.264, 7.3.2.1.1.
+pub(crate) fn of_h264(sps: &[u8]) -> Option<(u32, u32)> {
+    let payload = unescaped(sps.get(1..)?);
+    let bits = &mut Bits::new(&payload);
+    let profile = bits.number(8)?;
+    bits.skip(16); // constraints, level
+    bits.golomb()?; // id
+
+    let mut chroma = CHROMA_420;
+    if !H264_PLAIN_PROFILES.contains(&profile) {
+        chroma = read_chroma(bits)?;
+        bits.skip_golombs(2)?; // bit depths
+        bits.skip(1); // lossless
+        if bits.flag()? {
+            skip_scaling_lists(bits, if chroma == CHROMA_444 { 12 } else { 8 })?;
+        }
+    }
+
+    bits.golomb()?; // length of frame numbers
+    skip_picture_order(bits)?;
+    bits.golomb()?; // reference frames
+    bits.skip(1); // gaps
+
+    let macroblock_columns = bits.golomb()? + 1;
+    let macroblock_rows = bits.golomb()? + 1;
+    let fields = if bits.flag()? { 1 } else { 2 };
+    bits.skip(fields); // adaptive fields, if there are two, and direct inference
+
+    let coded = (macroblock_columns.checked_mul(16)?, macroblock_rows.checked_mul(16)?);
+    let (width, field_height) = cropped(bits, chroma, coded)?;
+    Some((width, field_height.checked_mul(fields)?))
+}
+
+fn skip_picture_order(bits: &mut Bits<'_>) -> Option<()> {
+    match bits.golomb()? {
+        0 => bits.skip_golombs(1),
+        1 => {
+            bits.skip(1);
+            bits.skip_golombs(2)?;
+            let cycle = bits.golomb()?;
+            bits.skip_golombs(cycle)
+        }
+        _ => Some(()),
+    }
+}
+
+fn skip_scaling_lists(bits: &mut Bits<'_>, lists: u32) -> Option<()> {
+    for list in 0..lists {
+        if !bits.flag()? {
+            continue;
+        }
+
+        // A list ends early where its differences add up to zero.
+        let mut scale = 8;
+        for _ in 0..if list < 6 { 16 } else { 64 } {
+            let code = i64::from(bits.golomb()?);
+            scale += if code % 2 == 1 { (code + 1) / 2 } else { -code / 2 };
+            if scale % 256 == 0 {
+                break;
+            }
+        }
+    }
+    Some(())
+}
+
+/// ITU-T H.265, 7.3.2.2.1.
+pub(crate) fn of_hevc(sps: &[u8]) -> Option<(u32, u32)> {
+    const PROFILE_BITS: u32 = 88;
+    const LEVEL_BITS: u32 = 8;
+
+    let payload = unescaped(sps.get(2..)?);
+    let bits = &mut Bits::new(&payload);
+    bits.skip(4); // id of the VPS
+    let sublayers = bits.number(3)?;
+    bits.skip(1 + PROFILE_BITS + LEVEL_BITS);
+
+    // The flags of eight sublayers come first, and then what they announce.
+    if sublayers > 0 {
+        let mut announced = 0;
+        for _ in 0..sublayers {
+            announced += PROFILE_BITS * bits.number(1)? + LEVEL_BITS * bits.number(1)?;
+        }
+        bits.skip(2 * (8 - sublayers) + announced);
+    }
+
+    bits.golomb()?; // id
+    let chroma = read_chroma(bits)?;
+    let coded = (bits.golomb()?, bits.golomb()?);
+    cropped(bits, chroma, coded)
+}
+
+fn read_chroma(bits: &mut Bits<'_>) -> Option<u32> {
+    let chroma = bits.golomb()?;
+    if chroma == CHROMA_444 {
+        bits.skip(1); // separate planes
+    }
+    Some(chroma)
+}
+
+/// The margins are counted in samples of chroma.
+fn cropped(bits: &mut Bits<'_>, chroma: u32, (width, height): (u32, u32)) -> Option<(u32, u32)> {
+    if !bits.flag()? {
+        return Some((width, height));
+    }
+
+    let mut crop = |side: u32, is_subsampled: bool| {
+        let margins = bits.golomb()?.checked_add(bits.golomb()?)?;
+        side.checked_sub(margins.checked_mul(if is_subsampled { 2 } else { 1 })?)
+    };
+    let width = crop(width, matches!(chroma, CHROMA_420 | CHROMA_422))?;
+    Some((width, crop(height, chroma == CHROMA_420)?))
+}
+
+/// Takes out the byte 3 that follows two zeros, which keeps start codes out of a unit.
+fn unescaped(unit: &[u8]) -> Vec<u8> {
+    let is_kept = |at: &usize| !unit[..=*at].ends_with(&[0, 0, 3]);
+    (0..unit.len()).filter(is_kept).map(|at| unit[at]).collect()
+}
+
+/// AV1, 5.5.1. `obu` begins with its header and its length.
+pub(crate) fn of_av1(obu: &[u8]) -> Option<(u32, u32)> {
+    const SEQUENCE_HEADER_WITH_LENGTH: u8 = 0x0a;
+
+    let with_length = obu.strip_prefix(&[SEQUENCE_HEADER_WITH_LENGTH])?;
+    let length_end = with_length.iter().position(|byte| *byte < 0x80)?;
+    let bits = &mut Bits::new(&with_length[length_end + 1..]);
+    bits.skip(5); // profile, still picture
+
+    let mut buffer_delay_bits = None;
+    if bits.flag()? {
+        bits.skip(64); // timing
+        if bits.flag()? {
+            bits.golomb()?;
+        }
+        if bits.flag()? {
+            buffer_delay_bits = Some(bits.number(5)? + 1);
+            bits.skip(42); // decoder model
+        }
+    }
+
+    let has_display_delays = bits.flag()?;
+    for _ in 0..=bits.number(5)? {
+        bits.skip(12); // operating point
+        if bits.number(5)? > 7 {
+            bits.skip(1); // tier
+        }
+        if let Some(delay_bits) = buffer_delay_bits
+            && bits.flag()?
+        {
+            bits.skip(2 * delay_bits + 1);
+        }
+        if has_display_delays && bits.flag()? {
+            bits.skip(4);
+        }
+    }
+
+    let width_bits = bits.number(4)? + 1;
+    let height_bits = bits.number(4)? + 1;
+    Some((bits.number(width_bits)? + 1, bits.number(height_bits)? + 1))
+}

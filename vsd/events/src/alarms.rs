@@ -1,0 +1,97 @@
+//! Turns what the leader observes into events: each alarm once when it begins, and once when it ends.
+//!
+//! Invariant: an alarm ends only if the opposite is observed. A new leader, which knows nothing yet,
+//! leaves all as they are.
+
+use std::time::Duration;
+
+use vs_core::{error::Failure, id::NodeId, state::NodeState, text::counted};
+use vs_wire::v1;
+use vsd_base::{boxed, poll::next_poll};
+use vsd_cluster::repair::executor::RepairerHandle;
+use vsd_core_cluster::repair::RepairStatus;
+use vsd_core_state::meta::{EventsCommand, table::alarms::Alarm};
+use vsd_meta::Meta;
+
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+
+/// An alarm with its cause, or with `None` if all is well.
+type Observation = (Alarm, Option<String>);
+
+/// Runs for ever, and does nothing unless this node leads.
+#[boxed]
+pub async fn keep_watching(meta: Meta, repairer: RepairerHandle) {
+    loop {
+        next_poll(CHECK_INTERVAL).await;
+        if let Err(failure) = update(&meta, &repairer).await {
+            tracing::debug!(%failure, "cannot record an alarm; will retry");
+        }
+    }
+}
+
+async fn update(meta: &Meta, repairer: &RepairerHandle) -> Result<(), Failure> {
+    let Some(term) = meta.leader_term() else { return Ok(()) };
+    if !meta.local().view().upgrade()?.has_event_stream() {
+        return Ok(());
+    }
+
+    let raised = meta.local().view().alarms()?;
+    let mut observed: Vec<_> = meta
+        .node_infos(&meta.local().view())?
+        .iter()
+        .flat_map(|node| observe_node(meta, node))
+        .collect();
+    observed.extend(observe_chunks(&repairer.status()));
+
+    for (alarm, cause) in observed {
+        if raised.contains(&alarm) != cause.is_some() {
+            meta.change_as_node(EventsCommand::AlarmSet { alarm, cause, term }).await?;
+        }
+    }
+    Ok(())
+}
+
+fn observe_node(meta: &Meta, node: &v1::NodeInfo) -> Vec<Observation> {
+    let id = NodeId(node.id);
+    let all_three = |filling, failed| {
+        vec![
+            (Alarm::NodeDown(id), None),
+            (Alarm::DiskFilling(id), filling),
+            (Alarm::DiskFailed(id), failed),
+        ]
+    };
+
+    // An ephemeral node needs no operator.
+    if node.is_removed() || node.ephemeral {
+        return all_three(None, None);
+    }
+
+    match (meta.liveness_of(id), &node.report) {
+        (NodeState::Down, _) => vec![(Alarm::NodeDown(id), Some(format!("{id} does not answer")))],
+        (NodeState::Up, Some(report)) if meta.has_heard(id) => all_three(
+            report.filling_percent.map(|percent| format!("a disk of {id} is {percent} % full")),
+            (!report.storage_faults.is_empty()).then(|| report.storage_faults.join("; ")),
+        ),
+        _ => Vec::new(),
+    }
+}
+
+fn observe_chunks(status: &RepairStatus) -> Vec<Observation> {
+    if status.last_pass_at_ms.is_none() {
+        return Vec::new();
+    }
+
+    let cause = |chunks: u64, what: &str| {
+        (chunks > 0).then(|| format!("{} {what}", counted(chunks, "chunk")))
+    };
+    let mut observed = vec![(Alarm::ChunksMissing, cause(status.chunks_missing, "cannot be read"))];
+    let at_risk = (status.margin.at_risk > 0)
+        .then(|| format!("{} with too few replicas", counted(status.margin.at_risk, "video")));
+    let degraded = cause(status.chunks_degraded, "with too few replicas").or(at_risk);
+
+    // A chunk that loses its last replica no longer counts as degraded, which is no repair.
+    if degraded.is_some() || status.chunks_missing == 0 {
+        observed.push((Alarm::ChunksDegraded, degraded));
+    }
+    observed
+}

@@ -1,0 +1,9 @@
+//! [`EventService`], which the other files of this folder give its operations.
+
+use vsd_meta::Meta;
+
+/// The event stream and its sinks, as callers see them. It is cheap to clone.
+#[derive(Clone, Debug)]
+pub struct EventService {
+    pub meta: Meta,
+}

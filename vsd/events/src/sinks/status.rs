@@ -1,0 +1,75 @@
+//! How the sinks are doing. It is all in the state, so every node says the same.
+
+use vs_core::error::Failure;
+use vs_wire::v1::{self, SinkState};
+use vsd_base::metrics::Metrics;
+use vsd_core_state::meta::{View, table::sinks::SinkRecord};
+
+use super::{address::Address, link::check_has_secrets};
+
+pub fn describe_all(view: &View<'_>) -> Result<Vec<v1::Sink>, Failure> {
+    view.sinks()?.into_iter().map(|sink| describe(view, sink)).collect()
+}
+
+pub(super) fn describe(view: &View<'_>, sink: SinkRecord) -> Result<v1::Sink, Failure> {
+    let SinkRecord { spec, is_paused, progress, .. } = sink;
+    let state = if check_has_secrets(&spec).is_err() {
+        SinkState::NeedsSecret
+    } else if is_paused {
+        SinkState::Paused
+    } else if progress.outage.is_some() {
+        SinkState::Failing
+    } else {
+        SinkState::Ok
+    };
+
+    // A sink that runs counts what it skips itself. Its recorded position is a little behind.
+    let bounds = view.journal_bounds()?;
+    let overtaken = if is_paused { progress.position.events_until(bounds.dropped) } else { 0 };
+    let oldest_waiting = view.journal(progress.position.id, 1)?.pop();
+    let now = view.cluster_time()?;
+
+    Ok(v1::Sink {
+        state: state.into(),
+        types: spec.types.patterns().to_vec(),
+        uses_secret: Address::parse(&spec.url).is_ok_and(|address| address.uses_secret()),
+        position: progress.position.id,
+        lag: progress.position.max(bounds.dropped).events_until(bounds.last),
+        lag_ms: oldest_waiting.map_or(0, |event| now.0.saturating_sub(event.at.0)),
+        delivered: progress.delivered,
+        skipped: progress.skipped + overtaken,
+        skipped_at_ms: progress.skipped_at_ms.unwrap_or(0),
+        failures: progress.failures,
+        failing_since_ms: progress.outage.as_ref().map_or(0, |outage| outage.since_ms),
+        error: progress.outage.map(|outage| outage.last_error).unwrap_or_default(),
+        name: spec.name,
+        url: spec.url,
+        authorities_pem: spec.authorities_pem,
+    })
+}
+
+/// Adds the metrics whose names begin with `sink_`.
+pub fn metrics(sinks: &[v1::Sink], to: &mut Metrics) {
+    for sink in sinks {
+        let is_stopped = matches!(sink.state(), SinkState::Paused | SinkState::NeedsSecret);
+        for (name, help, value) in [
+            ("sink_lag_events", "Events that the sink has not come to yet.", sink.lag),
+            ("sink_lag_seconds", "The age of the oldest of them.", sink.lag_ms / 1_000),
+            ("sink_delivered_total", "Events that its receiver has confirmed.", sink.delivered),
+            ("sink_failures_total", "Attempts that have failed.", sink.failures),
+            (
+                "sink_skipped_total",
+                "Events that retention deleted before their turn.",
+                sink.skipped,
+            ),
+            (
+                "sink_failing",
+                "1 while its attempts fail.",
+                (sink.state() == SinkState::Failing).into(),
+            ),
+            ("sink_paused", "1 while it is paused.", is_stopped.into()),
+        ] {
+            to.by("sink", name, help, [(&sink.name, value)]);
+        }
+    }
+}

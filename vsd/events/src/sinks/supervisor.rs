@@ -1,0 +1,76 @@
+//! Keeps one task running for each sink while this node leads.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
+use vs_core::error::Failure;
+use vsd_base::{
+    boxed,
+    poll::{BEAT, next_poll},
+};
+use vsd_core_state::meta::table::tiers::BucketAccess;
+use vsd_meta::Meta;
+
+use super::delivery;
+
+const KEY_CHECK_INTERVAL: Duration = Duration::from_secs(5);
+
+struct RunningSink {
+    revision: u64,
+    stop: CancellationToken,
+    task: AbortOnDropHandle<()>,
+}
+
+/// Runs for ever.
+#[boxed]
+pub async fn keep_delivering(meta: Meta) {
+    let mut running = BTreeMap::new();
+    loop {
+        next_poll(BEAT).await;
+        if let Err(failure) = reconcile(&meta, &mut running) {
+            tracing::warn!(%failure, "cannot read the sinks; will retry");
+        }
+    }
+}
+
+fn reconcile(meta: &Meta, running: &mut BTreeMap<String, RunningSink>) -> Result<(), Failure> {
+    // This comes before the read, which then has the last position of a task that has ended.
+    running.retain(|_, sink| !sink.task.is_finished());
+
+    let mut wanted =
+        if meta.leader_term().is_some() { meta.local().view().sinks()? } else { Vec::new() };
+    wanted.retain(|sink| !sink.is_paused);
+    for sink in running.values() {
+        if wanted.iter().all(|record| record.revision != sink.revision) {
+            sink.stop.cancel();
+        }
+    }
+
+    for sink in wanted {
+        running.entry(sink.spec.name.clone()).or_insert_with(|| {
+            let revision = sink.revision;
+            let stop = CancellationToken::new();
+            let task = tokio::spawn(delivery::run(meta.clone(), sink, stop.clone()));
+            RunningSink { revision, stop, task: AbortOnDropHandle::new(task) }
+        });
+    }
+    Ok(())
+}
+
+/// Opens all sealed secrets from time to time, which fetches their keys. A node that joins
+/// later then has them before the nodes that it replaces are gone. Runs for ever.
+#[boxed]
+pub async fn keep_sealing_keys(meta: Meta) {
+    loop {
+        let sinks = meta.local().view().sinks().into_iter().flatten();
+        let buckets = meta.local().view().buckets().into_iter().flatten();
+        let of_sinks = sinks.flat_map(|sink| [sink.spec.secret, sink.spec.query]).flatten();
+        let tiers = meta.local().view().tiers().into_iter().flatten();
+        let of_snapshots = tiers.filter_map(|tier| Some(tier.snapshots.key?.secret));
+        for sealed in of_sinks.chain(buckets.flat_map(BucketAccess::secrets)).chain(of_snapshots) {
+            // Whoever needs the secret reports a key that is lost.
+            drop(meta.unseal(&sealed).await);
+        }
+        next_poll(KEY_CHECK_INTERVAL).await;
+    }
+}

@@ -1,0 +1,172 @@
+//! Adds, drains and removes nodes.
+
+use std::num::NonZeroU32;
+
+use axum::{
+    extract::State,
+    http::{StatusCode, header},
+    response::IntoResponse,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    error::Failure,
+    id::{JobId, NodeId},
+};
+use vs_json::{
+    cluster::NodeRow,
+    values::{Timestamp, timestamp},
+};
+use vs_wire::v1;
+use vsd_access::tokens;
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Reply, not_found},
+        request::{InPath, JsonBody, NoParams, Params},
+        response::json,
+    },
+};
+
+use crate::state::{Gateway, Shared};
+
+const DEFAULT_TOKEN_LIFETIME_S: u32 = 3_600;
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct NewJoinToken {
+    /// An hour by default.
+    #[schemars(range(max = u32::MAX))]
+    lifetime_s: Option<NonZeroU32>,
+    /// Whether any number of nodes may join with it.
+    reusable: bool,
+}
+
+#[derive(Serialize, JsonSchema)]
+pub(super) struct JoinToken {
+    /// For `vsctl token revoke`.
+    id: String,
+    /// For `vsd serve --join HOST:PORT --token-file FILE`. It is shown only this once.
+    secret: String,
+    expires_at: Option<Timestamp>,
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct DrainParams {
+    /// Answers as it would, and changes nothing.
+    dry_run: bool,
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct RemoveParams {
+    /// The node is down and will not come back, so its chunks are rebuilt from the others.
+    lost: bool,
+    /// With `lost`: removes it even if some videos cannot be rebuilt.
+    accept_loss: bool,
+    /// Answers as it would, and changes nothing.
+    dry_run: bool,
+}
+
+#[derive(Debug, Serialize, JsonSchema)]
+pub(super) struct ChangedNode {
+    #[serde(flatten)]
+    node: NodeRow,
+    /// False if it was in this state already.
+    changed: bool,
+    /// The job that moves its chunks.
+    job: Option<String>,
+}
+
+impl ChangedNode {
+    fn new(node: Option<v1::NodeInfo>, changed: bool, job: Option<u64>) -> Self {
+        let job = job.map(|id| JobId(id).to_string());
+        Self { node: NodeRow::new(&node.unwrap_or_default(), None), changed, job }
+    }
+}
+
+#[derive(Debug, Serialize, JsonSchema)]
+pub(super) struct RemovedNode {
+    #[serde(flatten)]
+    node: ChangedNode,
+    /// In a dry run with `lost`: the ids of up to 1,000 videos that cannot be rebuilt.
+    lost_videos: Vec<String>,
+    lost_videos_total: u64,
+    /// What else ends with the node.
+    warnings: Vec<String>,
+}
+
+pub(super) async fn invite(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    JsonBody(asked): JsonBody<NewJoinToken>,
+) -> Reply {
+    let lifetime_s = asked.lifetime_s.map_or(DEFAULT_TOKEN_LIFETIME_S, NonZeroU32::get);
+    let grant = v1::JoinGrant { reusable: asked.reusable };
+    let meta = &gateway.node.meta;
+    let (token, info) = tokens::create_for_node(
+        meta,
+        gateway.library(),
+        &call,
+        grant,
+        u64::from(lifetime_s) * 1_000,
+    )
+    .await?;
+
+    let made = JoinToken {
+        id: info.id,
+        secret: token.reveal(),
+        expires_at: timestamp(info.expires_at_ms),
+    };
+    Ok((StatusCode::CREATED, [(header::CACHE_CONTROL, "no-store")], json(&made)).into_response())
+}
+
+pub(super) async fn drain(
+    State(gateway): Shared,
+    call: Call,
+    InPath(id): InPath,
+    Params(DrainParams { dry_run }): Params<DrainParams>,
+) -> Reply {
+    let request = v1::DrainNodeRequest { node: parse_id(&id)?, undrain: false, dry_run };
+    set_draining(&gateway, &call, request).await
+}
+
+pub(super) async fn undrain(
+    State(gateway): Shared,
+    call: Call,
+    InPath(id): InPath,
+    Params(DrainParams { dry_run }): Params<DrainParams>,
+) -> Reply {
+    let request = v1::DrainNodeRequest { node: parse_id(&id)?, undrain: true, dry_run };
+    set_draining(&gateway, &call, request).await
+}
+
+async fn set_draining(gateway: &Gateway, call: &Call, request: v1::DrainNodeRequest) -> Reply {
+    let done = gateway.node.admin.node_drain(call, request).await?;
+    Ok(json(&ChangedNode::new(done.node, done.changed, done.job)))
+}
+
+pub(super) async fn remove(
+    State(gateway): Shared,
+    call: Call,
+    InPath(id): InPath,
+    Params(RemoveParams { lost, accept_loss, dry_run }): Params<RemoveParams>,
+) -> Reply {
+    let request = v1::RemoveNodeRequest { node: parse_id(&id)?, lost, accept_loss, dry_run };
+    let done = gateway.node.admin.node_rm(&call, request).await?;
+
+    Ok(json(&RemovedNode {
+        node: ChangedNode::new(done.node, done.changed, done.job),
+        lost_videos: done.lost_videos.into_iter().map(|video| video.id).collect(),
+        lost_videos_total: done.lost_videos_total,
+        warnings: done.warnings,
+    }))
+}
+
+fn parse_id(id: &str) -> Result<u64, Failure> {
+    let NodeId(number) =
+        id.parse().map_err(|_| not_found("such node").hint("GET /nodes lists their ids"))?;
+    Ok(number)
+}

@@ -1,0 +1,92 @@
+// Small comforts on pages that also work without them.
+
+import { need } from './dom.js';
+
+/** @param {Element} menu */
+export function closeWhenLeft(menu) {
+  /** @param {Event} event */
+  const closeIfOutside = (event) => {
+    if (!event.composedPath().includes(menu)) menu.removeAttribute('open');
+  };
+  document.addEventListener('pointerdown', closeIfOutside);
+  document.addEventListener('keyup', closeIfOutside);
+
+  document.addEventListener('keydown', ({ key }) => {
+    if (key !== 'Escape' || !menu.hasAttribute('open')) return;
+    menu.removeAttribute('open');
+    need('summary', HTMLElement, menu).focus();
+  });
+}
+
+/**
+ * Audio has no picture, and its card then shows what is behind the image.
+ *
+ * @param {HTMLImageElement} image
+ */
+export function hideIfBroken(image) {
+  image.addEventListener('error', () => image.remove());
+  if (image.complete && image.currentSrc.endsWith('.jpg') && !image.naturalWidth) image.remove();
+}
+
+/** @param {Element} bar */
+export function countSelected(bar) {
+  const boxes = [...document.querySelectorAll('input')].filter((box) => box.matches('.pick > *'));
+  const all = need('[data-all]', HTMLButtonElement, bar);
+
+  const update = () => {
+    const count = boxes.filter((box) => box.checked).length;
+    need('output', HTMLOutputElement, bar).value = `${count} selected`;
+    all.textContent = count === boxes.length ? 'None' : 'All';
+    for (const action of bar.querySelectorAll('[name=action]')) {
+      action.toggleAttribute('disabled', count === 0);
+    }
+  };
+  document.addEventListener('change', update);
+
+  all.hidden = false;
+  all.addEventListener('click', () => {
+    const isAnyLeft = boxes.some((box) => !box.checked);
+    for (const box of boxes) box.checked = isAnyLeft;
+    update();
+  });
+}
+
+/** @param {Element} box */
+export function offerCopy(box) {
+  const field = need('input', HTMLInputElement, box);
+  field.addEventListener('focus', () => field.select());
+
+  const copy = need('[data-copy]', HTMLButtonElement, box);
+  copy.hidden = false;
+  copy.addEventListener('click', () => {
+    // The newer way to the clipboard is missing on pages without TLS.
+    field.select();
+    copy.textContent = document.execCommand('copy') ? 'Copied' : 'Copy it from the field';
+  });
+
+  const send = need('[data-send]', HTMLButtonElement, box);
+  send.hidden = !('share' in navigator);
+  // Closing the dialogue without a choice counts as an error.
+  send.addEventListener('click', () => navigator.share({ url: field.value }).catch(() => {}));
+}
+
+/**
+ * Has the browser ask before typed text is left behind, as by sending another form of the page.
+ *
+ * @param {Element} form
+ */
+export function guardUnsaved(form) {
+  /** @param {Event} event */
+  const ask = (event) => event.preventDefault();
+  const release = () => window.removeEventListener('beforeunload', ask);
+
+  form.addEventListener('input', () => window.addEventListener('beforeunload', ask));
+  form.addEventListener('submit', release);
+  need('a.button', HTMLElement, form).addEventListener('click', release);
+}
+
+/** @param {Element} button */
+export function offerWayBack(button) {
+  button.toggleAttribute('hidden', !document.referrer.startsWith(location.origin));
+  button.addEventListener('click', () => history.back());
+}

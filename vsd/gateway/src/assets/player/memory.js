@@ -1,0 +1,72 @@
+// Tells the library where the viewer is, and which languages they have chosen.
+
+/** @import { VideoInfo, Languages } from './stream.js' */
+
+const REPORT_MS = 10_000;
+
+/**
+ * What was chosen on this page. It also carries over to the next episode for visitors of a link.
+ *
+ * @type {Languages}
+ */
+const chosen = {};
+
+/**
+ * Nothing waits for the answer, and nothing is sent again: a late report would count as the newest.
+ *
+ * @param {string} method
+ * @param {string} url
+ * @param {object} body
+ */
+function send(method, url, body) {
+  fetch(url, { method, body: JSON.stringify(body), keepalive: true }).catch(() => {});
+}
+
+/**
+ * @param {VideoInfo} info
+ * @returns {Languages}
+ */
+export const preferredLanguages = (info) => ({ ...info.languages, ...chosen });
+
+/**
+ * @param {VideoInfo} info
+ * @param {keyof Languages} kind
+ * @param {string | undefined} language
+ */
+export function rememberLanguage(info, kind, language = 'und') {
+  chosen[kind] = language;
+  if (info.languages && language !== 'und') send('PATCH', '/languages', { [kind]: language });
+}
+
+/**
+ * Counts the view, and reports the position until `signal` says that another video follows.
+ *
+ * @param {HTMLVideoElement} video
+ * @param {VideoInfo} info
+ * @param {AbortSignal} signal
+ */
+export function rememberWatching(video, info, signal) {
+  const countView = () => send('POST', `${info.base}/views`, {});
+  video.addEventListener('playing', countView, { once: true, signal });
+  if (!info.languages) return;
+
+  // A tab that stands still must not undo what was watched elsewhere meanwhile.
+  let reportedMs = -1;
+  const report = () => {
+    const positionMs = video.ended ? info.durationMs : Math.round(video.currentTime * 1000);
+    if (video.played.length === 0 || positionMs === reportedMs) return;
+
+    reportedMs = positionMs;
+    send('PUT', `${info.base}/position`, { position_ms: positionMs });
+  };
+
+  const timer = setInterval(report, REPORT_MS);
+  video.addEventListener('pause', report, { signal });
+  video.addEventListener('ended', report, { signal });
+  document.addEventListener('visibilitychange', report, { signal });
+  window.addEventListener('pagehide', report, { signal });
+  signal.addEventListener('abort', () => {
+    clearInterval(timer);
+    report();
+  });
+}

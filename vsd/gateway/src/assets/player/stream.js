@@ -1,0 +1,384 @@
+// Feeds one video to the video element with hls.js, from whichever gateway answers.
+
+import { need, RETRY_MS } from '../dom.js';
+import { Gateways } from './gateways.js';
+import {
+  bufferedUntil,
+  hasAc3,
+  isHevc,
+  isUnfinished,
+  levelInTime,
+  levelsToPlay,
+  trackOf,
+  updateProgress,
+} from './qualities.js';
+
+/** @import { default as HlsPlayer, ErrorData, Level, MediaPlaylist } from 'hls.js' */
+
+/**
+ * What the server says of a video.
+ *
+ * @typedef {object} VideoInfo
+ * @property {string} base What the URLs of its files begin with.
+ * @property {string} poster
+ * @property {string[]} gateways The origins of other gateways.
+ * @property {string | null} storyboard
+ * @property {{startMs: number, label: string}[]} chapters
+ * @property {number} positionMs Where the viewer has left it.
+ * @property {number} durationMs
+ * @property {Languages | null} languages It is null if nothing is remembered for the viewer.
+ * @property {boolean} isUpright
+ * @property {boolean} needsConversion Whether some browsers need a rendition that it has not got.
+ */
+
+/** @typedef {{audio?: string | null, subtitles?: string | null}} Languages */
+
+/** The class of hls.js, which its script has put there. */
+export const Hls = /** @type {typeof HlsPlayer} */ (Reflect.get(window, 'Hls'));
+
+const NO_ANSWER = 'The library does not answer. Trying again…';
+const NOT_MADE = 'The library cannot deliver this part just now. Trying again…';
+/** A video that changes more often than this is gone. */
+const CHANGE_MS_MIN = 10_000;
+const PROGRESS_POLL_MS = 20_000;
+/** A stall this close to the end is the end. */
+const LAST_MOMENT_S = 0.25;
+
+/** @param {string} text An empty one hides the message. */
+export function showTrouble(text) {
+  Object.assign(need('#trouble', HTMLElement), { textContent: text, hidden: !text });
+}
+
+/**
+ * This is said only once the browser has refused the video, since many decode more than most do.
+ *
+ * @param {VideoInfo} info
+ */
+export function showRefusal(info) {
+  const advice = info.needsConversion
+    ? 'It plays here once the library has converted it. Until then, try another browser.'
+    : 'Try another browser, or a player such as VLC.';
+  showTrouble(`This browser cannot play the video. ${advice}`);
+}
+
+/** One video and the tracks that are chosen. Its player is replaced when a codec changes. */
+export class Stream {
+  /** @type {MediaPlaylist | undefined} */
+  audio;
+  /** @type {MediaPlaylist[]} One for each language, in the best codec that this browser has. */
+  audioTracks = [];
+  /** @type {Level[]} */
+  qualities = [];
+  /** @type {string | undefined} The name of a track. Without one, the quality is automatic. */
+  #quality;
+  /** HEVC or AC-3 has failed here, or is too much for the network. */
+  #avoidsSource = false;
+  #hasStalled = false;
+  #changedAtMs = -Infinity;
+  /** @type {XMLHttpRequest | undefined} */
+  #audioRequest;
+  /** -1 is off. */
+  #subtitlesAt = -1;
+
+  /**
+   * @param {HTMLVideoElement} video
+   * @param {VideoInfo} info
+   * @param {number} start In seconds.
+   * @param {(audio: MediaPlaylist[]) => MediaPlaylist | undefined} pickAudio
+   * @param {AbortSignal} signal
+   */
+  constructor(video, info, start, pickAudio, signal) {
+    this.video = video;
+    this.info = info;
+    this.gateways = new Gateways(info.gateways);
+    this.pickAudio = pickAudio;
+
+    // This has to come before hls.js hears of a seek.
+    video.addEventListener('seeking', () => this.#keepPace(video.currentTime), { signal });
+    video.addEventListener('seeking', () => this.#askForAudio(video.currentTime), { signal });
+    video.addEventListener('error', () => video.error && this.#giveUpSource(), { signal });
+    signal.addEventListener('abort', () => this.hls.destroy());
+    this.hls = this.#load(start);
+
+    const poll = setInterval(() => this.#askForProgress(), PROGRESS_POLL_MS);
+    signal.addEventListener('abort', () => clearInterval(poll));
+  }
+
+  /** @param {Level | undefined} quality */
+  chooseQuality(quality) {
+    this.#quality = quality && trackOf(quality);
+    if (quality && isHevc(quality)) this.#avoidsSource = false;
+
+    const [fitting] = levelsToPlay(this.#usable(this.qualities), this.#quality);
+    if (!this.hls.levels.includes(fitting)) {
+      this.#reload();
+      return;
+    }
+    this.hls.nextLevel = this.#chosenAt();
+    this.#keepPace(this.video.currentTime);
+  }
+
+  /** @param {number} at */
+  chooseSubtitles(at) {
+    this.#subtitlesAt = at;
+    this.hls.subtitleDisplay = at >= 0;
+    this.hls.subtitleTrack = at;
+  }
+
+  /** @param {MediaPlaylist} audio */
+  chooseAudio(audio) {
+    const before = this.audio;
+    this.audio = this.audioTracks.find(({ name }) => name === audio.name) ?? audio;
+    if (this.audio.groupId === before?.groupId) this.hls.setAudioOption({ name: audio.name });
+    else this.#reload();
+  }
+
+  #reload() {
+    const { paused, currentTime } = this.video;
+    const start = currentTime || Math.max(this.hls.config.startPosition, 0);
+    this.hls.destroy();
+    this.hls = this.#load(start);
+    if (!paused) this.video.addEventListener('canplay', () => play(this.video), { once: true });
+  }
+
+  /** @param {number} start */
+  #load(start) {
+    const hls = new Hls({
+      enableWorker: false,
+      backBufferLength: 60,
+      startPosition: start || -1,
+      xhrSetup: (request, url) => this.#open(request, url),
+    });
+    // Tests and the console of the browser find the player here.
+    Reflect.set(this.video, 'hls', hls);
+
+    hls.subtitleDisplay = this.#subtitlesAt >= 0;
+    hls.on(Hls.Events.MANIFEST_PARSED, (_, { audioTracks }) => {
+      this.#applyChoices(hls, audioTracks);
+      this.#keepPace(start);
+      this.#addSeekBarTracks();
+    });
+    hls.on(Hls.Events.SUBTITLE_TRACKS_UPDATED, () => {
+      // Right after this event hls.js selects a track itself, so ours has to come later.
+      if (this.#subtitlesAt >= 0) queueMicrotask(() => this.chooseSubtitles(this.#subtitlesAt));
+    });
+    hls.on(Hls.Events.FRAG_BUFFERED, () => {
+      if (!this.video.error) showTrouble('');
+      this.#keepPace(this.video.currentTime || start);
+    });
+    hls.on(Hls.Events.ERROR, (_, error) => {
+      // hls.js goes on using a player during this event, so it is replaced only afterwards.
+      queueMicrotask(() => hls === this.hls && this.#meetError(hls, error));
+    });
+
+    const src = `${this.info.base}/all.m3u8`;
+    this.video.replaceChildren();
+    hls.loadSource(src);
+    hls.attachMedia(this.video);
+
+    // A receiver of AirPlay cannot read the buffer of hls.js, and takes this second source.
+    const type = 'application/vnd.apple.mpegurl';
+    this.video.append(Object.assign(document.createElement('source'), { src, type }));
+    this.video.disableRemotePlayback = false;
+    return hls;
+  }
+
+  /**
+   * The playlist has an audio group for each codec, and lists each quality once for every group.
+   * hls.js does not change between such groups while it plays, so it gets one group only.
+   *
+   * @param {HlsPlayer} hls
+   * @param {MediaPlaylist[]} audioTracks
+   */
+  #applyChoices(hls, audioTracks) {
+    const usable = this.#usable(hls.levels);
+    const decoded = audioTracks.filter(({ groupId }) =>
+      usable.some((it) => it.hasAudioGroup(groupId)),
+    );
+    this.audioTracks = decoded.filter(
+      (track) => track === decoded.find(({ name }) => name === track.name),
+    );
+    this.audio =
+      this.audioTracks.find(({ name }) => name === this.audio?.name) ??
+      this.pickAudio(this.audioTracks);
+    if (this.audio) hls.config.audioPreference = { name: this.audio.name };
+
+    this.qualities = hls.levels.filter(
+      (level) => !this.audio || level.hasAudioGroup(this.audio.groupId),
+    );
+    const played = levelsToPlay(this.#usable(this.qualities), this.#quality);
+    for (const level of hls.levels.filter((level) => !played.includes(level))) {
+      hls.removeLevel(hls.levels.indexOf(level));
+    }
+    if (this.#chosenAt() >= 0) this.#pinLevel(this.#chosenAt());
+  }
+
+  /** @param {Level[]} levels */
+  #usable(levels) {
+    const converted = levels.filter((level) => !isHevc(level) && !hasAc3(level));
+    return this.#avoidsSource && converted.length > 0 ? converted : levels;
+  }
+
+  #chosenAt() {
+    return this.hls.levels.findIndex((level) => trackOf(level) === this.#quality);
+  }
+
+  /** @param {number} at */
+  #pinLevel(at) {
+    this.hls.startLevel = at;
+    this.hls.loadLevel = at;
+  }
+
+  /**
+   * Chooses the size of the next piece, if that has to be made first.
+   *
+   * @param {number} timeS
+   */
+  #keepPace(timeS) {
+    const { levels, manualLevel } = this.hls;
+    if (this.#chosenAt() >= 0 || !levels.some(isUnfinished)) return;
+
+    const nextS = bufferedUntil(this.video.buffered, timeS);
+    const at = levelInTime(levels, {
+      nextS,
+      bufferedS: nextS - timeS,
+      levelAt: manualLevel,
+      hasStalled: this.#hasStalled,
+    });
+    if (at !== manualLevel) this.#pinLevel(at);
+  }
+
+  /**
+   * After a seek, hls.js may ask for the audio only once it has the video. The workers can make both at
+   * once, and hls.js then finds the audio in the browser's cache.
+   *
+   * @param {number} timeS
+   */
+  #askForAudio(timeS) {
+    this.#audioRequest?.abort();
+    const { levels, audioTracks, audioTrack } = this.hls;
+    const piece = audioTracks[audioTrack]?.details?.fragments.find(({ end }) => timeS < end);
+    if (!piece || !levels.some(isUnfinished)) return;
+
+    this.#audioRequest = new XMLHttpRequest();
+    this.gateways.open(this.#audioRequest, piece.url);
+    this.#audioRequest.send();
+  }
+
+  async #askForProgress() {
+    const { levels } = this.hls;
+    if (this.video.paused || !levels.some(isUnfinished)) return;
+
+    try {
+      const answer = await this.gateways.fetch(`${this.info.base}/all.m3u8`);
+      updateProgress(levels, await answer.text());
+    } catch {
+      // The player goes on by the old figures, and reports a library that does not answer.
+    }
+  }
+
+  /** Turns from HEVC and AC-3 to the renditions. Returns whether that has changed anything. */
+  #giveUpSource() {
+    const playsSource = this.hls.levels.some((level) => isHevc(level) || hasAc3(level));
+    if (this.#avoidsSource || !playsSource) return false;
+
+    this.#avoidsSource = true;
+    this.#reload();
+    return true;
+  }
+
+  /** The seek bar takes its pictures and its chapters from text tracks. */
+  #addSeekBarTracks() {
+    const { base, storyboard, chapters } = this.info;
+    const wanted = [];
+    if (storyboard) wanted.push({ kind: 'metadata', label: 'thumbnails', src: storyboard });
+    if (chapters.length > 0) wanted.push({ kind: 'chapters', src: `${base}/chapters.vtt` });
+
+    for (const attributes of wanted) {
+      const element = Object.assign(document.createElement('track'), { default: true }, attributes);
+      this.video.append(element);
+      element.track.mode = 'hidden';
+    }
+  }
+
+  /**
+   * @param {XMLHttpRequest} request
+   * @param {string} url
+   */
+  #open(request, url) {
+    request.addEventListener('error', () => {
+      if (this.video.readyState < this.video.HAVE_FUTURE_DATA) showTrouble(NO_ANSWER);
+    });
+    this.gateways.open(request, url);
+  }
+
+  /**
+   * @param {HlsPlayer} hls
+   * @param {ErrorData} error
+   */
+  #meetError(hls, error) {
+    const { BUFFER_STALLED_ERROR, BUFFER_ADD_CODEC_ERROR } = Hls.ErrorDetails;
+    const isStall = error.details === BUFFER_STALLED_ERROR && !this.video.seeking;
+    this.#hasStalled ||= isStall;
+
+    // hls.js misses the end of a track that is shorter than the others, once it has played past it.
+    if (isStall && this.video.duration - this.video.currentTime < LAST_MOMENT_S) {
+      hls.trigger(Hls.Events.BUFFER_EOS, { type: null });
+      return;
+    }
+
+    const isTooLarge =
+      isStall &&
+      !this.#quality &&
+      hls.levels.some((level) => isHevc(level) && level.bitrate > hls.bandwidthEstimate);
+    const isRefused =
+      error.details === BUFFER_ADD_CODEC_ERROR ||
+      (error.fatal && error.type !== Hls.ErrorTypes.NETWORK_ERROR);
+    if ((isTooLarge || isRefused) && this.#giveUpSource()) return;
+
+    // A rendition gets other URLs when it begins again with another encoder.
+    if (error.response?.code === 404 && performance.now() > this.#changedAtMs + CHANGE_MS_MIN) {
+      this.#changedAtMs = performance.now();
+      this.#reload();
+    } else if (error.fatal) {
+      this.#recover(hls, error);
+    } else if (
+      error.response?.code === 503 &&
+      this.video.readyState < this.video.HAVE_FUTURE_DATA
+    ) {
+      showTrouble(NOT_MADE);
+    }
+  }
+
+  /**
+   * @param {HlsPlayer} hls
+   * @param {ErrorData} error
+   */
+  #recover(hls, { type, response }) {
+    if (type !== Hls.ErrorTypes.NETWORK_ERROR) {
+      showRefusal(this.info);
+    } else if (response?.code === 422) {
+      showTrouble('The library cannot convert the video. Try a player such as VLC.');
+    } else if (response?.code === 404) {
+      showTrouble('The video has changed. Load the page again.');
+    } else if (response?.code === 401 || response?.code === 403) {
+      showTrouble('You were logged out, or the link has ended. Load the page again.');
+    } else {
+      showTrouble(response?.code === 503 ? NOT_MADE : NO_ANSWER);
+      setTimeout(() => {
+        // A player that was replaced meanwhile has no URL.
+        if (!hls.url) return;
+        if (hls.levels.length > 0)
+          hls.startLoad(this.video.currentTime || hls.config.startPosition);
+        else hls.loadSource(hls.url);
+      }, RETRY_MS);
+    }
+  }
+}
+
+/**
+ * A browser may want a tap first. The button for that is on the screen then.
+ *
+ * @param {HTMLVideoElement} video
+ */
+export const play = (video) => video.play().catch(() => {});

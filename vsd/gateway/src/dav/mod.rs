@@ -1,0 +1,157 @@
+//! Read-only WebDAV (RFC 4918, class 1) at `/dav/`, for media centres, file managers and rclone.
+//!
+//! Like playing, it goes by this node's state if there is no quorum.
+
+mod multistatus;
+
+use axum::{
+    extract::State,
+    http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header},
+    response::{Html, IntoResponse, Response},
+};
+use maud::{DOCTYPE, html};
+use percent_encoding::percent_decode_str;
+use vs_core::{error::Failure, library::folder::FolderPath};
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Problem, Reply, invalid, not_found},
+        request::header_text,
+        response::typed,
+    },
+};
+use vsd_library::library::files::{Directory, LibraryFile};
+
+use crate::{
+    original::send_file,
+    state::{Gateway, Shared},
+};
+use multistatus::{MultiStatus, file_url, folder_url, http_date};
+
+/// The paths for the router. OpenAPI has no `PROPFIND`, so these are not among the other routes.
+pub(crate) const PATHS: [&str; 3] = ["/dav", "/dav/", "/dav/{*path}"];
+const ROOT: &str = "/dav";
+const METHODS: &str = "OPTIONS, PROPFIND, GET, HEAD";
+const XML: &str = "application/xml; charset=utf-8";
+const NO_INFINITE_DEPTH: &str = r#"<D:error xmlns:D="DAV:"><D:propfind-finite-depth/></D:error>"#;
+
+/// What a path names.
+enum Resource {
+    Folder(FolderPath),
+    /// With the folder that it is in.
+    File(FolderPath, LibraryFile),
+}
+
+/// Whether a request with this path is for WebDAV.
+pub fn is_dav_path(path: &str) -> bool {
+    path.strip_prefix(ROOT).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// Makes a refusal ask for a name and a password, which is all that these clients can send.
+pub fn ask_for_password(response: &mut Response) {
+    if response.status() == StatusCode::UNAUTHORIZED {
+        let challenge = HeaderValue::from_static(r#"Basic realm="V-Stack", charset="UTF-8""#);
+        response.headers_mut().insert(header::WWW_AUTHENTICATE, challenge);
+    }
+}
+
+pub(crate) async fn answer(
+    State(gateway): Shared,
+    call: Call,
+    method: Method,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Reply {
+    let allowed = [("allow", METHODS), ("dav", "1")];
+    match method.as_str() {
+        "OPTIONS" => Ok(allowed.into_response()),
+        "PROPFIND" => list(&gateway, &call, find(&gateway, &call, &uri).await?, &headers).await,
+        "GET" | "HEAD" => match find(&gateway, &call, &uri).await? {
+            Resource::Folder(path) => index_page(&gateway, &call, &path).await,
+            Resource::File(_, file) => download(&gateway, &call, &file, &method, &headers).await,
+        },
+        _ => {
+            let failure = invalid("WebDAV is read-only here").hint("upload with `vsctl upload`");
+            Ok((allowed, Problem(StatusCode::METHOD_NOT_ALLOWED, failure)).into_response())
+        }
+    }
+}
+
+async fn find(gateway: &Gateway, call: &Call, uri: &Uri) -> Result<Resource, Failure> {
+    let missing = || not_found("such file or folder");
+    let encoded = uri.path().strip_prefix(ROOT).unwrap_or_default();
+    let decoded = percent_decode_str(encoded).decode_utf8().map_err(|_| missing())?;
+    if decoded.split('/').any(|name| name == "..") {
+        return Err(missing());
+    }
+
+    gateway.library().freshest().await;
+    let path = FolderPath::of_tag(&decoded);
+    if path.is_top() {
+        return Ok(Resource::Folder(path));
+    }
+
+    let parent = path.parent();
+    let mut named = gateway.library().directory(&call.caller, &parent, Some(path.name())).await?;
+    match named.files.pop() {
+        Some(file) => Ok(Resource::File(parent, file)),
+        None if named.folders.is_empty() => Err(missing()),
+        None => Ok(Resource::Folder(path)),
+    }
+}
+
+/// Answers with all properties, whichever were asked for. There are only a few.
+async fn list(gateway: &Gateway, call: &Call, resource: Resource, headers: &HeaderMap) -> Reply {
+    let lists_contents = match header_text(headers, "depth") {
+        Some("0") => false,
+        Some("1") | None => true,
+        Some(_) => return Ok(typed(XML, (StatusCode::FORBIDDEN, NO_INFINITE_DEPTH))),
+    };
+
+    let mut answer = MultiStatus::new(gateway.node.admin.started_ms);
+    match resource {
+        Resource::File(folder, file) => answer.add_file(&folder, &file),
+        Resource::Folder(path) => {
+            answer.add_folder(&path);
+            if lists_contents {
+                let contents = gateway.library().directory(&call.caller, &path, None).await?;
+                contents.folders.iter().for_each(|name| answer.add_folder(&path.join(name)));
+                contents.files.iter().for_each(|file| answer.add_file(&path, file));
+            }
+        }
+    }
+    Ok(typed(XML, (StatusCode::MULTI_STATUS, answer.into_xml())))
+}
+
+/// A plain list of links, for browsers and for players that read such pages.
+async fn index_page(gateway: &Gateway, call: &Call, path: &FolderPath) -> Reply {
+    let Directory { folders, files } =
+        gateway.library().directory(&call.caller, path, None).await?;
+
+    let page = html! {
+        (DOCTYPE)
+        title { (path) }
+        ul {
+            @for name in &folders { li { a href=(folder_url(&path.join(name))) { (name) "/" } } }
+            @for file in &files { li { a href=(file_url(path, file)) { (file.name) } } }
+        }
+    };
+    Ok(Html(page.0).into_response())
+}
+
+async fn download(
+    gateway: &Gateway,
+    call: &Call,
+    file: &LibraryFile,
+    method: &Method,
+    headers: &HeaderMap,
+) -> Reply {
+    let state = gateway.library().local();
+    let media = gateway.open_in(state, &call.caller, &file.video.to_string()).await?;
+    let recording = media.recording().map(|recording| recording.as_original());
+    let track = media.tracks.iter().chain(&recording).find(|track| track.name == file.track);
+    let track = track.ok_or_else(|| not_found("such file"))?;
+
+    let response = send_file(gateway, &media, track, &file.name, method, headers).await?;
+    Ok(([(header::LAST_MODIFIED, http_date(file.modified_ms))], response).into_response())
+}

@@ -1,0 +1,38 @@
+//! The gateway: web pages, HLS and DASH, uploads and the JSON API, over HTTP on the node's port.
+//!
+//! The gate (`port/gate.rs` and `port/pass.rs`) has found the caller of a request, and has checked
+//! the permission (`Need`) that its route requires in [`routes`]. Here `guard` checks its `Host`
+//! and `Origin`, and it then reaches its handler. A handler that has an argument `call: Call` gets
+//! the caller in it. It gives that to a service, such as [`vsd_library::library`], and turns the result
+//! into JSON, a page or a playlist.
+//!
+//! Invariants:
+//! - It stores nothing. Chunks are fetched from the nodes that have them and are verified, so it
+//!   needs no storage of its own.
+//! - Playing needs no quorum.
+//! - Every route is behind `guard`.
+
+mod admin;
+mod auth;
+mod cluster;
+pub mod dav;
+mod event_stream;
+mod events;
+mod folders;
+mod form;
+mod guard;
+mod json;
+mod lists;
+mod live;
+mod original;
+pub mod routes;
+mod search;
+mod sidecars;
+pub mod state;
+mod streams;
+mod thumbnails;
+pub mod tus;
+mod uploads;
+mod videos;
+mod watching;
+mod web;

@@ -1,0 +1,208 @@
+//! Low-latency HLS, and the offers of WHIP and WHEP.
+
+use axum::{
+    extract::{FromRequest, Request, State},
+    http::{HeaderMap, StatusCode, header},
+    response::IntoResponse,
+};
+use futures::{StreamExt, stream};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use uuid::Uuid;
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Problem, Reply, invalid, not_found},
+        request::{InPath, Params, header_text},
+        response::{HLS, typed},
+    },
+};
+use vsd_core_media::live::{
+    playlist::LiveFile,
+    recorded::RecordedSegment,
+    window::{Place, SegmentSource},
+};
+use vsd_live::{hub::Quality, service::Answer};
+
+use crate::state::{Gateway, Shared};
+
+pub(super) const SDP: &str = "application/sdp";
+const MP4: &str = "video/mp4";
+const OFFER_BYTES_MAX: usize = 64 << 10;
+
+/// Only a live stream takes notice of these.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct Watching {
+    /// `low` for 360p, while a stream is live.
+    quality: String,
+    /// A random number of 32 bits. All requests with the same one count as one viewer of a stream.
+    viewer: String,
+}
+
+impl Watching {
+    fn quality(&self) -> Result<Quality, Problem> {
+        match self.quality.as_str() {
+            "" | "source" => Ok(Quality::Source),
+            "low" => Ok(Quality::Low),
+            _ => Err(invalid("the quality is source or low").into()),
+        }
+    }
+
+    fn viewer(&self) -> u32 {
+        self.viewer.parse().unwrap_or_else(|_| rand::random())
+    }
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(super) struct Reload {
+    /// As for master.m3u8.
+    viewer: Option<u32>,
+    /// Wait for this segment.
+    #[serde(rename = "_HLS_msn")]
+    sequence: Option<u64>,
+    /// Wait only for this part of it.
+    #[serde(rename = "_HLS_part")]
+    part: Option<usize>,
+    /// `YES` leaves out the older segments.
+    #[serde(rename = "_HLS_skip")]
+    skip: Option<String>,
+}
+
+impl Reload {
+    fn awaited(&self) -> Result<Option<Place>, Problem> {
+        match (self.sequence, self.part) {
+            (Some(sequence), Some(part)) => Ok(Some(Place { sequence, part })),
+            (sequence, None) => Ok(sequence.map(Place::end_of)),
+            (None, Some(_)) => Err(invalid("_HLS_part needs _HLS_msn").into()),
+        }
+    }
+}
+
+pub(crate) async fn multivariant(
+    gateway: &Gateway,
+    call: &Call,
+    name: &str,
+    watching: Watching,
+) -> Reply {
+    let quality = watching.quality()?;
+    let edge = gateway.node.live.edge(&call.caller, name, quality, None).await?;
+    let media_url =
+        format!("live/{}/{}?viewer={}", quality.name(), LiveFile::Playlist, watching.viewer());
+    Ok(typed(HLS, edge.multivariant(&media_url).await?))
+}
+
+pub(super) async fn file(
+    State(gateway): Shared,
+    call: Call,
+    InPath((name, quality, file)): InPath<(String, Quality, String)>,
+    Params(reload): Params<Reload>,
+) -> Reply {
+    let file = LiveFile::parse(&file).ok_or_else(|| not_found("such file"))?;
+    let edge = gateway.node.live.edge(&call.caller, &name, quality, reload.viewer).await?;
+
+    Ok(match file {
+        LiveFile::Playlist => {
+            typed(HLS, edge.playlist(reload.awaited()?, reload.skip.is_some()).await?)
+        }
+        LiveFile::Init(ballot) => typed(MP4, edge.init(ballot).await?),
+        LiveFile::Part(place) => typed(MP4, edge.part(place).await?),
+        LiveFile::Segment(sequence) => match edge.segment(sequence).await? {
+            SegmentSource::Memory(bytes) => typed(MP4, bytes),
+            SegmentSource::Recording(segment) => {
+                Box::pin(from_recording(&gateway, &call, &name, segment)).await?
+            }
+        },
+    })
+}
+
+async fn from_recording(
+    gateway: &Gateway,
+    call: &Call,
+    name: &str,
+    segment: RecordedSegment,
+) -> Reply {
+    let media = gateway.open_in(gateway.library().local(), &call.caller, name).await?;
+    let mut length = 0;
+    let mut reads = Vec::new();
+
+    for (name, range) in segment.ranges {
+        let track = media
+            .tracks
+            .iter()
+            .find(|track| track.name == name)
+            .ok_or_else(|| not_found("such track"))?;
+        length += range.end - range.start;
+        reads.push(media.read(track, range));
+    }
+    Ok(typed(MP4, gateway.send(&media, length, stream::iter(reads).flatten().boxed()).await?))
+}
+
+/// An offer of WebRTC.
+#[derive(JsonSchema)]
+pub(super) struct Offer(String);
+
+impl<S: Sync> FromRequest<S> for Offer {
+    type Rejection = Problem;
+
+    async fn from_request(request: Request, _: &S) -> Result<Self, Problem> {
+        let body =
+            axum::body::to_bytes(request.into_body(), OFFER_BYTES_MAX).await.map_err(invalid)?;
+        Ok(Self(String::from_utf8_lossy(&body).into_owned()))
+    }
+}
+
+pub(super) async fn whep(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(watching): Params<Watching>,
+    Offer(offer): Offer,
+) -> Reply {
+    created(
+        gateway
+            .node
+            .live
+            .watch(&call, &name, watching.quality()?, watching.viewer(), &offer)
+            .await?,
+    )
+}
+
+pub(super) async fn whip_with_path(
+    State(gateway): Shared,
+    InPath(key): InPath,
+    Offer(offer): Offer,
+) -> Reply {
+    created(gateway.node.live.publish_with_key(&key, &offer).await?)
+}
+
+pub(super) async fn whip_with_bearer(
+    State(gateway): Shared,
+    headers: HeaderMap,
+    Offer(offer): Offer,
+) -> Reply {
+    let authorization = header_text(&headers, header::AUTHORIZATION).unwrap_or_default();
+    let key = authorization.split_whitespace().nth(1).unwrap_or_default();
+    created(gateway.node.live.publish_with_key(key, &offer).await?)
+}
+
+pub(super) async fn whip_as_owner(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Offer(offer): Offer,
+) -> Reply {
+    created(gateway.node.live.publish_own(&call.caller, &name, &offer).await?)
+}
+
+pub(super) async fn hang_up(State(gateway): Shared, InPath(id): InPath<Uuid>) -> Reply {
+    if gateway.node.live.hang_up(id) {
+        Ok(StatusCode::OK.into_response())
+    } else {
+        Err(not_found("such connection").into())
+    }
+}
+
+fn created(Answer { id, sdp }: Answer) -> Reply {
+    Ok(typed(SDP, (StatusCode::CREATED, [(header::LOCATION, format!("/webrtc/{id}"))], sdp)))
+}

@@ -1,0 +1,6 @@
+//! Live streams and messages over HTTP, as adapters over [`vsd_live`].
+
+pub(crate) mod media;
+mod messages;
+pub(crate) mod routes;
+pub(crate) mod streams;

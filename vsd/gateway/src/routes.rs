@@ -1,0 +1,343 @@
+//! Every route of the gateway, with what its caller needs and how the OpenAPI file describes it.
+//!
+//! Below `/videos` and `/watch`, `{id}` is the id of a video, a unique prefix of it, or its title.
+//!
+//! Links have no routes of their own. The gate turns `/s/SECRET` into `/watch/{id}`, and
+//! `/s/SECRET/FILE` into `/videos/{id}/FILE`, with the video of the link.
+//! The link to a folder leads to `/shared`, and has `/watch/{id}` and `/videos/{id}` below it.
+
+use std::sync::{Arc, LazyLock};
+
+use axum::{
+    Extension, Router,
+    handler::Handler,
+    http::StatusCode,
+    middleware::{from_fn, from_fn_with_state, map_request},
+    routing::any,
+};
+use vs_json::{
+    cluster::{ClusterRow, JobRow, NodeRow},
+    library::{FolderRow, FolderViewersRow, PositionRow, RenamedFolderRow, SeriesRow},
+    video::{RedundancyRow, SessionRow},
+};
+use vsd_admin::doctor::probes;
+use vsd_base::http::{
+    openapi,
+    problem::{Problem, no_such_method, not_found},
+    request::limit_idle_time,
+    response::{HLS, JSON, typed},
+    route::{Header, Route, RouteSpec, router_of},
+};
+use vsd_core_state::{access::routes::Need, meta::table::Scope};
+
+use crate::{
+    admin, auth, cluster, dav, event_stream, events, folders, form,
+    guard::{API_VERSION, AllowedNames, guard},
+    json::{Health, Manifest, Page, Video, VideoDetail, Views},
+    lists, live, original, search, sidecars,
+    state::Gateway,
+    streams::{self, DASH},
+    thumbnails, tus, uploads, videos, watching,
+    web::{self, parts::errors::problems_as_pages},
+};
+
+// Besides these there are `Need::Play`, which is the scope `read` or a link to the video,
+// `Need::Download`, which is that scope or a link that allows downloads, and `Need::Account`, which
+// is any token of an account.
+const READ: Need = Need::Scope(Scope::Read);
+const UPLOAD: Need = Need::Scope(Scope::Upload);
+const OPERATE: Need = Need::Scope(Scope::Operate);
+
+const ANY_TYPE: &str = "*/*";
+const ORIGINAL_TYPES: [&str; 3] = ["video/*", "audio/*", "application/octet-stream"];
+
+static OPENAPI: LazyLock<String> =
+    LazyLock::new(|| format!("{:#}\n", openapi::describe(&all_specs(), API_VERSION)));
+
+type Routes = Vec<Route<Arc<Gateway>>>;
+
+fn video_routes() -> Routes {
+    vec![
+        Route::new("GET /videos", READ, videos::list)
+            .summary("List videos")
+            .query::<videos::ListParams>()
+            .gives_json::<Page<Video>>(),
+        Route::new("GET /search", READ, search::find)
+            .summary("Search names, descriptions, chapters and subtitles; the best match is first")
+            .query::<videos::ListParams>()
+            .gives_json::<search::Matches>(),
+        Route::new("GET /videos/{id}", READ, videos::get)
+            .summary("One video")
+            .gives_json::<VideoDetail>(),
+        Route::new("PATCH /videos/{id}", UPLOAD, videos::edit)
+            .summary("Edit it")
+            .takes::<videos::EditBody>(JSON)
+            .gives_json::<Video>(),
+        Route::new("DELETE /videos/{id}", UPLOAD, videos::trash)
+            .summary("Move it to the trash")
+            .gives_json::<Video>(),
+        Route::new("POST /videos/{id}/restore", UPLOAD, videos::restore)
+            .summary("Take it out of the trash")
+            .gives_json::<Video>(),
+        Route::new("POST /videos/{id}/tracks", UPLOAD, sidecars::add)
+            .summary("Add subtitles or a poster")
+            .takes::<sidecars::SidecarForm>("multipart/form-data")
+            .gives_json::<VideoDetail>(),
+        Route::new("PUT /videos/{id}/poster", UPLOAD, sidecars::set_poster)
+            .summary("Make a picture its poster, in place of the one that it has")
+            .takes::<form::FileBytes>("image/*")
+            .gives_json::<VideoDetail>(),
+        Route::new("GET /videos/{id}/views", READ, videos::views)
+            .summary("Its views, and the bytes that this node has served since its start")
+            .gives_json::<Views>(),
+        Route::new("POST /videos/{id}/views", Need::Play, videos::count_view)
+            .summary("Count a view")
+            .gives_json::<Views>(),
+        Route::new("GET /videos/{id}/manifest", READ, videos::manifest)
+            .summary("Its tracks, with their playlists")
+            .gives_json::<Manifest>(),
+    ]
+}
+
+fn library_routes() -> Routes {
+    vec![
+        Route::new("GET /folders", READ, lists::folders)
+            .summary("The subfolders of a folder, with counts and covers")
+            .query::<lists::FolderParams>()
+            .gives_json::<Page<FolderRow>>(),
+        Route::new("POST /folders/move", UPLOAD, folders::move_videos)
+            .summary("Move videos into a folder")
+            .takes::<folders::Move>(JSON)
+            .gives_json::<Page<Video>>(),
+        Route::new("POST /folders/rename", UPLOAD, folders::rename)
+            .summary("Rename a folder, with its viewers and links")
+            .takes::<folders::Rename>(JSON)
+            .gives_json::<RenamedFolderRow>(),
+        Route::new("PUT /folders/viewers", UPLOAD, folders::set_viewers)
+            .summary("Limit who sees the videos in a folder")
+            .takes::<folders::FolderViewers>(JSON)
+            .gives_json::<FolderViewersRow>(),
+        Route::new("GET /series", READ, lists::series)
+            .summary("The series")
+            .query::<lists::Paging>()
+            .gives_json::<Page<SeriesRow>>(),
+        Route::new("GET /series/{name}", READ, lists::episodes)
+            .summary("The episodes of a series, in order")
+            .query::<lists::Paging>()
+            .gives_json::<Page<Video>>(),
+        Route::new("GET /lists/{name}", READ, lists::videos)
+            .summary("The caller's list continue, next, recent or recorded")
+            .query::<lists::Paging>()
+            .gives_json::<Page<Video>>(),
+        Route::new("PUT /videos/{id}/position", READ, watching::set_position)
+            .summary("Remember where the caller is in a video")
+            .takes::<watching::NewPosition>(JSON)
+            .gives_json::<PositionRow>(),
+        Route::new("GET /languages", READ, watching::languages)
+            .summary("The languages that the caller prefers")
+            .gives_json::<watching::PreferredLanguages>(),
+        Route::new("PATCH /languages", READ, watching::set_languages)
+            .summary("Change them")
+            .takes::<watching::PreferredLanguages>(JSON)
+            .gives_json::<watching::PreferredLanguages>(),
+    ]
+}
+
+fn playback_routes() -> Routes {
+    vec![
+        Route::new("GET /videos/{id}/stream", Need::Download, original::stream)
+            .summary("The uploaded file, as an attachment")
+            .headers(&[Header::optional("Range", "One range of bytes.")])
+            .answers_with(StatusCode::OK, &ORIGINAL_TYPES)
+            .answers_with(StatusCode::PARTIAL_CONTENT, &ORIGINAL_TYPES)
+            .answers(StatusCode::NOT_MODIFIED, "If-None-Match names this file")
+            .answers(StatusCode::PRECONDITION_FAILED, "If-Match names another file"),
+        Route::new("GET /videos/{id}/thumbnail", Need::Play, thumbnails::poster)
+            .summary("Its poster")
+            .gives("image/*"),
+        Route::new("GET /videos/{id}/thumbnail.jpg", Need::Play, thumbnails::thumbnail)
+            .summary("The same as a JPEG of at most 640 pixels, for lists")
+            .gives("image/jpeg"),
+        Route::new("GET /videos/{id}/thumbnail.ppm", READ, thumbnails::terminal_poster)
+            .summary("The same in a few pixels, for terminals")
+            .query::<thumbnails::TerminalSize>()
+            .gives(thumbnails::PPM),
+        Route::new("GET /videos/{id}/chapters.vtt", Need::Play, streams::chapters)
+            .summary("Its chapters as WebVTT, without cues if it has none")
+            .gives("text/vtt"),
+        Route::new("GET /videos/{id}/master.m3u8", Need::Play, streams::hls_for_browsers)
+            .summary("HLS of what browsers play, with all renditions")
+            .query::<live::media::Watching>()
+            .gives(HLS),
+        Route::new("GET /videos/{id}/source.m3u8", Need::Play, streams::hls_of_source)
+            .summary("HLS of the tracks of the file")
+            .gives(HLS),
+        Route::new("GET /videos/{id}/all.m3u8", Need::Play, streams::hls_of_all)
+            .summary("HLS of the renditions beside HEVC and AC-3, for players that choose by codec")
+            .gives(HLS),
+        Route::new("GET /videos/{id}/manifest.mpd", Need::Play, streams::dash_for_browsers)
+            .summary("DASH of what browsers play, with all renditions")
+            .gives(DASH),
+        Route::new("GET /videos/{id}/source.mpd", Need::Play, streams::dash_of_source)
+            .summary("DASH of the tracks of the file")
+            .gives(DASH),
+        Route::new(
+            "GET /videos/{id}/tracks/{track}/{version}/{file}",
+            Need::Play,
+            streams::track_file,
+        )
+        .summary("index.m3u8, init.mp4, N.m4s, N.vtt, all.vtt, storyboard.vtt or N.jpg")
+        .gives(ANY_TYPE),
+    ]
+}
+
+fn upload_routes() -> Routes {
+    let check_tus = || from_fn(tus::check_version);
+    vec![
+        Route::new("POST /upload", UPLOAD, form::upload)
+            .summary("Upload one file, with the fields in any order; Location names the upload")
+            .takes::<form::UploadForm>("multipart/form-data")
+            .answers_json::<SessionRow>(StatusCode::ACCEPTED),
+        Route::new("GET /uploads/{id}", UPLOAD, uploads::get)
+            .summary("What has become of an upload")
+            .gives_json::<SessionRow>(),
+        Route::new("OPTIONS /uploads", UPLOAD, tus::describe.layer(check_tus()))
+            .summary("tus: version and extensions")
+            .answers(StatusCode::NO_CONTENT, "They are in the headers"),
+        Route::new("POST /uploads", UPLOAD, tus::create.layer(check_tus()))
+            .summary("tus: begin an upload")
+            .headers(&[tus::RESUMABLE, tus::LENGTH, tus::METADATA])
+            .answers(StatusCode::CREATED, "Location names it"),
+        Route::new("HEAD /uploads/{id}", UPLOAD, tus::offset.layer(check_tus()))
+            .summary("tus: its durable bytes")
+            .headers(&[tus::RESUMABLE])
+            .answers(StatusCode::OK, "Upload-Offset counts them"),
+        Route::new("PATCH /uploads/{id}", UPLOAD, tus::append.layer(check_tus()))
+            .summary("tus: append bytes; the last one finishes it")
+            .headers(&[tus::RESUMABLE, tus::OFFSET, tus::CHECKSUM])
+            .takes::<form::FileBytes>(tus::BYTES_TYPE)
+            .answers(StatusCode::NO_CONTENT, "Upload-Offset counts the durable bytes"),
+        Route::new("POST /uploads/{id}/finish", UPLOAD, sidecars::finish_upload)
+            .summary("In place of the last PATCH: its last bytes, with subtitles and a poster")
+            .takes::<sidecars::SidecarForm>("multipart/form-data")
+            .gives_json::<sidecars::FinishedUpload>(),
+        Route::new("DELETE /uploads/{id}", UPLOAD, tus::terminate.layer(check_tus()))
+            .summary("tus: cancel it")
+            .headers(&[tus::RESUMABLE])
+            .answers(StatusCode::NO_CONTENT, "It is cancelled"),
+    ]
+}
+
+fn cluster_routes() -> Routes {
+    vec![
+        Route::new("GET /nodes", READ, cluster::nodes)
+            .summary("The nodes")
+            .gives_json::<Page<NodeRow>>(),
+        Route::new("GET /cluster/status", READ, cluster::consensus)
+            .summary("Leader and members of Raft")
+            .gives_json::<ClusterRow>(),
+        Route::new("GET /redundancy", READ, cluster::redundancy)
+            .summary("The scheme of each video")
+            .query::<cluster::Paging>()
+            .gives_json::<Page<RedundancyRow>>(),
+        Route::new("GET /jobs", OPERATE, cluster::jobs)
+            .summary("Open and recent jobs")
+            .query::<cluster::Paging>()
+            .gives_json::<Page<JobRow>>(),
+        Route::new("GET /health", READ, cluster::health)
+            .summary("ok, degraded or no_quorum, with totals")
+            .gives_json::<Health>()
+            .answers_json::<Health>(StatusCode::SERVICE_UNAVAILABLE),
+        Route::new("GET /events", OPERATE, events::follow)
+            .summary("cluster, nodes, jobs, repair and videos, whenever they change")
+            .gives("text/event-stream"),
+        Route::new("GET /events/stream", READ, event_stream::follow)
+            .summary("The event stream as CloudEvents, as far as the caller may see them")
+            .query::<event_stream::StreamParams>()
+            .headers(&[event_stream::LAST_EVENT_ID])
+            .gives("text/event-stream"),
+        Route::new("GET /openapi.json", Need::Account, async || typed(JSON, OPENAPI.as_str()))
+            .summary("This file")
+            .gives(JSON),
+    ]
+}
+
+fn routes() -> Routes {
+    let groups = [
+        web::routes::all(),
+        video_routes(),
+        library_routes(),
+        playback_routes(),
+        live::routes::all(),
+        upload_routes(),
+        cluster_routes(),
+        admin::routes::all(),
+        auth::routes(),
+    ];
+    groups.into_iter().flatten().collect()
+}
+
+/// The routes of the gateway and the probes, for the gate and the OpenAPI file.
+pub fn all_specs() -> Vec<RouteSpec> {
+    let of_gateway = routes().into_iter().map(|route| route.spec);
+    of_gateway.chain(probes::routes().into_iter().map(|route| route.spec)).collect()
+}
+
+/// The router for requests that the gate has admitted.
+pub fn router(gateway: Arc<Gateway>) -> Router {
+    let no_page =
+        async || Problem::from(not_found("such page").hint("/openapi.json lists the routes"));
+
+    let router = dav::PATHS
+        .into_iter()
+        .fold(router_of(routes()), |router, path| router.route(path, any(dav::answer)))
+        .fallback(no_page)
+        .method_not_allowed_fallback(no_such_method)
+        .layer(map_request(limit_idle_time));
+    with_guard(router, gateway)
+}
+
+/// Answers with the [`Problem`] among the extensions of a request, as a route would.
+pub fn refusals(gateway: Arc<Gateway>) -> Router {
+    let refuse = async |Extension(problem): Extension<Problem>| problem;
+    with_guard(Router::new().fallback(refuse), gateway)
+}
+
+fn with_guard(router: Router<Arc<Gateway>>, gateway: Arc<Gateway>) -> Router {
+    let cluster = gateway.node.meta.watch_cluster_state();
+    let names = AllowedNames::new(&gateway.operations.config, cluster);
+    router
+        .layer(from_fn(problems_as_pages))
+        .layer(from_fn_with_state(Arc::new(names), guard))
+        .with_state(gateway)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn the_openapi_file_is_what_the_routes_say() {
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../proto/openapi.json");
+        if std::env::var_os("VS_FIX").is_some() {
+            fs::write(path, &*OPENAPI).expect("the file can be written");
+        }
+
+        let kept = fs::read_to_string(path).expect("the file can be read");
+        assert!(kept == *OPENAPI, "proto/openapi.json is stale: run `make fix`");
+    }
+
+    /// The gate takes `HEAD` for `GET`, so another need would not be checked.
+    #[test]
+    fn a_route_for_head_needs_what_its_get_needs() {
+        let specs = all_specs();
+        for spec in &specs {
+            if let Some(path) = spec.name().strip_prefix("HEAD ") {
+                let get = specs.iter().find(|other| other.name() == format!("GET {path}"));
+                assert_eq!(get.map(|get| get.need), Some(spec.need), "{path}");
+            }
+        }
+    }
+}

@@ -1,0 +1,205 @@
+//! What the routes of one gateway share.
+
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
+    time::Duration,
+};
+
+use axum::{
+    body::Body,
+    extract::State,
+    http::header,
+    response::{IntoResponse, Response},
+};
+use futures::{StreamExt, TryStreamExt, stream};
+use moka::{future::Cache, policy::EvictionPolicy};
+use tokio::sync::Semaphore;
+use vs_core::{
+    error::Failure,
+    id::{AssetId, Version, VideoId},
+};
+use vs_wire::v1;
+use vsd_access::service::AccessService;
+use vsd_admin::{node::Node, operations::OperationsService};
+use vsd_base::{config::Config, metrics::Metrics};
+use vsd_core_state::{access::caller::Caller, meta::table::VideoRecord};
+use vsd_library::{
+    Library,
+    library::{
+        lookup::{LibraryState, PlayableVideo},
+        media::{ByteStream, Media},
+        reader::OPEN_VIDEO_TTL,
+    },
+};
+use vsd_meta::meta::memo::Memo;
+
+/// Thumbnails and indexes each get this part of the cache.
+const SMALL_CACHE_DIVISOR: u64 = 8;
+const COUNTED_VIDEOS_MAX: u64 = 10_000;
+/// The checks of a node write to its disks, so the status page does not repeat them each second.
+const NODE_CHECKS_TTL: Duration = Duration::from_secs(300);
+const EVENT_STREAMS_MAX: usize = 64;
+const FOLLOWERS_MAX: usize = 256;
+const CHECKED_BODIES_MAX: usize = 4;
+
+/// It also has the number of tracks, and the size of an unfinished video. Both grow within one version.
+type MediaKey = (VideoId, AssetId, Version, usize, Option<u64>);
+
+/// The gateway, as a handler takes it.
+pub(crate) type Shared = State<Arc<Gateway>>;
+
+/// The services that the routes call, and the caches and limits of this gateway.
+#[derive(Debug)]
+pub struct Gateway {
+    pub node: Node,
+    pub access: AccessService,
+    pub(crate) operations: OperationsService,
+
+    pub(crate) node_checks: Cache<(), Vec<v1::Check>>,
+    media: Cache<MediaKey, Arc<Media>>,
+    playing: Memo<VideoId, (Arc<VideoRecord>, Arc<Media>)>,
+    /// Since this node has started.
+    pub(crate) served_bytes: Cache<VideoId, Arc<AtomicU64>>,
+    pub(crate) all_served_bytes: Arc<AtomicU64>,
+    pub(crate) event_slots: Arc<Semaphore>,
+    pub(crate) follower_slots: Arc<Semaphore>,
+    pub(crate) checksum_slots: Semaphore,
+}
+
+/// The part of `gateway.cache` that holds indexes. Pictures get as much.
+pub fn small_cache_bytes(config: &Config) -> u64 {
+    config.gateway.cache.0 / SMALL_CACHE_DIVISOR
+}
+
+/// The part of `gateway.cache` that the node's reader gets for chunks.
+pub fn chunk_cache_bytes(config: &Config) -> u64 {
+    config.gateway.cache.0 - 2 * small_cache_bytes(config)
+}
+
+impl Gateway {
+    pub fn new(access: AccessService, operations: OperationsService) -> Self {
+        let media = Cache::builder()
+            .max_capacity(small_cache_bytes(&operations.config))
+            .eviction_policy(EvictionPolicy::lru())
+            .weigher(|_, media: &Arc<Media>| {
+                media.video.memory_bytes().try_into().unwrap_or(u32::MAX)
+            })
+            .time_to_live(OPEN_VIDEO_TTL);
+
+        Self {
+            playing: Memo::new(operations.node.meta.watch_applied()),
+            node: operations.node.clone(),
+            access,
+            operations,
+            node_checks: Cache::builder().time_to_live(NODE_CHECKS_TTL).build(),
+            media: media.build(),
+            served_bytes: Cache::new(COUNTED_VIDEOS_MAX),
+            all_served_bytes: Arc::default(),
+            event_slots: Arc::new(Semaphore::new(EVENT_STREAMS_MAX)),
+            follower_slots: Arc::new(Semaphore::new(FOLLOWERS_MAX)),
+            checksum_slots: Semaphore::new(CHECKED_BODIES_MAX),
+        }
+    }
+
+    pub fn library(&self) -> &Library {
+        &self.node.library
+    }
+
+    /// Opens a video for playing, if the caller may see it. `name` is its id, a unique prefix of
+    /// that, or its title. It asks the leader whether this node is up to date, and goes by this
+    /// node's state if there is no quorum.
+    pub async fn open(&self, caller: &Caller, name: &str) -> Result<Arc<Media>, Failure> {
+        self.open_in(self.library().freshest().await, caller, name).await
+    }
+
+    /// Opens a video by this node's state, for a player that asks for piece after piece.
+    pub(crate) async fn open_again(
+        &self,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<Arc<Media>, Failure> {
+        let miss = match name.parse().map(|id| self.playing.get(id)) {
+            Ok(Ok((video, media))) if self.library().local().shows(caller, &video)? => {
+                return Ok(media);
+            }
+            Ok(Err(miss)) => Some(miss),
+            _ => None,
+        };
+
+        let found = self.library().local().find_playable(caller, name)?;
+        let video = Arc::new(found.video.clone());
+        let media = Box::pin(self.open_found(found)).await?;
+
+        // A title can look like the id of another video.
+        if let Some(miss) = miss.filter(|_| name.parse().ok() == Some(video.id)) {
+            self.playing.fill(miss, (video, media.clone()));
+        }
+        Ok(media)
+    }
+
+    /// Like [`Self::open`], but looks the video up in `state`.
+    pub(crate) async fn open_in(
+        &self,
+        state: LibraryState,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<Arc<Media>, Failure> {
+        self.open_found(state.find_playable(caller, name)?).await
+    }
+
+    /// All callers share the cache, so this takes only a video whose caller was checked.
+    pub(crate) async fn open_found(&self, found: PlayableVideo) -> Result<Arc<Media>, Failure> {
+        let id = found.video.id;
+        let asset = &found.asset;
+
+        let key = (
+            id,
+            asset.id,
+            asset.version,
+            asset.tracks.len(),
+            (!asset.is_finished()).then(|| asset.track_bytes()),
+        );
+        let load = async {
+            tokio::task::block_in_place(|| Media::open(self.library(), &self.node.reader, &found))
+        };
+        self.media.try_get_with(key, Box::pin(load)).await.map_err(Arc::unwrap_or_clone)
+    }
+
+    /// A body of this length, which counts as served of `media`. A failure of its first chunk is
+    /// still an answer; a later one breaks the connection.
+    pub async fn send(
+        &self,
+        media: &Media,
+        length: u64,
+        mut bytes: ByteStream,
+    ) -> Result<Response, Failure> {
+        let first = bytes.try_next().await?;
+
+        let of_video = self.served_bytes.entry(media.manifest().id).or_default().await.into_value();
+        let of_all = self.all_served_bytes.clone();
+        let body = stream::iter(first.map(Ok)).chain(bytes).inspect_ok(move |bytes| {
+            of_video.fetch_add(bytes.len() as u64, Relaxed);
+            of_all.fetch_add(bytes.len() as u64, Relaxed);
+        });
+        Ok(([(header::CONTENT_LENGTH, length)], Body::from_stream(body)).into_response())
+    }
+
+    pub fn metrics(&self, to: &mut Metrics) {
+        let served = self.all_served_bytes.load(Relaxed);
+        let fetched = self.node.reader.fetched_bytes();
+        let cached = self.node.reader.cached_bytes()
+            + self.node.thumbnails.pictures.cached_bytes()
+            + self.media.weighted_size();
+
+        to.total("gateway_served_bytes_total", "Bytes of videos sent to players.", served);
+        to.total(
+            "gateway_fetched_bytes_total",
+            "Bytes of chunks that were not in the cache.",
+            fetched,
+        );
+        to.total("gateway_cache_bytes", "Bytes in the cache.", cached);
+    }
+}

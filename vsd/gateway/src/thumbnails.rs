@@ -1,0 +1,111 @@
+//! The routes of a video's poster, in three sizes.
+
+use axum::{
+    extract::State,
+    http::{HeaderMap, header},
+    response::IntoResponse,
+};
+use bytes::Bytes;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::{
+    error::Failure,
+    manifest::{Track, TrackKind},
+};
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Reply, invalid},
+        request::{InPath, Params},
+        response::typed,
+    },
+};
+use vsd_library::thumbnails::service::{source_of, version_of};
+use vsd_store::storage::conditional::unmet_condition;
+
+use crate::state::Shared;
+
+pub(crate) const PPM: &str = "image/x-portable-pixmap";
+const TERMINAL_WIDTHS: [u32; 4] = [32, 48, 64, 96];
+
+/// The query string of a poster for terminals.
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(crate) struct TerminalSize {
+    /// 32 (default), 48, 64 or 96 pixels.
+    width: Option<u32>,
+}
+
+/// The uploaded poster as it is, or else the thumbnail.
+pub(crate) async fn poster(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    headers: HeaderMap,
+) -> Reply {
+    let found = gateway.library().freshest().await.find_playable(&call.caller, &name)?;
+    let source = source_of(&found)?;
+
+    let read = async {
+        if source.kind != TrackKind::Poster {
+            return gateway.node.thumbnails.get(&found).await;
+        }
+        let media = gateway.open_in(gateway.library().local(), &call.caller, &name).await?;
+        media.read_whole(source).await
+    };
+    send_unless_cached(&headers, source, image_type(source), Box::pin(read)).await
+}
+
+pub(crate) async fn thumbnail(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    headers: HeaderMap,
+) -> Reply {
+    // The page that has asked for it has just brought this node up to date.
+    let found = match gateway.library().local().find_even_trashed(&call.caller, &name) {
+        Ok(found) => found,
+        Err(_) => gateway.library().freshest().await.find_even_trashed(&call.caller, &name)?,
+    };
+    let read = gateway.node.thumbnails.get(&found);
+    send_unless_cached(&headers, source_of(&found)?, "image/jpeg", read).await
+}
+
+async fn send_unless_cached(
+    headers: &HeaderMap,
+    source: &Track,
+    media_type: &'static str,
+    read: impl Future<Output = Result<Bytes, Failure>>,
+) -> Reply {
+    let version = version_of(source);
+    let etag = [(header::ETAG, format!("\"{version}\""))];
+    match unmet_condition(headers, version) {
+        Some(status) => Ok((status, etag).into_response()),
+        None => Ok(typed(media_type, (etag, read.await?))),
+    }
+}
+
+/// The media type of the poster that this track is, or that is made of it.
+pub(crate) fn image_type(track: &Track) -> &'static str {
+    match track.codec.as_str() {
+        "png" => "image/png",
+        "webp" => "image/webp",
+        _ => "image/jpeg",
+    }
+}
+
+pub(crate) async fn terminal_poster(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Params(size): Params<TerminalSize>,
+) -> Reply {
+    let width = size.width.unwrap_or(TERMINAL_WIDTHS[0]);
+    if !TERMINAL_WIDTHS.contains(&width) {
+        return Err(invalid("the width is 32, 48, 64 or 96").into());
+    }
+
+    let found = gateway.library().freshest().await.find_playable(&call.caller, &name)?;
+    let thumbnails = &gateway.node.thumbnails;
+    let jpeg = thumbnails.get(&found).await?;
+    Ok(typed(PPM, thumbnails.pictures.for_terminal(jpeg, width).await?))
+}

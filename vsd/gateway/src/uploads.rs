@@ -1,0 +1,65 @@
+//! What the two ways to upload over HTTP share, which are the form and tus.
+
+use std::collections::HashMap;
+
+use axum::extract::State;
+use vs_core::{
+    error::Failure,
+    id::UploadId,
+    library::{
+        folder::{FOLDER_TAG, FolderPath},
+        naming::{stem_of, stored_title::title_of_file},
+    },
+};
+use vs_json::video::SessionRow;
+use vs_wire::v1;
+use vsd_base::{
+    call::Call,
+    http::{problem::Reply, request::InPath, response::json},
+};
+
+use crate::state::Shared;
+
+/// `fields` are those of the form, or the metadata of tus.
+pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::BeginRequest, Failure> {
+    let field = |name| fields.get(name).cloned().unwrap_or_default();
+    let tags = field("tags");
+    let tags = tags.split(',').map(str::trim).filter(|tag| !tag.is_empty());
+    // A mistyped value must not publish the video.
+    let is_public =
+        ["", "false", "0", "no", "off"].contains(&field("private").to_lowercase().as_str());
+
+    let mut request = v1::BeginRequest {
+        upload: UploadId::from_random(rand::random()).to_string(),
+        private: !is_public,
+        file_name: field("filename"),
+        title: field("title"),
+        description: field("description"),
+        tags: tags.map(vs_wire::parse_tag).collect(),
+        renditions: field("renditions"),
+        redundancy: field("redundancy"),
+        file_modified_ms: field("modified_ms").parse().unwrap_or(0),
+        ..Default::default()
+    };
+
+    // A client that names a folder, even the top one, gets the titles that `vsctl upload -r` gives.
+    if let Some(folder) = fields.get("folder").map(|path| FolderPath::parse(path)).transpose()? {
+        if request.title.is_empty() {
+            request.title = title_of_file(&folder, stem_of(&request.file_name)).unwrap_or_default();
+        }
+        if !folder.is_top() {
+            request.tags.push(v1::Tag { key: FOLDER_TAG.to_owned(), value: folder.to_string() });
+        }
+    }
+    Ok(request)
+}
+
+/// Where a client asks what has become of an upload.
+pub(crate) fn url_of(session: &v1::Session) -> String {
+    format!("/uploads/{}", session.upload)
+}
+
+pub(crate) async fn get(State(gateway): Shared, call: Call, InPath(id): InPath) -> Reply {
+    let session = gateway.node.uploader.describe_upload(&call, &id).await?;
+    Ok(json(&SessionRow::new(&session)))
+}

@@ -1,0 +1,227 @@
+//! `/videos` as JSON, with the keys of `vsctl -o json`.
+
+use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed};
+
+use axum::extract::State;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::{
+    error::Failure,
+    id::VideoId,
+    library::{
+        folder::{FOLDER_TAG, FolderPath},
+        naming::VideoFacts,
+    },
+    manifest::{Track, TrackKind},
+};
+use vs_json::{
+    filter::{Filter, Sort, parse_time_ms},
+    query::{PageToken, Query},
+    values::{scheme_name, timestamp},
+    video::TrackRow,
+};
+use vs_wire::{track_info, v1::Consistency};
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::Reply,
+        request::{InPath, JsonBody, Params},
+        response::json,
+    },
+    rpc::check_limit,
+};
+use vsd_core_state::access::caller::Caller;
+use vsd_library::library::change::{Change, Edit};
+
+use crate::{
+    json::{Manifest, ManifestTrack, Page, Video, VideoDetail, Views},
+    state::{Gateway, Shared},
+};
+
+/// The query string of a list.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct ListParams {
+    /// Words in title, description, tags or file name. A search also looks into chapters and
+    /// subtitles.
+    pub(crate) q: String,
+    /// As `vsctl ls --filter`: `status=ready,views>1000`.
+    pub(crate) filter: String,
+    /// Only videos in this folder or below it.
+    pub(crate) folder: String,
+    /// `recent`, `popular`, a key, or `-key` for the greatest first. By default a list has the newest
+    /// first, and a search the best.
+    pub(crate) sort: String,
+    /// 1 to 1,000; 100 by default.
+    pub(crate) limit: u32,
+    /// `next` of the page before.
+    pub(crate) page_token: Option<String>,
+}
+
+impl ListParams {
+    pub(crate) fn to_query(&self) -> Result<Query, Failure> {
+        let filter = Filter::parse(&self.filter)?
+            .with_words(std::slice::from_ref(&self.q))
+            .in_folder(&self.folder);
+        let sort = match self.sort.as_str() {
+            "" | "recent" => None,
+            "popular" => Some(Sort::parse("-views")?),
+            key => Some(Sort::parse(key)?),
+        };
+        let limit = check_limit(self.limit)?;
+        let from = match &self.page_token {
+            Some(token) => PageToken::parse(token)?,
+            None => PageToken::default(),
+        };
+        Ok(Query { filter, sort, limit, from })
+    }
+}
+
+/// New details of a video. What is left out stays as it is.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(rename = "Edit")]
+pub(crate) struct EditBody {
+    title: Option<String>,
+    description: Option<String>,
+    /// A tag that is null is removed.
+    tags: BTreeMap<String, Option<String>>,
+    /// The edit is refused if the video has another revision.
+    if_revision: u64,
+    /// Empty for the top of the library.
+    folder: Option<String>,
+    /// Confirms a move to a folder where more people see it.
+    may_widen: bool,
+    /// Empty for a video that only looks like an episode.
+    series: Option<String>,
+    season: Option<u32>,
+    episode: Option<u32>,
+    year: Option<u32>,
+    /// A day such as `2024-07-14`, or a time.
+    recorded_at: Option<String>,
+}
+
+impl TryFrom<EditBody> for Edit {
+    type Error = Failure;
+
+    fn try_from(body: EditBody) -> Result<Self, Failure> {
+        let EditBody { title, description, mut tags, if_revision, may_widen, .. } = body;
+        let facts = VideoFacts {
+            series: body.series,
+            season: body.season,
+            episode: body.episode,
+            year: body.year,
+            recorded_ms: body.recorded_at.as_deref().map(parse_time_ms).transpose()?,
+            ..VideoFacts::default()
+        };
+        if let Some(folder) = body.folder.as_deref().map(FolderPath::parse).transpose()? {
+            tags.insert(FOLDER_TAG.to_owned(), (!folder.is_top()).then(|| folder.to_string()));
+        }
+
+        let mut edit =
+            Self { title, description, if_revision, facts, may_widen, ..Self::default() };
+        for (key, value) in tags {
+            if let Some(value) = value {
+                edit.set_tags.insert(key, value);
+            } else {
+                edit.unset_tags.insert(key);
+            }
+        }
+        Ok(edit)
+    }
+}
+
+pub(crate) async fn list(
+    State(gateway): Shared,
+    call: Call,
+    Params(params): Params<ListParams>,
+) -> Reply {
+    let query = params.to_query()?;
+    let page = gateway.library().list(&call.caller, &query, Consistency::Linearizable).await?;
+    Ok(json(&Page::of_videos(&page)))
+}
+
+pub(crate) async fn get(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let detail = gateway.library().detail(&call.caller, &name, Consistency::Linearizable).await?;
+    Ok(json(&VideoDetail::new(detail)))
+}
+
+pub(crate) async fn edit(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    JsonBody(edit): JsonBody<EditBody>,
+) -> Reply {
+    change(&gateway, &call, &name, Change::Edit(Box::new(edit.try_into()?))).await
+}
+
+pub(crate) async fn trash(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    change(&gateway, &call, &name, Change::Trash).await
+}
+
+pub(crate) async fn restore(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    change(&gateway, &call, &name, Change::Restore).await
+}
+
+async fn change(gateway: &Gateway, call: &Call, name: &str, change: Change) -> Reply {
+    let video = gateway.library().change(call, name, change, false).await?;
+    Ok(json(&Video::new(&video)))
+}
+
+pub(crate) async fn views(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let (_, views) = read_views(&gateway, &call.caller, &name).await?;
+    Ok(json(&views))
+}
+
+pub(crate) async fn count_view(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let (id, _) = read_views(&gateway, &call.caller, &name).await?;
+    gateway.library().count_view(id).await?;
+
+    let (_, views) = read_views(&gateway, &call.caller, &id.to_string()).await?;
+    Ok(json(&views))
+}
+
+async fn read_views(
+    gateway: &Gateway,
+    caller: &Caller,
+    name: &str,
+) -> Result<(VideoId, Views), Failure> {
+    let video = gateway.library().find(caller, name).await?;
+    let served = gateway.served_bytes.get(&video.id).await;
+
+    let views = Views {
+        id: video.id.to_string(),
+        views: video.views,
+        last_viewed_at: timestamp(video.viewed_ms),
+        served_bytes: served.map_or(0, |bytes| bytes.load(Relaxed)),
+    };
+    Ok((video.id, views))
+}
+
+pub(crate) async fn manifest(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let media = gateway.open(&call.caller, &name).await?;
+    let presentation = media.playable()?;
+    let manifest = media.manifest();
+
+    let url = |track: &Track, file| {
+        format!("/videos/{}/{}/{file}", manifest.id, presentation.path_of(track))
+    };
+    let describe = |track: &Track| {
+        let has_playlist = !matches!(track.kind, TrackKind::Original | TrackKind::Poster);
+        ManifestTrack {
+            row: TrackRow::new(&track_info(track)),
+            playlist_url: has_playlist.then(|| url(track, "index.m3u8")),
+        }
+    };
+
+    Ok(json(&Manifest {
+        id: manifest.id.to_string(),
+        asset: manifest.asset.0,
+        version: manifest.version.0,
+        scheme: scheme_name(manifest.video.scheme.as_ref())
+            .unwrap_or_else(|| manifest.scheme.to_string()),
+        plays_in_browsers: gateway.library().offered(&media)?.plays_in_browsers(),
+        storyboard_url: presentation.picture().map(|stream| url(&stream.track, "storyboard.vtt")),
+        tracks: media.tracks.iter().map(describe).collect(),
+    }))
+}

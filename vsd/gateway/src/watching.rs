@@ -1,0 +1,75 @@
+//! The caller's positions and languages, as JSON.
+
+use axum::extract::State;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::library::watching::Languages;
+use vs_json::library::PositionRow;
+use vs_wire::v1;
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Reply, invalid},
+        request::{InPath, JsonBody},
+        response::json,
+    },
+};
+
+use crate::state::Shared;
+
+/// At least one of the two keys is needed.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewPosition {
+    /// A position near the end makes the video watched, and is stored as 0.
+    position_ms: Option<u64>,
+    /// Marks the video, whatever the position is.
+    watched: Option<bool>,
+}
+
+/// In a change, what is left out stays as it is, and what is empty is forgotten.
+#[derive(Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct PreferredLanguages {
+    /// BCP 47, such as `pt-BR`.
+    audio: Option<String>,
+    /// The same, or `off`.
+    subtitles: Option<String>,
+}
+
+impl From<Languages> for PreferredLanguages {
+    fn from(Languages { audio, subtitles }: Languages) -> Self {
+        Self { audio, subtitles }
+    }
+}
+
+pub(crate) async fn set_position(
+    State(gateway): Shared,
+    call: Call,
+    InPath(video): InPath,
+    JsonBody(NewPosition { position_ms, watched }): JsonBody<NewPosition>,
+) -> Reply {
+    if position_ms.is_none() && watched.is_none() {
+        return Err(invalid("the body has neither `position_ms` nor `watched`").into());
+    }
+
+    let position_ms = position_ms.unwrap_or(0);
+    let request = v1::SetPositionRequest { video, position_ms, watched, age_ms: None };
+    Ok(json(&PositionRow::new(&gateway.library().set_position(&call.caller, request).await?)))
+}
+
+pub(crate) async fn languages(State(gateway): Shared, call: Call) -> Reply {
+    gateway.library().freshest().await;
+    let languages = gateway.library().languages(&call.caller)?.unwrap_or_default();
+    Ok(json(&PreferredLanguages::from(languages)))
+}
+
+pub(crate) async fn set_languages(
+    State(gateway): Shared,
+    call: Call,
+    JsonBody(PreferredLanguages { audio, subtitles }): JsonBody<PreferredLanguages>,
+) -> Reply {
+    let changes = Languages { audio, subtitles };
+    let languages = gateway.library().set_languages(&call.caller, changes).await?;
+    Ok(json(&PreferredLanguages::from(languages)))
+}

@@ -1,0 +1,135 @@
+//! Log-in and log-out in a browser.
+
+use axum::{
+    extract::State,
+    http::header,
+    response::{IntoResponse, Redirect, Response},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::{error::Failure, token::Secret};
+use vsd_access::{
+    cookie::Cookie, passwords::SESSION_LIFETIME, registration::registration_in, tokens::log_out,
+};
+use vsd_base::{
+    call::Call,
+    http::{problem::Reply, request::Params},
+};
+use vsd_core_state::meta::table::settings::Registration;
+
+use crate::{
+    state::{Gateway, Shared},
+    web::parts::{
+        errors::form_again,
+        forms::{Fields, SMALL_FORM},
+        frame::Frame,
+        urls::{on_this_site, with_query},
+    },
+};
+
+/// The fields of the log-in page.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct LoginForm {
+    name: String,
+    password: String,
+    /// The page that was asked for.
+    next: String,
+}
+
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    Params(form): Params<LoginForm>,
+) -> Response {
+    show(&gateway, &call, &form, Markup::default())
+}
+
+pub(crate) async fn login(
+    State(gateway): Shared,
+    call: Call,
+    Fields(mut form): Fields<LoginForm, SMALL_FORM>,
+) -> Response {
+    let secret = Secret(rand::random());
+    let password = std::mem::take(&mut form.password);
+    let meta = &gateway.node.meta;
+    let login = gateway.access.logins.passwords.login(
+        meta,
+        &call,
+        &form.name,
+        password,
+        secret.hash(),
+        "browser",
+    );
+    match login.await {
+        Ok(()) => logged_in(&call, secret, &form.next),
+        Err(failure) => form_again(failure, |note| show(&gateway, &call, &form, note)),
+    }
+}
+
+/// Gives the browser its session, and sends it on.
+pub(super) fn logged_in(call: &Call, session: Secret, next: &str) -> Response {
+    let cookie = Cookie::Session.set(&session.reveal(), SESSION_LIFETIME.as_secs(), call.uses_tls);
+    ([(header::SET_COOKIE, cookie)], Redirect::to(on_this_site(next))).into_response()
+}
+
+pub(crate) async fn logout(State(gateway): Shared, call: Call) -> Reply {
+    log_out(&gateway.node.meta, &call).await?;
+
+    let cookie = Cookie::Session.set("", 0, call.uses_tls);
+    Ok(([(header::SET_COOKIE, cookie)], Redirect::to("/login")).into_response())
+}
+
+/// Stands below each form that takes a password.
+pub(super) fn tls_note(call: &Call) -> Markup {
+    html! {
+        @if !call.uses_tls {
+            p.muted {
+                "This connection does not use TLS, so use it only at home or on another network "
+                "that you trust."
+            }
+        }
+    }
+}
+
+/// The log-in page, with the reason why single sign-on has failed.
+pub(super) fn show_failure(gateway: &Gateway, call: &Call, failure: Failure) -> Response {
+    form_again(failure, |note| show(gateway, call, &LoginForm::default(), note))
+}
+
+fn show(gateway: &Gateway, call: &Call, form: &LoginForm, note: Markup) -> Response {
+    let provider = gateway.access.logins.provider.as_ref();
+    let is_open = registration_in(&gateway.node.meta.local().view()) == Ok(Registration::Open);
+
+    let content = html! {
+        form.fields.login method="post" action="/login" {
+            h1 { "Log in" }
+            (note)
+            @if let Some(provider) = provider {
+                // The cookie has to be set for the host that the provider sends the browser back to.
+                @let path = with_query("/auth/oidc/login", &[("next", &form.next)]);
+                a.button.primary href={ (provider.site) (path) } { "Log in with " (provider.config.name) }
+                p.muted { "Or use a password of this library:" }
+            }
+            input type="hidden" name="next" value=(form.next);
+            label {
+                "Name"
+                input name="name" value=(form.name) autocomplete="username" autocapitalize="none"
+                    required autofocus[provider.is_none()];
+            }
+            label {
+                "Password"
+                input type="password" name="password" autocomplete="current-password" required;
+            }
+            button.primary[provider.is_none()] { "Log in" }
+            @if is_open { p { "New here? " a href="/register" { "Create an account" } "." } }
+            p.muted {
+                "No password yet, or forgotten it? Ask the person who runs this library for an "
+                "invitation."
+            }
+            (tls_note(call))
+        }
+    };
+    Frame::titled("Log in").around(call, content)
+}

@@ -1,0 +1,165 @@
+//! Choosing a password: by an invitation, or in place of the current one.
+
+use axum::{extract::State, response::Response};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::counted,
+};
+use vs_wire::v1;
+use vsd_access::{
+    invitations::Invitation,
+    passwords::{PASSWORD_CHARS, open_browser_session},
+};
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Reply, invalid},
+        request::InPath,
+    },
+};
+use vsd_core_state::meta::table::Scope;
+
+use super::login::{logged_in, tls_note};
+use crate::{
+    state::Shared,
+    web::parts::{
+        errors::form_again,
+        forms::{Fields, SMALL_FORM},
+        frame::Frame,
+    },
+};
+
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PasswordForm {
+    /// An invitation does not need it.
+    #[serde(default)]
+    current: String,
+    password: String,
+    /// The new one once more.
+    again: String,
+}
+
+pub(super) fn typed_twice(password: &str, again: &str) -> Result<String, Failure> {
+    if password != again {
+        return Err(invalid("the two passwords differ").hint("type the same one twice"));
+    }
+    Ok(password.to_owned())
+}
+
+/// Opening it does not use the invitation up, since messengers open links to preview them.
+pub(crate) async fn welcome(State(gateway): Shared, call: Call, InPath(secret): InPath) -> Reply {
+    let invitation = Invitation::find(&gateway.node.meta, &secret).await?;
+    Ok(show_welcome(&call, &invitation.account.name, Markup::default()))
+}
+
+pub(crate) async fn accept(
+    State(gateway): Shared,
+    call: Call,
+    InPath(secret): InPath,
+    Fields(form): Fields<PasswordForm, SMALL_FORM>,
+) -> Reply {
+    let meta = &gateway.node.meta;
+    let invitation = Invitation::find(meta, &secret).await?;
+
+    let accepted = async {
+        let password = typed_twice(&form.password, &form.again)?;
+        let account =
+            gateway.access.logins.registrations.accept(meta, &call, &invitation, password).await?;
+        open_browser_session(meta, &account).await
+    };
+    Ok(match Box::pin(accepted).await {
+        Ok(session) => logged_in(&call, session, "/"),
+        Err(failure) => {
+            form_again(failure, |note| show_welcome(&call, &invitation.account.name, note))
+        }
+    })
+}
+
+fn show_welcome(call: &Call, name: &str, note: Markup) -> Response {
+    let content = html! {
+        form.fields.login method="post" {
+            h1 { "Welcome" }
+            p { "Choose a password. With it and this name, you can log in on any device." }
+            (note)
+            label { "Name" input value=(name) autocomplete="username" readonly; }
+            (new_password_fields(call, "Save"))
+        }
+    };
+    Frame::titled("Welcome").around(call, content)
+}
+
+pub(crate) async fn page(call: Call) -> Response {
+    let account = call.caller.holder().map(|holder| &holder.account);
+    if account.is_some_and(|it| it.external_id.is_some() && it.password_hash.is_none()) {
+        let content =
+            html! { p { "You log in with single sign-on, so change your password there." } };
+        return Frame::titled("Change password").narrow(&call, content);
+    }
+    show_change(&call, Markup::default())
+}
+
+pub(crate) async fn change(
+    State(gateway): Shared,
+    call: Call,
+    Fields(form): Fields<PasswordForm, SMALL_FORM>,
+) -> Response {
+    let changed = async {
+        let request = v1::ChangePasswordRequest {
+            password: typed_twice(&form.password, &form.again)?,
+            current: form.current,
+        };
+        gateway.access.change_own_password(&call, request).await
+    };
+    let links = match Box::pin(changed).await {
+        Ok(account) => account.open_links,
+        Err(mut failure) => {
+            if failure.code == ErrorCode::Unauthenticated {
+                failure.what = "the current password is wrong".to_owned();
+            }
+            return form_again(failure, |note| show_change(&call, note));
+        }
+    };
+
+    let content = html! {
+        p { "Your other devices were logged out." }
+        @if !links.is_empty() && call.caller.has(Scope::Upload) {
+            p { "You still have " a href="/links" { (counted(links.len(), "shared link")) } "." }
+        }
+        a.button href="/" { "Back to the library" }
+    };
+    Frame::titled("Your password is changed").narrow(&call, content)
+}
+
+fn show_change(call: &Call, note: Markup) -> Response {
+    let content = html! {
+        form.fields.login method="post" {
+            h1 { "Change password" }
+            (note)
+            label {
+                "Current password"
+                input type="password" name="current" autocomplete="current-password" required;
+            }
+            (new_password_fields(call, "Save"))
+        }
+    };
+    Frame::titled("Change password").around(call, content)
+}
+
+pub(super) fn new_password_fields(call: &Call, button: &str) -> Markup {
+    let least = PASSWORD_CHARS.start();
+    html! {
+        label {
+            "New password, at least " (least) " characters"
+            input type="password" name="password" autocomplete="new-password" minlength=(least)
+                required;
+        }
+        label {
+            "Once more" input type="password" name="again" autocomplete="new-password" required;
+        }
+        button.primary { (button) }
+        (tls_note(call))
+    }
+}

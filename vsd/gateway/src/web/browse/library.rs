@@ -1,0 +1,187 @@
+//! The first page, and at the same address the search, the list of all videos, and the trash.
+
+use axum::extract::State;
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_wire::v1::{Consistency, Shelf};
+use vsd_base::{
+    call::Call,
+    http::{problem::Reply, request::Params},
+};
+use vsd_core_state::meta::table::Scope;
+
+use super::{lists::read_shelf, search};
+use crate::{
+    state::{Gateway, Shared},
+    videos::ListParams,
+    web::parts::{
+        cards::{PAGE_CARDS, card, more_button, selection_bar, video_card},
+        frame::Frame,
+        words::span,
+    },
+};
+
+const ROW_CARDS: u32 = 10;
+/// The rows of the first page, each with its title and the page of its whole list.
+const ROWS: [(Shelf, &str, &str); 6] = [
+    (Shelf::Live, "Live now", "/live"),
+    (Shelf::Continue, "Continue watching", "/browse/continue"),
+    (Shelf::NextEpisodes, "Next episodes", "/browse/next"),
+    (Shelf::RecentlyAdded, "Recently added", "/?tab=recent"),
+    (Shelf::AllSeries, "Series", "/browse/series"),
+    (Shelf::Subfolders, "Folders", "/browse/folders"),
+];
+const TRASH_TAB: &str = "trash";
+/// The label of each order, and its name in the URL.
+const ORDERS: [(&str, &str); 3] =
+    [("Newest", "recent"), ("Popular", "popular"), ("A to Z", "title")];
+
+/// The query string of the page.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct Shown {
+    /// What to search for.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    q: String,
+    /// `trash`, or how to sort, as `sort` of `/videos`.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    tab: String,
+    /// A page token.
+    page: Option<String>,
+    /// How many matches of a search to skip.
+    from: Option<u64>,
+}
+
+impl Shown {
+    /// The URL of the page that shows this.
+    fn url(&self) -> String {
+        format!("/?{}", serde_urlencoded::to_string(self).unwrap_or_default())
+    }
+
+    fn to_params(&self) -> ListParams {
+        let mut params = ListParams {
+            q: self.q.clone(),
+            limit: PAGE_CARDS,
+            page_token: self.page.clone(),
+            ..ListParams::default()
+        };
+        if self.tab == TRASH_TAB {
+            params.filter = "status=trashed".to_owned();
+        } else {
+            params.sort = self.tab.clone();
+        }
+        params
+    }
+}
+
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    Params(shown): Params<Shown>,
+) -> Reply {
+    // Stale reads are then as new as can be, and the page also works without a quorum.
+    gateway.library().freshest().await;
+
+    if !shown.tab.is_empty() || shown.page.is_some() {
+        all_videos(&gateway, &call, &shown).await
+    } else if shown.q.trim().is_empty() {
+        first_page(&gateway, &call).await
+    } else {
+        search::page(&gateway, &call, &shown.q, shown.from.unwrap_or(0)).await
+    }
+}
+
+async fn first_page(gateway: &Gateway, call: &Call) -> Reply {
+    let mut rows = Vec::new();
+    for (shelf, title, url) in ROWS {
+        let listed = read_shelf(gateway, call, shelf, "", 0, ROW_CARDS).await?;
+        if listed.total > 0 {
+            rows.push(html! {
+                .heading {
+                    h2 { (title) }
+                    a href=(url) { "See all" span.unseen { ": " (title) } }
+                }
+                ul.cards.shelf aria-label=(title) {
+                    @for item in listed.items() { (card(call, item)) }
+                }
+            });
+        }
+    }
+
+    let content = html! {
+        h1.unseen { "Library" }
+        @if rows.is_empty() { (why_empty(call, &Shown::default())) }
+        @for row in rows { (row) }
+    };
+    Ok(Frame::titled("Library").around(call, content))
+}
+
+async fn all_videos(gateway: &Gateway, call: &Call, shown: &Shown) -> Reply {
+    let query = shown.to_params().to_query()?;
+    let listed = gateway.library().list(&call.caller, &query, Consistency::Stale).await?;
+    let next = listed.next.map(|next| Shown { page: Some(next.to_text()), ..shown.clone() }.url());
+    let is_trash = shown.tab == TRASH_TAB;
+    let title = if is_trash { "Trash" } else { "All videos" };
+    let keep = span(gateway.library().trash_keep()?);
+
+    let content = html! {
+        .heading {
+            h1 { @if shown.q.is_empty() { (title) } @else { "Videos with “" (shown.q) "”" } }
+            @if !listed.items.is_empty() {
+                @if !is_trash {
+                    (orders(shown))
+                } @else if shown.q.is_empty() {
+                    (empty_trash_button(shown))
+                }
+                (selection_bar(call, &shown.url(), is_trash))
+            }
+        }
+        @if is_trash {
+            p.muted { "Videos stay here for " (keep) ", and are then deleted for good." }
+        }
+        ul.cards { @for video in &listed.items { (video_card(call, video)) } }
+        @if listed.items.is_empty() { (why_empty(call, shown)) }
+        (more_button(next))
+    };
+    Ok(Frame { search: &shown.q, ..Frame::titled(title) }.around(call, content))
+}
+
+fn empty_trash_button(shown: &Shown) -> Markup {
+    html! {
+        form method="post" action="/selection" {
+            input type="hidden" name="back" value=(shown.url());
+            button name="action" value="empty" { "Empty the trash" }
+        }
+    }
+}
+
+fn orders(shown: &Shown) -> Markup {
+    html! {
+        nav.tabs aria-label="Order" {
+            @for (label, tab) in ORDERS {
+                @let target = Shown { q: shown.q.clone(), tab: tab.to_owned(), ..Shown::default() };
+                a href=(target.url()) aria-current=[(tab == shown.tab).then_some("page")] {
+                    (label)
+                }
+            }
+        }
+    }
+}
+
+fn why_empty(call: &Call, shown: &Shown) -> Markup {
+    html! {
+        .empty {
+            @if !shown.q.is_empty() {
+                p { "No video has all these words." }
+            } @else if shown.tab == TRASH_TAB {
+                p { "The trash is empty." }
+            } @else {
+                p { "No videos yet." }
+                @if call.caller.has(Scope::Upload) {
+                    a.button.primary href="/upload" { "Upload the first one" }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! The fields that choose who may see a video or a folder.
+
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::error::Failure;
+use vs_wire::v1;
+use vsd_access::accounts;
+use vsd_base::call::Call;
+
+use crate::state::Gateway;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Audience {
+    Everyone,
+    /// The accounts in the fields `viewer`.
+    Chosen,
+}
+
+impl Audience {
+    /// The values of the fields for these viewers.
+    pub(super) fn of(viewers: Option<v1::Viewers>) -> (Self, Vec<String>) {
+        let Some(v1::Viewers { mut names }) = viewers else { return (Self::Everyone, Vec::new()) };
+        names.sort();
+        (Self::Chosen, names)
+    }
+
+    pub(super) fn viewers(self, ticked: &[String]) -> Option<v1::Viewers> {
+        (self == Self::Chosen).then(|| v1::Viewers { names: ticked.to_vec() })
+    }
+}
+
+/// A library without accounts has no such fields.
+pub(super) async fn audience_fields(
+    gateway: &Gateway,
+    call: &Call,
+    audience: Option<Audience>,
+    ticked: &[String],
+) -> Result<Markup, Failure> {
+    if call.caller.account().is_none() {
+        return Ok(Markup::default());
+    }
+
+    let accounts = accounts::list(&gateway.node.meta).await?;
+    let is_chosen = audience == Some(Audience::Chosen);
+    Ok(html! {
+        fieldset.audience {
+            legend { "Who may see it" }
+            label.row {
+                input type="radio" name="audience" value="everyone" checked[!is_chosen];
+                "Everyone with an account"
+            }
+            label.row {
+                input type="radio" name="audience" value="chosen" checked[is_chosen];
+                "Only some people"
+            }
+            .chosen {
+                @for v1::Account { name, .. } in &accounts {
+                    label.row {
+                        input type="checkbox" name="viewer" value=(name)
+                            checked[ticked.contains(name)];
+                        (name)
+                    }
+                }
+                p.muted {
+                    "Whoever has uploaded a video, and those who run the library, always see it."
+                }
+            }
+        }
+    })
+}

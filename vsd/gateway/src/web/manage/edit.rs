@@ -1,0 +1,324 @@
+//! The page that edits one video.
+
+use std::collections::BTreeMap;
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect, Response},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::{
+        folder::{FOLDER_TAG, FolderPath},
+        naming::{NUMBER_MAX, VideoFacts},
+    },
+    manifest::{POSTER_TRACK, TrackKind},
+    media::menu::labels,
+};
+use vs_json::{filter::parse_time_ms, video::tag_text};
+use vs_wire::v1::{self, Consistency};
+use vsd_access::video_edit::NewViewers;
+use vsd_base::{
+    call::Call,
+    http::{problem::Reply, request::InPath},
+};
+use vsd_library::library::change::{Change, Edit};
+
+use super::{
+    audience::{Audience, audience_fields},
+    folder::folder_field,
+};
+use crate::{
+    state::{Gateway, Shared},
+    web::parts::{
+        errors::form_again,
+        forms::{Fields, Question, buttons},
+        frame::Frame,
+        urls,
+        words::{ISO_DAY, date},
+    },
+};
+
+/// The details of a video, as the page shows and sends them.
+#[derive(Debug, Deserialize, Serialize, JsonSchema)]
+pub(crate) struct VideoForm {
+    /// The revision that the page has shown.
+    revision: u64,
+    title: String,
+    description: String,
+    /// One on each line.
+    tags: String,
+    folder: String,
+    /// A day such as `2024-07-14`.
+    recorded: String,
+    series: String,
+    season: Option<u32>,
+    episode: Option<u32>,
+    year: Option<u32>,
+    audience: Option<Audience>,
+    #[serde(default)]
+    viewer: Vec<String>,
+    /// Whether a move may let more people see it.
+    #[serde(default)]
+    confirmed: bool,
+}
+
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct TrackForm {
+    track: String,
+    #[serde(default)]
+    confirmed: bool,
+}
+
+impl VideoForm {
+    fn of(video: &v1::Video) -> Self {
+        let tags = video.tags.iter().filter(|tag| tag.key != FOLDER_TAG);
+        let (audience, viewer) = Audience::of(video.settings.clone().and_then(|own| own.viewers));
+        Self {
+            revision: video.revision,
+            title: video.title.clone(),
+            description: video.description.clone(),
+            tags: tags.map(|tag| tag_text(&tag.key, &tag.value)).collect::<Vec<_>>().join("\n"),
+            folder: video.folder().as_str().to_owned(),
+            recorded: date(video.recorded_at_ms, ISO_DAY).unwrap_or_default(),
+            series: video.series.clone(),
+            season: video.season,
+            episode: video.episode,
+            year: video.year,
+            audience: Some(audience),
+            viewer,
+            confirmed: false,
+        }
+    }
+
+    /// Only what differs is sent, so that a title or a date that comes from the file stays so.
+    fn changes_to(&self, before: &Self) -> Result<Edit, Failure> {
+        let changed = |new: &str, old: &str| (new != old).then(|| new.to_owned());
+        let recorded = changed(&self.recorded, &before.recorded).filter(|day| !day.is_empty());
+        let mut edit = Edit {
+            title: changed(self.title.trim(), &before.title),
+            // Browsers send the lines of a text area with CRLF.
+            description: changed(&self.description.replace("\r\n", "\n"), &before.description),
+            facts: VideoFacts {
+                series: changed(self.series.trim(), &before.series),
+                season: self.season.filter(|_| self.season != before.season),
+                episode: self.episode.filter(|_| self.episode != before.episode),
+                year: self.year.filter(|_| self.year != before.year),
+                recorded_ms: recorded.as_deref().map(parse_time_ms).transpose()?,
+                ..VideoFacts::default()
+            },
+            if_revision: self.revision,
+            may_widen: self.confirmed,
+            ..Edit::default()
+        };
+
+        let old_tags = before.parsed_tags();
+        edit.set_tags = self.parsed_tags();
+        edit.unset_tags =
+            old_tags.keys().filter(|key| !edit.set_tags.contains_key(*key)).cloned().collect();
+        edit.set_tags.retain(|key, value| old_tags.get(key) != Some(value));
+        if self.folder != before.folder {
+            edit.move_to(&FolderPath::parse(self.folder.trim())?);
+        }
+        Ok(edit)
+    }
+
+    fn parsed_tags(&self) -> BTreeMap<String, String> {
+        let lines = self.tags.lines().map(str::trim).filter(|line| !line.is_empty());
+        lines.map(vs_wire::parse_tag).map(|tag| (tag.key, tag.value)).collect()
+    }
+}
+
+/// The video, if the caller may change it.
+pub(super) async fn own_video(
+    gateway: &Gateway,
+    call: &Call,
+    name: &str,
+) -> Result<v1::Video, Failure> {
+    let detail = gateway.library().detail(&call.caller, name, Consistency::Linearizable).await?;
+    let video = detail.video.unwrap_or_default();
+    if !gateway.library().local().may_change(&call.caller, &video.id) {
+        let what = format!("“{}” was uploaded by somebody else", video.title);
+        return Err(Failure::new(ErrorCode::Denied, what)
+            .hint("you can change and share only your own videos"));
+    }
+    Ok(video)
+}
+
+pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
+    let video = own_video(&gateway, &call, &name).await?;
+    let forms = forms(&gateway, &call, &video, &VideoForm::of(&video)).await?;
+    Ok(show(&call, forms))
+}
+
+pub(crate) async fn save(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Fields(form): Fields<VideoForm>,
+) -> Reply {
+    let video = own_video(&gateway, &call, &name).await?;
+    let back = urls::watch_page(&call, &video.id);
+
+    let Err(failure) = Box::pin(apply(&gateway, &call, &video, &form)).await else {
+        return Ok(Redirect::to(&back).into_response());
+    };
+
+    // The next attempt starts from the video as it is now.
+    let video = own_video(&gateway, &call, &video.id).await?;
+    let typed = VideoForm { revision: video.revision, ..form };
+    if failure.code == ErrorCode::NotConfirmed {
+        return Ok(Question::about_move(&failure, &back)
+            .ask(&call, &VideoForm { confirmed: true, ..typed }));
+    }
+    let forms = forms(&gateway, &call, &video, &typed).await?;
+    Ok(form_again(failure, |note| show(&call, html! { (note) (forms) })))
+}
+
+async fn apply(
+    gateway: &Gateway,
+    call: &Call,
+    video: &v1::Video,
+    form: &VideoForm,
+) -> Result<(), Failure> {
+    if form.revision != video.revision {
+        return Err(Failure::new(ErrorCode::Conflict, "somebody has changed this video meanwhile")
+            .hint("save again to replace their changes with yours, or cancel"));
+    }
+
+    let before = VideoForm::of(video);
+    let edit = form.changes_to(&before)?;
+    let has_new_viewers = (form.audience, &form.viewer) != (before.audience, &before.viewer);
+
+    let viewers = match form.audience.filter(|_| has_new_viewers) {
+        Some(Audience::Everyone) => NewViewers::Everyone,
+        Some(Audience::Chosen) => NewViewers::Chosen(form.viewer.clone()),
+        None => {
+            let change = Change::Edit(Box::new(edit));
+            return gateway.library().change(call, &video.id, change, false).await.map(drop);
+        }
+    };
+    let chosen_before = (before.audience == Some(Audience::Chosen)).then_some(&before.viewer[..]);
+    gateway.access.edit_video_and_viewers(call, &video.id, edit, chosen_before, viewers).await
+}
+
+pub(crate) async fn remove_track(
+    State(gateway): Shared,
+    call: Call,
+    InPath(name): InPath,
+    Fields(TrackForm { track, confirmed }): Fields<TrackForm>,
+) -> Reply {
+    let video = own_video(&gateway, &call, &name).await?.id;
+    let back = &format!("/edit/{video}#files");
+    if !confirmed {
+        let title =
+            if track == POSTER_TRACK { "Remove the poster?" } else { "Remove these subtitles?" };
+        let consequence = "to get it back, you will need its file";
+        let question = Question { title, consequence, yes: "Remove", back };
+        return Ok(question.ask(&call, &[("track", track.as_str()), ("confirmed", "true")]));
+    }
+
+    gateway
+        .library()
+        .remove_track(&call, v1::RemoveTrackRequest { video, track, dry_run: false })
+        .await?;
+    Ok(Redirect::to(back).into_response())
+}
+
+fn show(call: &Call, content: Markup) -> Response {
+    Frame::titled("Edit video").narrow(call, content)
+}
+
+async fn forms(
+    gateway: &Gateway,
+    call: &Call,
+    video: &v1::Video,
+    form: &VideoForm,
+) -> Result<Markup, Failure> {
+    let folder = folder_field(gateway, call, "folder", &form.folder).await?;
+    let audience = audience_fields(gateway, call, form.audience, &form.viewer).await?;
+    let is_limited_by_folder =
+        video.private && VideoForm::of(video).audience == Some(Audience::Everyone);
+    let back = urls::watch_page(call, &video.id);
+
+    Ok(html! {
+        form.fields method="post" data-guarded {
+            input type="hidden" name="revision" value=(form.revision);
+            label { "Title" input name="title" value=(form.title) required; }
+            // Browsers drop the first line break of a text area.
+            label { "Description" textarea name="description" rows="3" { "\n" (form.description) } }
+            label { "Tags, one on each line" textarea name="tags" rows="2" { (form.tags) } }
+            (folder)
+            .columns {
+                label {
+                    "Date of recording"
+                    input type="date" name="recorded" value=(form.recorded)
+                        required[video.recorded_at_ms > 0];
+                }
+                (number_field("Year", "year", form.year))
+            }
+            .columns {
+                label { "Series" input name="series" value=(form.series); }
+                (number_field("Season", "season", form.season))
+                (number_field("Episode", "episode", form.episode))
+            }
+            (audience)
+            @if is_limited_by_folder { p.muted { "Its folder is private, and that holds too." } }
+            (buttons("Save", &back))
+        }
+        (files(gateway, call, &video.id)?)
+        h2 { "Trash" }
+        form method="post" action=(back) {
+            button name="action" value="trash" { "Move to the trash" }
+        }
+    })
+}
+
+/// A number can be changed but not removed. Those of an episode go with its series.
+fn number_field(label: &str, name: &str, value: Option<u32>) -> Markup {
+    html! {
+        label {
+            (label)
+            input type="number" name=(name) min="0" max=(NUMBER_MAX) value=[value]
+                required[value.is_some()];
+        }
+    }
+}
+
+fn files(gateway: &Gateway, call: &Call, id: &str) -> Result<Markup, Failure> {
+    let tracks = gateway.library().local().find_playable(&call.caller, id)?.asset.tracks;
+    let of_kind = |kind| tracks.iter().filter(move |track| track.kind == kind);
+    let posters = of_kind(TrackKind::Poster).map(|track| (track, "Poster".to_owned()));
+    let subtitles = of_kind(TrackKind::Subtitle).zip(labels(of_kind(TrackKind::Subtitle)));
+
+    Ok(html! {
+        h2 #files { "Poster and subtitles" }
+        img.preview src=(urls::thumbnail(call, id)) alt="";
+        form method="post" action={ "/edit/" (id) "/remove" } { ul.lines {
+            @for (track, label) in posters.chain(subtitles) {
+                li {
+                    span { (label) }
+                    button name="track" value=(track.name) aria-label={ "Remove " (label) } {
+                        "Remove"
+                    }
+                }
+            }
+        } }
+        form.fields method="post" action={ "/videos/" (id) "/tracks" } enctype="multipart/form-data" {
+            label {
+                "A picture, or subtitle files"
+                input type="file" name="files" multiple required;
+            }
+            p.muted {
+                "The name of a subtitle file gives its language, as in holiday.de.srt."
+                @if of_kind(TrackKind::Poster).next().is_some() {
+                    " To change the poster, remove it first."
+                }
+            }
+            .row { button { "Add" } }
+        }
+    })
+}

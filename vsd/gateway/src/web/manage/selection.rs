@@ -1,0 +1,197 @@
+//! Does one thing with all the videos that are ticked in a list.
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect},
+};
+use maud::html;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::folder::FolderPath,
+    limit::PAGE_ITEMS_MAX,
+    text::counted,
+};
+use vs_wire::v1::{self, Consistency, VideoStatus};
+use vsd_base::{
+    call::Call,
+    http::problem::{Reply, invalid},
+};
+use vsd_core_state::{access::routes::Need, meta::table::Scope};
+use vsd_library::library::change::{Change, Edit};
+
+use super::{edit::own_video, folder::folder_field, share};
+use crate::{
+    state::{Gateway, Shared},
+    videos::ListParams,
+    web::parts::{
+        forms::{Fields, Question, buttons, hidden_fields},
+        frame::Frame,
+        urls::{folder_page, on_this_site},
+    },
+};
+
+const TRASH_PAGE: &str = "/?tab=trash";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+enum Action {
+    Watched,
+    Unwatched,
+    Move,
+    Tag,
+    Share,
+    Trash,
+    Restore,
+    Purge,
+    /// Asks whether to purge what is in the trash now.
+    Empty,
+}
+
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub(crate) struct Selection {
+    action: Action,
+    /// At most 1,000 ids.
+    #[serde(default)]
+    video: Vec<String>,
+    /// The folder, or tags with commas between them. A page asks for it if it is left out.
+    value: Option<String>,
+    #[serde(default)]
+    confirmed: bool,
+    /// The page to return to.
+    #[serde(default)]
+    back: String,
+}
+
+pub(crate) async fn act(
+    State(gateway): Shared,
+    call: Call,
+    Fields(mut selection): Fields<Selection>,
+) -> Reply {
+    selection.back = on_this_site(&selection.back).to_owned();
+    if selection.action == Action::Empty {
+        // The question carries the ids, so that nothing is purged that is trashed after it.
+        let video = trashed_videos(&gateway, &call).await?;
+        selection = Selection { action: Action::Purge, video, confirmed: false, ..selection };
+    }
+    if !(1..=PAGE_ITEMS_MAX as usize).contains(&selection.video.len()) {
+        let what = format!("select between 1 and {PAGE_ITEMS_MAX} videos");
+        return Err(invalid(what).hint("go back, and tick the videos first").into());
+    }
+
+    if matches!(selection.action, Action::Watched | Action::Unwatched) {
+        return mark(&gateway, &call, selection).await;
+    }
+    check_may_change(&gateway, &call, &selection).await?;
+    Box::pin(change(&gateway, &call, &selection)).await
+}
+
+async fn trashed_videos(gateway: &Gateway, call: &Call) -> Result<Vec<String>, Failure> {
+    let filter = "status=trashed".to_owned();
+    let query = ListParams { filter, limit: PAGE_ITEMS_MAX, ..ListParams::default() }.to_query()?;
+    let listed = gateway.library().list(&call.caller, &query, Consistency::Linearizable).await?;
+    Ok(listed.items.into_iter().map(|video| video.id).collect())
+}
+
+async fn mark(gateway: &Gateway, call: &Call, selection: Selection) -> Reply {
+    let watched = Some(selection.action == Action::Watched);
+    for video in selection.video {
+        let request = v1::SetPositionRequest { video, watched, ..Default::default() };
+        gateway.library().set_position(&call.caller, request).await?;
+    }
+    Ok(Redirect::to(&selection.back).into_response())
+}
+
+/// All are checked first, so that a wrong one does not leave the work half done.
+async fn check_may_change(
+    gateway: &Gateway,
+    call: &Call,
+    selection: &Selection,
+) -> Result<(), Failure> {
+    call.caller.require(Need::Scope(Scope::Upload))?;
+    for id in &selection.video {
+        let video = own_video(gateway, call, id).await?;
+        if selection.action == Action::Purge && video.status() != VideoStatus::Trashed {
+            let what = format!("“{}” is no longer in the trash", video.title);
+            return Err(Failure::new(ErrorCode::Conflict, what).because("nothing was deleted"));
+        }
+    }
+    Ok(())
+}
+
+async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply {
+    let back = selection.back.as_str();
+    let (change, next_page) = match (selection.action, &selection.value) {
+        (Action::Share, _) => return share::ask_about(gateway, call, &selection.video).await,
+        (Action::Move | Action::Tag, None) => return ask_for_value(gateway, call, selection).await,
+        (Action::Move, Some(folder)) => {
+            return move_to(gateway, call, selection, folder.trim()).await;
+        }
+        (Action::Purge, _) if !selection.confirmed => {
+            let title = &format!("Delete {} for good?", counted(selection.video.len(), "video"));
+            let question =
+                Question { title, consequence: "this cannot be undone", yes: "Delete", back };
+            return Ok(question.ask(call, &Selection { confirmed: true, ..selection.clone() }));
+        }
+
+        (Action::Tag, Some(tags)) => (adding(tags), back),
+        // The list may be gone with its last video, and the trash has the way back.
+        (Action::Trash, _) => (Change::Trash, TRASH_PAGE),
+        (Action::Restore, _) => (Change::Restore, back),
+        (Action::Purge, _) => (Change::Purge, back),
+        (Action::Watched | Action::Unwatched | Action::Empty, _) => {
+            unreachable!("`act` does these")
+        }
+    };
+
+    call.audit(format!("{:?} {}", selection.action, selection.video.join(",")).to_lowercase());
+    for id in &selection.video {
+        gateway.library().change(call, id, change.clone(), false).await?;
+    }
+    Ok(Redirect::to(next_page).into_response())
+}
+
+fn adding(tags: &str) -> Change {
+    let tags = tags.split(',').map(str::trim).filter(|tag| !tag.is_empty()).map(vs_wire::parse_tag);
+    let set_tags = tags.map(|tag| (tag.key, tag.value)).collect();
+    Change::Edit(Box::new(Edit { set_tags, ..Edit::default() }))
+}
+
+async fn ask_for_value(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply {
+    let (verb, field) = if selection.action == Action::Move {
+        ("Move", folder_field(gateway, call, "value", "").await?)
+    } else {
+        (
+            "Tag",
+            html! { label { "Tags" input name="value" placeholder="holiday, grandma" required; } },
+        )
+    };
+
+    let title = format!("{verb} {}", counted(selection.video.len(), "video"));
+    let content = html! {
+        form.fields method="post" {
+            (hidden_fields(selection)) (field) (buttons(verb, &selection.back))
+        }
+    };
+    Ok(Frame::titled(&title).narrow(call, content))
+}
+
+async fn move_to(gateway: &Gateway, call: &Call, selection: &Selection, folder: &str) -> Reply {
+    let request = v1::MoveVideosRequest {
+        videos: selection.video.clone(),
+        folder: folder.to_owned(),
+        may_widen: selection.confirmed,
+        dry_run: false,
+    };
+    match gateway.library().move_videos(call, request).await {
+        Ok(_) => {
+            Ok(Redirect::to(&folder_page(FolderPath::of_tag(folder).as_str())).into_response())
+        }
+        Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
+            let confirmed = Selection { confirmed: true, ..selection.clone() };
+            Ok(Question::about_move(&refusal, &selection.back).ask(call, &confirmed))
+        }
+        Err(failure) => Err(failure.into()),
+    }
+}

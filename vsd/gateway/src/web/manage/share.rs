@@ -1,0 +1,294 @@
+//! The pages that make links to videos and folders, and that list and end them.
+
+use std::time::Duration;
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::{
+    error::Failure,
+    library::folder::FolderPath,
+    text::counted,
+    unit::{format_length, human_ago},
+};
+use vs_wire::{
+    TokenKind, TokenStatus,
+    v1::{self, create_token_request::Grant},
+};
+use vsd_access::tokens;
+use vsd_base::{
+    call::Call,
+    http::problem::{Reply, invalid},
+    system::wall_ms,
+};
+
+use super::edit::own_video;
+use crate::{
+    state::{Gateway, Shared},
+    web::parts::{
+        forms::{Fields, Question, buttons},
+        frame::Frame,
+        share_link::{caveat_note, link_box},
+        urls,
+        words::{DAY, date},
+    },
+};
+
+const VIDEOS_MAX: usize = 20;
+const DEFAULT_DAYS: u32 = 7;
+const LIFETIMES: [(u32, &str); 5] = [
+    (1, "For a day"),
+    (7, "For a week"),
+    (30, "For a month"),
+    (365, "For a year"),
+    (0, "Until I end it"),
+];
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct ShareForm {
+    /// At most 20 ids. Each gets a link of its own.
+    video: Vec<String>,
+    /// In place of videos.
+    folder: String,
+    /// 7 by default; with 0 the link does not expire.
+    days: Option<u32>,
+    download: bool,
+    /// Whom it is for, to tell links apart.
+    whom: String,
+    /// The second at which the video starts.
+    t: u32,
+}
+
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct EndedLink {
+    id: String,
+    #[serde(default)]
+    confirmed: bool,
+}
+
+/// One thing that is shared.
+struct Target {
+    title: String,
+    /// Its page for those who need no link.
+    page: String,
+    grant: Grant,
+}
+
+impl ShareForm {
+    /// There is at least one.
+    async fn targets(&self, gateway: &Gateway, call: &Call) -> Result<Vec<Target>, Failure> {
+        let download = self.download;
+        if !self.folder.is_empty() {
+            let grant =
+                Grant::FolderLink(v1::FolderLinkGrant { folder: self.folder.clone(), download });
+            return Ok(vec![Target {
+                title: self.folder.clone(),
+                page: urls::folder_page(&self.folder),
+                grant,
+            }]);
+        }
+        if !(1..=VIDEOS_MAX).contains(&self.video.len()) {
+            return Err(invalid(format!("share between 1 and {VIDEOS_MAX} videos at a time"))
+                .hint("to share more, move them into a folder and share that"));
+        }
+
+        let mut targets = Vec::new();
+        for name in &self.video {
+            let v1::Video { id, title, .. } = own_video(gateway, call, name).await?;
+            let page = urls::watch_page(call, &id);
+            targets.push(Target {
+                title,
+                page,
+                grant: Grant::Link(v1::LinkGrant { video: id, download }),
+            });
+        }
+        Ok(targets)
+    }
+}
+
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    Fields(form): Fields<ShareForm>,
+) -> Reply {
+    ask(&gateway, &call, &form).await
+}
+
+/// The same page for selected videos.
+pub(super) async fn ask_about(gateway: &Gateway, call: &Call, videos: &[String]) -> Reply {
+    ask(gateway, call, &ShareForm { video: videos.to_vec(), ..ShareForm::default() }).await
+}
+
+async fn ask(gateway: &Gateway, call: &Call, form: &ShareForm) -> Reply {
+    let targets = form.targets(gateway, call).await?;
+    let title = match &targets[..] {
+        [only] => format!("Share “{}”", only.title),
+        _ => format!("Share {}", counted(targets.len(), "video")),
+    };
+
+    let (reached, all) = match form.folder.as_str() {
+        "" => (0, 0),
+        folder => {
+            gateway.library().reach_of_link(&call.caller, &FolderPath::of_tag(folder)).await?
+        }
+    };
+
+    let base = gateway.access.link_base(call);
+    let content = html! {
+        @if call.caller.account().is_some() {
+            @if reached < all {
+                p.note {
+                    "The link will show " (reached) " of " (counted(all, "video")) ". "
+                    "The others are private, or not yours to share."
+                }
+            }
+            (options(form, &targets[0].page))
+        } @else {
+            p {
+                "This library has no accounts, so whoever can open this address can see and "
+                "change all of it."
+            }
+            (caveat_note(call, &base))
+            @for target in &targets {
+                (link_box(&target.title, &format!("{}{}", base.url, target.page)))
+            }
+        }
+    };
+    Ok(Frame::titled(&title).narrow(call, content))
+}
+
+fn options(form: &ShareForm, back: &str) -> Markup {
+    html! {
+        p {
+            "Whoever has the link can watch, without an account."
+            @if !form.folder.is_empty() {
+                " It also shows videos that are added later, but none that is marked as private "
+                "itself."
+            }
+            @if form.video.len() > 1 {
+                " Each video gets its own link. For one link, move them into a folder and share "
+                "that."
+            }
+        }
+        form.fields method="post" action="/share" {
+            @for video in &form.video { input type="hidden" name="video" value=(video); }
+            input type="hidden" name="folder" value=(form.folder);
+            label {
+                "The link works"
+                select name="days" {
+                    @for (days, label) in LIFETIMES {
+                        option value=(days) selected[days == DEFAULT_DAYS] { (label) }
+                    }
+                }
+            }
+            label {
+                "Whom it is for, to find it again"
+                input name="whom" maxlength="40" placeholder="Optional";
+            }
+            label.row { input type="checkbox" name="download" value="true"; "Allow downloads" }
+            @if form.t > 0 {
+                label.row {
+                    input type="checkbox" name="t" value=(form.t);
+                    "Start at " (format_length(u64::from(form.t) * 1_000))
+                }
+            }
+            (buttons("Create link", back))
+        }
+    }
+}
+
+pub(crate) async fn create(
+    State(gateway): Shared,
+    call: Call,
+    Fields(form): Fields<ShareForm>,
+) -> Reply {
+    let targets = form.targets(&gateway, &call).await?;
+    let days = form.days.unwrap_or(DEFAULT_DAYS);
+    let lifetime = (days > 0).then(|| Duration::from_secs(86_400) * days);
+    let start = if form.t > 0 { format!("?t={}", form.t) } else { String::new() };
+    let base = gateway.access.link_base(&call);
+    if targets.len() > 1 {
+        call.audit(format!("links {}", form.video.join(",")));
+    }
+
+    let mut boxes = Vec::new();
+    for target in &targets {
+        let label = match form.whom.trim() {
+            "" => target.title.clone(),
+            whom => format!("{:.150}, for {whom:.40}", target.title),
+        };
+        let (_, secret) =
+            gateway.access.issue(&call, target.grant.clone(), lifetime, label).await?;
+        boxes.push(link_box(&target.title, &format!("{}/s/{}{start}", base.url, secret.reveal())));
+    }
+
+    let content = html! {
+        p { "Copy it now, because it is shown only once. You can always make another." }
+        (caveat_note(&call, &base))
+        @for link in boxes { (link) }
+        p.row { a.button href=(targets[0].page) { "Done" } a href="/links" { "All shared links" } }
+    };
+    Ok(Frame::titled("Your link").narrow(&call, content))
+}
+
+pub(crate) async fn list(State(gateway): Shared, call: Call) -> Reply {
+    let mut links = tokens::list(&gateway.node.meta, &call.caller).await?;
+    links.retain(|link| link.kind() == TokenKind::Link);
+    links.retain(|link| matches!(link.status(), TokenStatus::Valid | TokenStatus::Suspended));
+
+    let content = html! {
+        @if links.is_empty() {
+            p { "Nothing is shared. Open a video or a folder, and choose Share." }
+        }
+        form method="post" { ul.lines { @for link in &links { (line_of(link)) } } }
+    };
+    Ok(Frame::titled("Shared links").narrow(&call, content))
+}
+
+fn line_of(link: &v1::TokenInfo) -> Markup {
+    let age = Duration::from_millis(wall_ms().saturating_sub(link.created_at_ms));
+    let until = link.expires_at_ms.and_then(|at_ms| date(at_ms, DAY));
+    html! {
+        li {
+            div {
+                strong dir="auto" { (link.label) }
+                p.muted {
+                    @if link.folder.is_empty() { "Video" } @else { "Folder " (link.folder) }
+                    " · by " (link.account) ", " (human_ago(age))
+                    @if let Some(until) = until {
+                        " · until " (until)
+                    } @else {
+                        " · does not expire"
+                    }
+                    @if link.scopes == ["download"] { " · with downloads" }
+                    @if link.status() == TokenStatus::Suspended { " · does not work at present" }
+                }
+            }
+            button name="id" value=(link.id) aria-label={ "End the link to " (link.label) } {
+                "End"
+            }
+        }
+    }
+}
+
+pub(crate) async fn end(
+    State(gateway): Shared,
+    call: Call,
+    Fields(EndedLink { id, confirmed }): Fields<EndedLink>,
+) -> Reply {
+    if !confirmed {
+        let consequence = "whoever has it can no longer watch. This cannot be undone";
+        let question =
+            Question { title: "End this link?", consequence, yes: "End", back: "/links" };
+        return Ok(question.ask(&call, &[("id", id.as_str()), ("confirmed", "true")]));
+    }
+
+    let request = v1::RevokeTokenRequest { id, dry_run: false, ends_links: None };
+    tokens::revoke(&gateway.node.meta, &call, &request).await?;
+    Ok(Redirect::to("/links").into_response())
+}

@@ -1,0 +1,121 @@
+//! Failures for people who have never seen a terminal: without commands, codes and ids.
+
+use axum::{
+    Extension,
+    extract::Request,
+    middleware::Next,
+    response::{IntoResponse, Redirect, Response},
+};
+use maud::{Markup, html};
+use vs_client::span::Span;
+use vs_core::error::{ErrorCode, Failure};
+use vsd_base::{
+    call::Call,
+    http::{problem::Problem, request::wants_page},
+};
+
+use super::{frame::Frame, urls::with_query};
+use crate::dav::is_dav_path;
+
+/// A sentence with one of these is meant for a terminal or a program.
+const TECHNICAL: [&str; 6] = ["vsctl", "vsd ", "`--", "openapi", "VS-E", "the role "];
+const SHORT_ID_CHARS: usize = 8;
+
+/// The middleware that shows a browser a page instead of the JSON of a [`Problem`].
+pub(crate) async fn problems_as_pages(call: Call, request: Request, next: Next) -> Response {
+    if !wants_page(request.headers()) || is_dav_path(request.uri().path()) {
+        return next.run(request).await;
+    }
+
+    // A form cannot be sent again by a redirect.
+    let asked = request.uri().path_and_query().filter(|_| request.method().is_safe());
+    let asked = asked.map_or("/".to_owned(), ToString::to_string);
+
+    let response = next.run(request).await;
+    let Some(problem) = response.extensions().get::<Problem>() else {
+        return response;
+    };
+
+    // Whoever has a link has no account to log in with.
+    if problem.1.code == ErrorCode::Unauthenticated && call.link.is_none() {
+        return Redirect::to(&with_query("/login", &[("next", &asked)])).into_response();
+    }
+    problem_page(&call, problem)
+}
+
+pub(crate) fn problem_page(call: &Call, Problem(status, failure): &Problem) -> Response {
+    let (what, more) = explain(failure);
+    let content = html! {
+        .empty {
+            h1.sentence { (what) }
+            @for sentence in more { p.sentence { (sentence) "." } }
+            @if let Some(id) = Span::current().trace_id() { p.muted { "Request " (id) } }
+            button data-back hidden { "Go back" } " "
+            @if call.link.is_none() { a.button href="/" { "Back to the library" } }
+        }
+    };
+    let frame = Frame::titled(status.canonical_reason().unwrap_or("Error"));
+    (*status, Extension(failure.code), frame.around(call, content)).into_response()
+}
+
+/// Shows a form again with what was typed. `show` gets the note that says why it was refused.
+pub(crate) fn form_again(failure: Failure, show: impl FnOnce(Markup) -> Response) -> Response {
+    let Problem(status, failure) = failure.into();
+    let (what, more) = explain(&failure);
+    let note = html! {
+        .note role="alert" {
+            p.sentence { (what) "." }
+            @for sentence in more { p.sentence { (sentence) "." } }
+        }
+    };
+    (status, Extension(failure.code), show(note)).into_response()
+}
+
+/// What has happened, and further sentences on why and what to do.
+fn explain(failure: &Failure) -> (String, Vec<String>) {
+    use ErrorCode::{Conflict, Denied, Invalid, Limited, MediaRejected, NoSpace, Unauthenticated};
+
+    let (what, advice) = in_general(failure.code);
+    let is_about_the_request = matches!(
+        failure.code,
+        Conflict | Denied | Invalid | Limited | MediaRejected | NoSpace | Unauthenticated
+    );
+    let Some(what) = for_people(&failure.what).filter(|_| is_about_the_request) else {
+        return (what.to_owned(), vec![advice.to_owned()]);
+    };
+
+    let mut more: Vec<_> = failure.why.iter().filter_map(|why| for_people(why)).collect();
+    more.push(failure.hint.as_deref().and_then(for_people).unwrap_or(advice.to_owned()));
+    (what, more)
+}
+
+fn in_general(code: ErrorCode) -> (&'static str, &'static str) {
+    let ask = "ask the person who runs this library";
+    match code {
+        ErrorCode::NotFound | ErrorCode::Ambiguous => {
+            ("there is nothing here", "it may have been moved or deleted, or the address is wrong")
+        }
+        ErrorCode::Invalid => ("that did not work", "check what you have entered, and try again"),
+        ErrorCode::Conflict => {
+            ("that cannot be done right now", "load the page again, or try later")
+        }
+        ErrorCode::Unauthenticated => {
+            ("you are not logged in", "try again, or ask for an invitation")
+        }
+        ErrorCode::Denied => ("you may not do that", ask),
+        ErrorCode::OtherServer => ("a service that the library needs has failed", ask),
+        ErrorCode::NoSpace => ("the library is full", ask),
+        ErrorCode::NotSupported => ("this has to wait until an upgrade is finished", ask),
+        _ if code.is_retryable() => ("the library is not ready right now", "try again in a minute"),
+        _ => ("something went wrong in the library", ask),
+    }
+}
+
+/// `None` for a sentence that names a command or an id.
+pub(crate) fn for_people(sentence: &str) -> Option<String> {
+    let is_id =
+        |word: &str| word.len() >= SHORT_ID_CHARS && word.chars().all(|c| c.is_ascii_hexdigit());
+    let has_id = sentence.split([' ', '-', '`', ',', ':']).any(is_id);
+    let is_technical = has_id || TECHNICAL.iter().any(|sign| sentence.contains(sign));
+    (!is_technical).then(|| sentence.replace('`', "\""))
+}

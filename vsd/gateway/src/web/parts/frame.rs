@@ -1,0 +1,148 @@
+//! What is around every page: head, navigation and the Content-Security-Policy.
+
+use axum::{
+    http::header,
+    response::{Html, IntoResponse, Response},
+};
+use maud::{DOCTYPE, Markup, html};
+use vsd_base::call::Call;
+use vsd_core_state::meta::table::Scope;
+
+use super::assets::asset_url;
+
+const POLICY: &str = "default-src 'none'; script-src 'self'; img-src 'self'; manifest-src 'self'; \
+                      media-src 'self' blob: data:; form-action 'self'; base-uri 'none'; \
+                      frame-ancestors 'none'";
+/// The hashes of the style elements that the player's controls create, one on each line.
+const PLAYER_STYLES: &str = include_str!("../../assets/vendor/media-chrome.styles");
+
+/// The name and the path of a page in the navigation, and what it needs.
+type Destination = (&'static str, &'static str, Scope);
+
+const MAIN_PAGES: [Destination; 5] = [
+    ("Library", "/", Scope::Read),
+    ("Series", "/browse/series", Scope::Read),
+    ("Folders", "/browse/folders", Scope::Read),
+    ("Timeline", "/browse/timeline", Scope::Read),
+    ("Upload", "/upload", Scope::Upload),
+];
+const MENU_PAGES: [Destination; 3] = [
+    ("Live", "/live", Scope::Read),
+    ("Trash", "/?tab=trash", Scope::Upload),
+    ("Status", "/status", Scope::Operate),
+];
+/// Only a library with accounts has these.
+const ACCOUNT_PAGES: [Destination; 3] = [
+    ("Shared links", "/links", Scope::Upload),
+    ("People", "/people", Scope::Admin),
+    ("Change password", "/password", Scope::Read),
+];
+
+/// What differs between the frames of pages.
+#[derive(Default)]
+pub(crate) struct Frame<'a> {
+    pub(crate) title: &'a str,
+    /// The text of the search box.
+    pub(crate) search: &'a str,
+    /// Further elements of the head.
+    pub(crate) head: Markup,
+    /// The origins of other gateways, which the player may turn to.
+    pub(crate) gateways: &'a [String],
+    /// The script of its player, if it has one.
+    pub(crate) player: Option<&'a str>,
+    /// A browser without script loads it again and again.
+    pub(crate) is_live: bool,
+}
+
+impl<'a> Frame<'a> {
+    pub(crate) fn titled(title: &'a str) -> Self {
+        Self { title, ..Self::default() }
+    }
+
+    /// A page of one column, below its title.
+    pub(crate) fn narrow(&self, call: &Call, content: Markup) -> Response {
+        self.around(call, html! { .narrow { h1 dir="auto" { (self.title) } (content) } })
+    }
+
+    /// The whole page, with what this caller may use in its header.
+    pub(crate) fn around(&self, call: &Call, content: Markup) -> Response {
+        let page = html! {
+            (DOCTYPE)
+            html lang="en" {
+                head { (self.head(call)) }
+                body { (self.header(call)) main #main { (content) } }
+            }
+        };
+        ([(header::CONTENT_SECURITY_POLICY, self.policy())], Html(page.0)).into_response()
+    }
+
+    fn policy(&self) -> String {
+        let mut styles = vec!["'self'"];
+        if self.player.is_some() {
+            styles.extend(PLAYER_STYLES.lines());
+        }
+        let mut origins = vec!["'self'"];
+        origins.extend(self.gateways.iter().map(String::as_str));
+
+        format!("{POLICY}; style-src {}; connect-src {}", styles.join(" "), origins.join(" "))
+    }
+
+    fn head(&self, call: &Call) -> Markup {
+        html! {
+            meta charset="utf-8";
+            meta name="viewport" content="width=device-width, initial-scale=1";
+            title { (self.title) " · V-Stack" }
+            (self.head)
+            link rel="icon" href=(asset_url("icon.svg"));
+            link rel="apple-touch-icon" href=(asset_url("icon.png"));
+            link rel="stylesheet" href=(asset_url("style.css"));
+            @if call.link.is_none() { link rel="manifest" href=(asset_url("app.webmanifest")); }
+            @if self.is_live { noscript { meta http-equiv="refresh" content="5"; } }
+            script type="module" src=(asset_url("app.js")) {}
+            @if let Some(player) = self.player {
+                link rel="stylesheet" href=(asset_url("player/player.css"));
+                script defer src=(asset_url("vendor/hls.min.js")) {}
+                script defer src=(asset_url("vendor/media-chrome.js")) {}
+                script type="module" src=(asset_url(player)) {}
+            }
+        }
+    }
+
+    fn header(&self, call: &Call) -> Markup {
+        let brand = html! { img src=(asset_url("icon.svg")) alt=""; span { "V-Stack" } };
+        if !call.caller.has(Scope::Read) {
+            return html! { header { .brand { (brand) } } };
+        }
+
+        let name = call.caller.holder().map(|holder| &holder.account.name);
+        html! {
+            header {
+                a.skip href="#main" { "Skip to the content" }
+                a.brand href="/" aria-label="V-Stack" { (brand) }
+                nav.tabs aria-label="Main" { (self.links(call, &MAIN_PAGES)) }
+                form role="search" action="/" {
+                    input type="search" name="q" value=(self.search)
+                        placeholder="Search" aria-label="Search";
+                }
+                details.menu {
+                    summary { "Menu" }
+                    nav aria-label="More" {
+                        (self.links(call, &MENU_PAGES))
+                        @if let Some(name) = name {
+                            (self.links(call, &ACCOUNT_PAGES))
+                            form method="post" action="/logout" { button { "Log out " (name) } }
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    fn links(&self, call: &Call, pages: &[Destination]) -> Markup {
+        html! {
+            @for (name, url, _) in pages.iter().filter(|(.., scope)| call.caller.has(*scope)) {
+                a href=(url) aria-current=[(*name == self.title).then_some("page")] { (name) }
+            }
+        }
+    }
+}

@@ -1,0 +1,10 @@
+//! What several pages are made of.
+
+pub(super) mod assets;
+pub(super) mod cards;
+pub(crate) mod errors;
+pub(super) mod forms;
+pub(super) mod frame;
+pub(super) mod share_link;
+pub(super) mod urls;
+pub(super) mod words;

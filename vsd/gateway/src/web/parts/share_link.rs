@@ -1,0 +1,82 @@
+//! A link as it is handed to somebody: to copy, to scan, and as messengers preview it.
+
+use maud::{Markup, PreEscaped, html};
+use qrcode::{QrCode, render::svg};
+use vsd_base::{
+    call::Call,
+    web_address::{Caveat, LinkBase},
+};
+use vsd_core_state::meta::table::Scope;
+
+use super::{urls, words::with_code};
+
+const PREVIEW_CHARS_MAX: usize = 200;
+
+pub(crate) fn link_box(title: &str, url: &str) -> Markup {
+    html! {
+        .panel.share-link {
+            .qr role="img" aria-label="The link as a QR code" { (qr_code(url)) }
+            .fields {
+                label { "Link for " bdi { (title) } input readonly value=(url); }
+                .row {
+                    button.primary data-copy hidden aria-live="polite" { "Copy" }
+                    button data-send hidden { "Send…" }
+                }
+            }
+        }
+    }
+}
+
+/// The drawing has only numbers in it, and none of the text.
+fn qr_code(url: &str) -> Markup {
+    let Ok(code) = QrCode::new(url) else { return Markup::default() };
+    let file = code.render::<svg::Color<'_>>().module_dimensions(1, 1).build();
+    PreEscaped(file[file.find("<svg").unwrap_or(0)..].to_owned())
+}
+
+/// Says so if links will not simply open.
+pub(crate) fn caveat_note(call: &Call, base: &LinkBase) -> Markup {
+    let Some(caveat) = base.caveat else { return Markup::default() };
+    html! {
+        .note {
+            p.sentence {
+                (caveat.what()) "."
+                @if caveat == Caveat::UnknownCertificate {
+                    " Tell your visitors to choose “Advanced” there, and to go on."
+                }
+            }
+            @if call.caller.has(Scope::Operate) {
+                details {
+                    summary { "How to change that" } p.sentence { (with_code(caveat.remedy())) "." }
+                }
+            } @else {
+                p { "The person who runs this library can change that." }
+            }
+        }
+    }
+}
+
+/// The Open Graph tags of the page of a link. `cover` is the id of a video.
+pub(crate) fn preview(
+    call: &Call,
+    base: &LinkBase,
+    title: &str,
+    about: &str,
+    cover: Option<&str>,
+) -> Markup {
+    if call.link.is_none() {
+        return Markup::default();
+    }
+
+    let about: String = about.chars().take(PREVIEW_CHARS_MAX).collect();
+    html! {
+        meta name="robots" content="noindex";
+        meta property="og:type" content="video.other";
+        meta property="og:title" content=(title);
+        meta property="og:description" content=(about);
+        @if let Some(cover) = cover {
+            meta property="og:image" content={ (base.url) (urls::thumbnail(call, cover)) };
+            meta name="twitter:card" content="summary_large_image";
+        }
+    }
+}

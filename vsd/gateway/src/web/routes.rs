@@ -1,0 +1,187 @@
+//! The routes of the pages and their forms. A form that answers with a page has a question, or
+//! something to show once.
+
+use std::sync::Arc;
+
+use axum::http::StatusCode;
+use vsd_access::oidc::flow::Callback;
+use vsd_base::http::route::Route;
+use vsd_core_state::{access::routes::Need, meta::table::Scope};
+
+use super::{
+    account::{login, password, people, register, sign_on},
+    browse::{library, lists, shared},
+    live,
+    manage::{edit, folder, selection, share},
+    parts::assets,
+    status, upload, watch,
+};
+use crate::{live::streams::NewStream, state::Gateway};
+
+const READ: Need = Need::Scope(Scope::Read);
+const UPLOAD: Need = Need::Scope(Scope::Upload);
+const OPERATE: Need = Need::Scope(Scope::Operate);
+const ADMIN: Need = Need::Scope(Scope::Admin);
+
+const HTML: &str = "text/html";
+const FORM: &str = "application/x-www-form-urlencoded";
+
+type Routes = Vec<Route<Arc<Gateway>>>;
+
+pub(crate) fn all() -> Routes {
+    [watching(), managing(), streaming(), accounts()].into_iter().flatten().collect()
+}
+
+fn watching() -> Routes {
+    vec![
+        Route::new("GET /", READ, library::page)
+            .summary("The library page")
+            .query::<library::Shown>()
+            .gives(HTML),
+        Route::new("GET /browse/{list}", READ, lists::page)
+            .summary("The page folders, series, timeline, continue or next")
+            .query::<lists::Place>()
+            .gives(HTML),
+        Route::new("GET /watch/{id}", Need::Play, watch::page)
+            .summary("The page of a video")
+            .gives(HTML),
+        Route::new("GET /shared", Need::Play, shared::page)
+            .summary("The page of a link to a folder")
+            .query::<shared::Shown>()
+            .gives(HTML),
+        Route::new("GET /status", OPERATE, status::page).summary("The status page").gives(HTML),
+        Route::new("GET /assets/{version}/{file}", Need::Nothing, assets::asset)
+            .summary("Style sheet, scripts and icon")
+            .gives("*/*"),
+        Route::new("GET /assets/{version}/{folder}/{file}", Need::Nothing, assets::asset)
+            .summary("Those of the player and of uploads")
+            .gives("*/*"),
+    ]
+}
+
+fn managing() -> Routes {
+    vec![
+        Route::new("GET /upload", UPLOAD, upload::page)
+            .summary("The upload page")
+            .query::<upload::Posted>()
+            .gives(HTML),
+        Route::new("POST /watch/{id}", UPLOAD, watch::change)
+            .summary("Its forms: save, trash or restore")
+            .takes::<watch::PageForm>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+        Route::new("GET /edit/{id}", UPLOAD, edit::page)
+            .summary("The page that edits a video")
+            .gives(HTML),
+        Route::new("POST /edit/{id}", UPLOAD, edit::save)
+            .summary("Save it")
+            .takes::<edit::VideoForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "To the video"),
+        Route::new("POST /edit/{id}/remove", UPLOAD, edit::remove_track)
+            .summary("Remove its poster or subtitles")
+            .takes::<edit::TrackForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+        Route::new("GET /edit", UPLOAD, folder::page)
+            .summary("The page that edits a folder")
+            .query::<folder::FolderForm>()
+            .gives(HTML),
+        Route::new("POST /edit", UPLOAD, folder::save)
+            .summary("Save it")
+            .takes::<folder::FolderForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "To the folder"),
+        Route::new("POST /selection", READ, selection::act)
+            .summary("Mark videos as watched; with the scope upload, also change them")
+            .takes::<selection::Selection>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "To a list"),
+        Route::new("GET /share", UPLOAD, share::page)
+            .summary("The page that shares videos or a folder")
+            .query::<share::ShareForm>()
+            .gives(HTML),
+        Route::new("POST /share", UPLOAD, share::create)
+            .summary("Make the links")
+            .takes::<share::ShareForm>(FORM)
+            .gives(HTML),
+        Route::new("GET /links", UPLOAD, share::list)
+            .summary("The page of shared links")
+            .gives(HTML),
+        Route::new("POST /links", UPLOAD, share::end)
+            .summary("End one")
+            .takes::<share::EndedLink>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+    ]
+}
+
+fn streaming() -> Routes {
+    vec![
+        Route::new("GET /live", READ, live::list)
+            .summary("The page of the live streams")
+            .gives(HTML),
+        Route::new("POST /live", UPLOAD, live::create)
+            .summary("Schedule one")
+            .takes::<NewStream>(FORM)
+            .gives(HTML),
+        Route::new("GET /live/{id}", UPLOAD, live::studio)
+            .summary("The page that sends camera or screen")
+            .gives(HTML),
+        Route::new("POST /live/{id}", UPLOAD, live::control)
+            .summary("Its forms: a new key, end or remove")
+            .takes::<live::StudioForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "To the recording, or to the list"),
+    ]
+}
+
+fn accounts() -> Routes {
+    vec![
+        Route::new("GET /login", Need::Nothing, login::page).summary("The log-in page").gives(HTML),
+        Route::new("POST /login", Need::Nothing, login::login)
+            .summary("Log in")
+            .takes::<login::LoginForm>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Sets the session cookie")
+            .answers(StatusCode::UNAUTHORIZED, "Wrong name or password")
+            .answers(StatusCode::TOO_MANY_REQUESTS, "Too many wrong passwords"),
+        Route::new("POST /logout", Need::Nothing, login::logout)
+            .summary("End the session")
+            .answers(StatusCode::SEE_OTHER, "To the log-in page"),
+        Route::new("GET /auth/oidc/login", Need::Nothing, sign_on::begin)
+            .summary("Begin single sign-on")
+            .query::<sign_on::Destination>()
+            .answers(StatusCode::SEE_OTHER, "To the provider"),
+        Route::new("GET /auth/oidc/callback", Need::Nothing, sign_on::finish)
+            .summary("Where the provider sends the browser back to")
+            .query::<Callback>()
+            .answers(StatusCode::SEE_OTHER, "Sets the session cookie"),
+        Route::new("GET /register", Need::Nothing, register::page)
+            .summary("The page for creating an account")
+            .gives(HTML),
+        Route::new("POST /register", Need::Nothing, register::register)
+            .summary("Create an account")
+            .takes::<register::RegisterForm>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Sets the session cookie"),
+        Route::new("GET /welcome/{secret}", Need::Nothing, password::welcome)
+            .summary("The page of an invitation")
+            .gives(HTML),
+        Route::new("POST /welcome/{secret}", Need::Nothing, password::accept)
+            .summary("Choose a password with it")
+            .takes::<password::PasswordForm>(FORM)
+            .answers(StatusCode::SEE_OTHER, "Sets the session cookie"),
+        Route::new("GET /password", Need::Account, password::page)
+            .summary("The page that changes one's password")
+            .gives(HTML),
+        Route::new("POST /password", Need::Account, password::change)
+            .summary("Change it")
+            .takes::<password::PasswordForm>(FORM)
+            .gives(HTML),
+        Route::new("GET /people", ADMIN, people::page)
+            .summary("The page of the accounts")
+            .gives(HTML),
+        Route::new("POST /people", ADMIN, people::change)
+            .summary("Add, invite, change or remove one")
+            .takes::<people::PersonForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+    ]
+}

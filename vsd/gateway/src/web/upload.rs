@@ -1,0 +1,119 @@
+//! The upload page. With script it uses tus; without, it posts its form and then shows what has
+//! become of the file.
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_wire::{
+    failure_from_wire,
+    v1::{self, SessionState},
+};
+use vsd_admin::doctor::safety::nodes_by_machine;
+use vsd_base::{
+    call::Call,
+    http::{problem::Reply, request::Params},
+};
+
+use super::{
+    manage::folder::folder_field,
+    parts::{assets::asset_url, frame::Frame},
+};
+use crate::state::Shared;
+
+/// The query string of the page.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct Posted {
+    /// The upload that the form has begun.
+    id: Option<String>,
+    /// The folder to upload into.
+    #[serde(default)]
+    folder: String,
+}
+
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    Params(posted): Params<Posted>,
+) -> Reply {
+    if let Some(id) = posted.id {
+        return progress(&call, gateway.node.uploader.describe_upload(&call, &id).await?);
+    }
+
+    let folder = folder_field(&gateway, &call, "folder", &posted.folder).await?;
+    let machines = nodes_by_machine(&gateway.node.meta.cluster_state().nodes).len();
+    let content = html! {
+        @if machines < 2 {
+            p.muted {
+                "This library is on one machine. Keep your own copy of what you cannot lose."
+            }
+        }
+        (form(&call, folder))
+    };
+    let head = html! { script type="module" src=(asset_url("upload/page.js")) {} };
+    Ok(Frame { head, ..Frame::titled("Upload") }.narrow(&call, content))
+}
+
+fn progress(call: &Call, session: v1::Session) -> Reply {
+    use SessionState::{Aborted, Failed, Ready, Rejected};
+
+    // A session that waits for a retry has a failure too, and goes on.
+    match (session.state(), session.failure) {
+        (Ready, _) => Ok(Redirect::to(&format!("/watch/{}", session.video)).into_response()),
+        (Rejected | Failed | Aborted, Some(failure)) => Err(failure_from_wire(failure).into()),
+        _ => {
+            let content = html! {
+                h1 { (session.title) }
+                p.note data-reload { "The video is being stored. Keep your file." }
+            };
+            Ok(Frame { title: "Upload", is_live: true, ..Frame::default() }.around(call, content))
+        }
+    }
+}
+
+fn form(call: &Call, folder: Markup) -> Markup {
+    html! {
+        form #upload.fields method="post" action="/upload" enctype="multipart/form-data"
+            data-account=[call.caller.holder().map(|holder| &holder.account.name)] {
+            #drop {
+                p #chosen role="status" {}
+                label { span { "Choose videos" } input #files type="file" name="file" required; }
+                label hidden {
+                    span { "Choose a folder" } input #directory type="file" webkitdirectory;
+                }
+            }
+            (folder)
+            @if call.caller.account().is_some() {
+                label.row {
+                    input type="checkbox" name="private" value="true";
+                    "Private: only for me and those who run the library"
+                }
+            }
+            details {
+                summary { "More options" }
+                .fields {
+                    label { "Title" input name="title" placeholder="The name of the file"; }
+                    label { "Description" textarea name="description" rows="2" {} }
+                    label { "Tags" input name="tags" placeholder="holiday, year=2024"; }
+                    label.row {
+                        input type="checkbox" name="renditions" value="auto";
+                        "Also make smaller sizes, for slow networks"
+                    }
+                }
+            }
+            .row { button.primary { "Upload" } a #uploaded.button hidden { "Open the folder" } }
+        }
+        p #tally role="status" {}
+        ul #transfers {}
+        template {
+            li.panel {
+                .heading { a dir="auto" {} button { "Cancel" } }
+                progress aria-label="Sent" {}
+                p.muted role="status" {}
+            }
+        }
+    }
+}

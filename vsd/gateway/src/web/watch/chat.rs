@@ -1,0 +1,39 @@
+//! The frame of the messages beside a video. `assets/streams/chat.js` fills it.
+
+use maud::{Markup, html};
+use vs_core::limit::MESSAGE_CHARS_MAX;
+use vs_wire::v1::{self, ChatMode};
+use vsd_base::call::Call;
+
+const MODES: [(ChatMode, &str); 3] = [
+    (ChatMode::Everyone, "Everybody, also guests with a link"),
+    (ChatMode::Accounts, "People with an account"),
+    (ChatMode::Off, "Nobody"),
+];
+
+pub(super) fn markup(call: &Call, video: &v1::Video) -> Markup {
+    let title = if video.stream() == v1::StreamState::None { "Comments" } else { "Chat" };
+    let needs_name = call.link.is_some() || call.caller.account().is_none();
+
+    html! {
+        section #chat.panel aria-label=(title) hidden {
+            h2 { (title) }
+            #messages role="log" tabindex="0" aria-label="Messages" {}
+            form.row {
+                input name="name" maxlength="40" placeholder="Name" aria-label="Your name"
+                    hidden[!needs_name];
+                input name="text" required autocomplete="off" maxlength=(MESSAGE_CHARS_MAX)
+                    placeholder="Message" aria-label="Your message" dir="auto";
+                button { "Post" }
+            }
+            p #refusal.sentence aria-live="polite" {}
+            details #rules hidden {
+                summary { "Who may write" }
+                select aria-label="Who may write" {
+                    @for (mode, label) in MODES { option value=(mode.name()) { (label) } }
+                }
+                p #muted.row {}
+            }
+        }
+    }
+}

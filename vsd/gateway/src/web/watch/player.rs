@@ -1,0 +1,119 @@
+//! The player: a video element, the controls of Media Chrome, and what the script needs to know.
+
+use maud::{Markup, html};
+use serde::Serialize;
+use vs_core::{
+    library::watching::{Languages, is_begun},
+    unit::format_length,
+};
+use vs_wire::v1;
+use vsd_base::call::Call;
+use vsd_core_media::playlists::presentation::{Audience, Presentation};
+
+use crate::web::parts::urls;
+
+pub(super) struct Player<'a> {
+    pub(super) video: &'a v1::Video,
+    pub(super) presentation: &'a Presentation,
+    pub(super) chapters: &'a [v1::Chapter],
+    pub(super) gateways: &'a [String],
+    /// `None` if nothing is remembered for the caller.
+    pub(super) languages: Option<Languages>,
+}
+
+/// The type of the same name in `assets/player/stream.js` describes the fields.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct VideoInfo<'a> {
+    base: String,
+    poster: String,
+    gateways: &'a [String],
+    storyboard: Option<String>,
+    chapters: Vec<Chapter>,
+    position_ms: u64,
+    duration_ms: u64,
+    languages: Option<&'a Languages>,
+    is_upright: bool,
+    needs_conversion: bool,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Chapter {
+    start_ms: u64,
+    label: String,
+}
+
+impl Player<'_> {
+    /// Without script, the browser shows its own controls.
+    pub(super) fn markup(&self, call: &Call) -> Markup {
+        let info = self.info(call);
+        html! {
+            media-controller #player.upright[info.is_upright] nohotkeys gesturesdisabled
+                data-info=(serde_json::json!(info)) {
+                video slot="media" controls playsinline preload="none" poster=(info.poster) {
+                    source src={ (info.base) "/all.m3u8" } type="application/vnd.apple.mpegurl";
+                }
+                (controls())
+            }
+        }
+    }
+
+    fn info(&self, call: &Call) -> VideoInfo<'_> {
+        let &v1::Video { position_ms, duration_ms, .. } = self.video;
+        let base = urls::video_files(call, &self.video.id);
+        let chapter = |chapter: &v1::Chapter| Chapter {
+            start_ms: chapter.start_ms,
+            label: format!("{} {}", format_length(chapter.start_ms), chapter.title),
+        };
+
+        // The smallest picture is the quickest to decode.
+        let smallest =
+            self.presentation.video(Audience::Browsers).pop().map(|stream| &stream.track);
+        let shape = smallest.map(|track| track.picture());
+        VideoInfo {
+            poster: urls::thumbnail(call, &self.video.id),
+            gateways: self.gateways,
+            storyboard: smallest
+                .map(|track| format!("{base}/{}/storyboard.vtt", self.presentation.path_of(track))),
+            chapters: self.chapters.iter().map(chapter).collect(),
+            position_ms: if is_begun(position_ms, duration_ms) { position_ms } else { 0 },
+            duration_ms,
+            languages: self.languages.as_ref(),
+            is_upright: shape.is_some_and(|shape| shape.height > shape.width),
+            needs_conversion: !self.presentation.plays_in_browsers(),
+            base,
+        }
+    }
+}
+
+/// All of them are inside the controller, so that they are there in full screen too.
+pub(super) fn controls() -> Markup {
+    html! {
+        p #trouble.note slot="top-chrome" role="alert" noautohide hidden {}
+        media-loading-indicator slot="centered-chrome" noautohide {}
+        .centre slot="centered-chrome" {
+            media-seek-backward-button seekoffset="10" notooltip {}
+            media-play-button notooltip {}
+            media-seek-forward-button seekoffset="10" notooltip {}
+        }
+        .bars {
+            media-time-range {}
+            .buttons {
+                media-play-button notooltip {}
+                media-mute-button notooltip {}
+                media-volume-range {}
+                media-time-display showduration notoggle {}
+                button #open-choices aria-expanded="false" aria-controls="choices" { "Settings" }
+                #choices role="group" aria-label="Settings" hidden {}
+                media-airplay-button notooltip {}
+                media-pip-button notooltip {}
+                media-fullscreen-button notooltip {}
+            }
+        }
+        #up-next noautohide hidden {
+            p role="status" dir="auto" {}
+            .row { button.primary { "Play now" } button data-cancel { "Cancel" } }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+//! Background work on videos that are already stored: indexing their fragments, making renditions,
+//! and making their tracks anew.
+//!
+//! [`vsd_core_media::encode`] and [`vsd_core_media::upload::index`] decide what is done. This module runs them
+//! as tasks.
+
+pub mod encoder_host;
+pub mod original;
+pub mod trials;
+pub mod whisper;
+
+use std::sync::Arc;
+
+use tokio_util::{sync::CancellationToken, task::TaskTracker};
+use vs_core::error::Failure;
+use vsd_base::{boxed, config::Config};
+use vsd_cluster::DaemonHost;
+use vsd_core_media::{
+    encode::{
+        planner::{Planned, keep_planning},
+        renditions::scheduler::keep_making_pieces,
+        worker::{Lane, keep_encoding},
+    },
+    upload::index::keep_indexing,
+};
+use vsd_core_state::meta::table::Role;
+
+use crate::encode::encoder_host::NodeEncoderHost;
+use original::WorkerTools;
+use whisper::Whisper;
+
+/// The tasks of this node that index and encode.
+#[derive(Debug, Default)]
+pub struct EncodeTasks {
+    tasks: TaskTracker,
+    stop: CancellationToken,
+}
+
+impl EncodeTasks {
+    /// Starts the indexer, which every node runs. A node with the role `worker` also plans and
+    /// does the jobs for workers.
+    pub fn start(tools: WorkerTools, encoder_host: Arc<NodeEncoderHost>, config: &Config) -> Self {
+        let running = Self::default();
+
+        running.spawn(index_fragments(tools.host.clone()));
+        if config.node.roles.contains(&Role::Worker) {
+            if !config.speech.model.as_os_str().is_empty() {
+                let host = tools.host.clone();
+                running.spawn(async move { keep_planning(&*host, Planned::Transcripts).await });
+            }
+            running.spawn(make_pieces(tools.host.clone(), encoder_host));
+            running.spawn(work(tools, Whisper::new(config)));
+        }
+        running
+    }
+
+    /// Ends the tasks. Another worker takes over an unfinished job when its lease expires.
+    #[boxed]
+    pub async fn stop(&self) {
+        self.stop.cancel();
+        self.tasks.close();
+        self.tasks.wait().await;
+    }
+
+    fn spawn(&self, work: impl Future<Output = ()> + Send + 'static) {
+        self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(Box::pin(work)));
+    }
+}
+
+async fn index_fragments(host: Arc<DaemonHost>) {
+    let warn = |asset, failure: &Failure| tracing::warn!(%asset, %failure, "cannot index the fragments; will retry");
+    Box::pin(keep_indexing(&*host, warn)).await;
+}
+
+async fn make_pieces(host: Arc<DaemonHost>, encoder_host: Arc<NodeEncoderHost>) {
+    encoder_host.try_hardware().await;
+    Box::pin(keep_making_pieces(&*host, &*encoder_host)).await;
+}
+
+async fn work(tools: WorkerTools, whisper: Whisper) {
+    let host = &*tools.host;
+    let warn = |job, failure: &Failure| tracing::warn!(%job, %failure, "cannot make a track");
+    let encode = |lane| Box::pin(keep_encoding(lane, host, &*tools.ffmpeg, &tools, &whisper, warn));
+    futures::future::join4(
+        Box::pin(keep_planning(host, Planned::Renditions)),
+        Box::pin(keep_planning(host, Planned::Probes)),
+        encode(Lane::Media),
+        encode(Lane::Transcripts),
+    )
+    .await;
+}

@@ -1,0 +1,139 @@
+//! Runs whisper.cpp as a confined child, like ffmpeg. Audio and text pass through pipes, so neither
+//! touches a disk.
+
+use serde::Deserialize;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    media::language::LanguageTag,
+};
+use vsd_base::config::{Config, MediaConfig, SpeechConfig};
+use vsd_core_media::{
+    encode::transcript::{Heard, SAMPLE_RATE, Transcriber, Utterance},
+    upload::host::ProcessError,
+};
+
+use crate::{
+    ffmpeg::child::{output_for_input, program_exists},
+    library::transcripts::HOW_TO_GET_WHISPER,
+};
+
+/// Reads standard input, writes JSON to standard output, and keeps cues to two lines.
+const ARGS: &str =
+    "--file - --output-json --output-file - --no-prints --max-len 84 --split-on-word";
+
+#[derive(Debug)]
+pub struct Whisper {
+    speech: SpeechConfig,
+    limits: MediaConfig,
+}
+
+#[derive(Deserialize)]
+struct Output {
+    result: Detected,
+    transcription: Vec<Segment>,
+}
+
+#[derive(Deserialize)]
+struct Detected {
+    language: String,
+}
+
+#[derive(Deserialize)]
+struct Segment {
+    offsets: Milliseconds,
+    text: String,
+}
+
+#[derive(Deserialize)]
+struct Milliseconds {
+    from: u64,
+    to: u64,
+}
+
+impl Whisper {
+    pub fn new(config: &Config) -> Self {
+        // It prints nothing until it has heard all of its input.
+        let limits = MediaConfig {
+            memory_max: config.speech.memory_max,
+            stall_timeout: config.media.timeout,
+            ..config.media.clone()
+        };
+        Self { speech: config.speech.clone(), limits }
+    }
+
+    pub fn what_is_missing(&self) -> Option<String> {
+        let SpeechConfig { program, model, .. } = &self.speech;
+        if model.as_os_str().is_empty() {
+            Some("speech.model is not set".to_owned())
+        } else if !model.is_file() {
+            Some(format!("the model {} is missing", model.display()))
+        } else {
+            (!program_exists(program))
+                .then(|| format!("the program {} is missing", program.display()))
+        }
+    }
+}
+
+impl Transcriber for Whisper {
+    fn is_installed(&self) -> bool {
+        self.what_is_missing().is_none()
+    }
+
+    async fn hear(&self, samples: &[u8], language: Option<&LanguageTag>) -> Result<Heard, Failure> {
+        let model = self.speech.model.to_string_lossy();
+        let language = language.map_or("auto", LanguageTag::primary);
+        let args: Vec<_> = ["--model", &model, "--language", language]
+            .into_iter()
+            .chain(ARGS.split(' '))
+            .collect();
+
+        let run = output_for_input(&self.limits, &self.speech.program, &args, wave_file(samples));
+        let printed = run.await.map_err(|error| match error {
+            ProcessError::NotRunnable(failure) => failure.hint(HOW_TO_GET_WHISPER),
+            error => Failure::from(error)
+                .because("check speech.model, and that speech.memory_max is enough for it"),
+        })?;
+
+        // It ends with success and without output when it does not know a language or an option.
+        let output: Output =
+            serde_json::from_str(&String::from_utf8_lossy(&printed)).map_err(|_| {
+                Failure::new(ErrorCode::MediaRejected, "whisper.cpp has printed no transcript")
+                    .because(format!(
+                        "it may not know the language `{language}`, or be older than 1.8"
+                    ))
+            })?;
+        let utterance = |Segment { offsets, text }| Utterance {
+            start_ms: offsets.from,
+            end_ms: offsets.to,
+            text,
+        };
+        Ok(Heard {
+            language: LanguageTag::parse(&output.result.language),
+            utterances: output.transcription.into_iter().map(utterance).collect(),
+        })
+    }
+}
+
+/// A WAV file with one channel of 16 bits.
+fn wave_file(samples: &[u8]) -> Vec<u8> {
+    const PCM: u16 = 1;
+    const CHANNELS: u16 = 1;
+    const SAMPLE_BYTES: u16 = 2;
+
+    let chunk = |name: &[u8], body: &[u8]| {
+        let length = u32::try_from(body.len()).expect("a window has a few minutes");
+        [name, &length.to_le_bytes(), body].concat()
+    };
+    let format = [
+        &PCM.to_le_bytes()[..],
+        &CHANNELS.to_le_bytes(),
+        &SAMPLE_RATE.to_le_bytes(),
+        &(SAMPLE_RATE * u32::from(SAMPLE_BYTES)).to_le_bytes(),
+        &SAMPLE_BYTES.to_le_bytes(),
+        &(8 * SAMPLE_BYTES).to_le_bytes(),
+    ];
+    chunk(
+        b"RIFF",
+        &[b"WAVE".to_vec(), chunk(b"fmt ", &format.concat()), chunk(b"data", samples)].concat(),
+    )
+}

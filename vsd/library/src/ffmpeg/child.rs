@@ -1,0 +1,544 @@
+//! Runs ffprobe, ffmpeg and whisper.cpp on untrusted files.
+//!
+//! Each has a process group of its own, low priority, no terminal, limited memory and processor
+//! time, and cannot write a regular file (its outputs are pipes). It is stopped with SIGTERM, then
+//! SIGKILL, and always reaped.
+
+use std::{
+    io::ErrorKind,
+    path::Path,
+    process::{ExitStatus, Stdio},
+    time::Duration,
+};
+
+use command_fds::{CommandFdExt, FdMapping};
+use nix::{
+    fcntl::{FcntlArg, fcntl},
+    sys::signal::{Signal, killpg},
+    unistd::Pid,
+};
+use tokio::{
+    io::{AsyncReadExt, AsyncWriteExt},
+    net::unix::pipe,
+    process::{Child, ChildStderr, ChildStdout, Command},
+    task::JoinHandle,
+    time::timeout,
+};
+use vs_core::error::{ErrorCode, Failure};
+use vsd_base::{boxed, config::MediaConfig};
+use vsd_core_media::{
+    encode::encoder::Priority,
+    upload::{
+        ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion},
+        host::ProcessError,
+        probe::PROBE_ARGS,
+        track_plan::{MediaPlan, plan_media},
+    },
+};
+
+use super::recorded;
+
+/// Containers that are opened, by ffmpeg's names. Playlists and anything else that names other
+/// files are not among them.
+const FORMATS: &str = "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,avi,flv,live_flv,mpegts,mpeg,ogg,mp3,\
+                       aac,flac,wav,ac3,eac3,asf,mxf";
+/// The first arguments of both programs. They look a minute into a recording for audio that begins
+/// late.
+pub(crate) fn common_args(input: &str) -> [&'static str; 10] {
+    let protocols = if input.starts_with("http:") { "file,pipe,http,tcp" } else { "file,pipe" };
+    [
+        "-v",
+        "level+error",
+        "-protocol_whitelist",
+        protocols,
+        "-format_whitelist",
+        FORMATS,
+        "-analyzeduration",
+        "60M",
+        "-probesize",
+        "100M",
+    ]
+}
+
+/// What `level+error` puts before ffmpeg's own messages. Its libraries print others, as libgcrypt
+/// does in containers.
+const LEVEL_TAGS: [&str; 3] = ["[error] ", "[fatal] ", "[panic] "];
+/// Bytes of a child's messages that are kept.
+const STDERR_BYTES_MAX: usize = 8 << 10;
+/// The first output is usually the video. With the usual 64 KiB, ffmpeg would stop whenever its
+/// reader does something else.
+const FIRST_PIPE_BYTES: i32 = 1 << 20;
+/// How long a child may take to end after SIGTERM.
+const TERM_GRACE: Duration = Duration::from_secs(2);
+/// How long a child may take to end once it has closed its output.
+const END_GRACE: Duration = Duration::from_secs(30);
+/// ffmpeg's exit status after a signal.
+const INTERRUPTED: i32 = 255;
+/// Exit statuses of the wrappers when the program cannot be started.
+const NOT_STARTED: [i32; 2] = [126, 127];
+/// Processor time after which the kernel stops a child.
+const CPU_SECONDS_MAX: u64 = 24 * 3600;
+
+/// A running child.
+#[derive(Debug)]
+pub(crate) struct ChildProcess {
+    child: Child,
+    stdout: ChildStdout,
+    /// What it writes to [`FIRST_OUTPUT_FD`] and the descriptors after it.
+    pub(crate) outputs: Vec<pipe::Receiver>,
+    stderr_head: JoinHandle<String>,
+}
+
+impl ChildProcess {
+    /// Starts `program` with `args`, and with this many pipes beside its standard output.
+    pub(crate) fn start(
+        media: &MediaConfig,
+        program: &Path,
+        args: &[String],
+        pipes: usize,
+        stdin: Stdio,
+        priority: Priority,
+    ) -> std::io::Result<Self> {
+        let mut outputs = Vec::new();
+        let mut mappings = Vec::new();
+        for child_fd in (FIRST_OUTPUT_FD..).take(pipes) {
+            let (sender, receiver) = pipe::pipe()?;
+            if child_fd == FIRST_OUTPUT_FD {
+                // The kernel refuses this beyond a quota, and the usual size is only slower.
+                let _ = fcntl(&receiver, FcntlArg::F_SETPIPE_SZ(FIRST_PIPE_BYTES));
+            }
+            outputs.push(receiver);
+            mappings.push(FdMapping { parent_fd: sender.into_blocking_fd()?, child_fd });
+        }
+
+        let cpu_seconds = CPU_SECONDS_MAX.min(media.timeout.0.as_secs().saturating_mul(4));
+        let nice = match priority {
+            Priority::Low => "10",
+            Priority::Lowest => "19",
+        };
+        let mut command = Command::new("setpriv");
+        command
+            // ends with the daemon, however that ends
+            .args(["--pdeathsig", "KILL", "nice", "-n", nice, "prlimit", "--fsize=0", "--core=0"])
+            .arg(format!("--as={}", media.memory_max.0))
+            .arg(format!("--cpu={cpu_seconds}"))
+            .arg("--")
+            .arg(program)
+            .args(args)
+            .stdin(stdin)
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .process_group(0)
+            .env_clear()
+            .env("PATH", std::env::var_os("PATH").unwrap_or_default())
+            .env("AV_LOG_FORCE_NOCOLOR", "1");
+        // mappings need a `fork`, which is slower
+        if pipes > 0 {
+            command.fd_mappings(mappings).map_err(std::io::Error::other)?;
+        }
+
+        let mut child = command.spawn()?;
+        let (Some(stdout), Some(stderr)) = (child.stdout.take(), child.stderr.take()) else {
+            return Err(std::io::Error::other("the child has no pipes"));
+        };
+        Ok(Self { child, stdout, outputs, stderr_head: tokio::spawn(read_head(stderr)) })
+    }
+
+    /// To be called once its output has ended: waits for the child to end, or stops it. Returns
+    /// whether it logged errors.
+    #[boxed]
+    pub(crate) async fn finish(
+        &mut self,
+        program: &Path,
+        source: &str,
+        ffmpeg: Option<FfmpegVersion>,
+    ) -> Result<bool, ProcessError> {
+        let ended = match timeout(END_GRACE, self.child.wait()).await {
+            Ok(ended) => ended,
+            Err(_) => self.end().await,
+        };
+        let status =
+            ended.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
+
+        let messages = timeout(END_GRACE, &mut self.stderr_head)
+            .await
+            .ok()
+            .and_then(Result::ok)
+            .unwrap_or_default();
+        let errors = logged_errors(&messages);
+
+        match status.code() {
+            Some(0) if errors.is_empty() => Ok(false),
+            Some(0) => {
+                let why = summarize_stderr(&errors, source);
+                tracing::info!(program = %program.display(), why, "a file was read with errors");
+                Ok(true)
+            }
+            Some(code) if NOT_STARTED.contains(&code) => Err(ProcessError::NotRunnable(
+                program_missing(program, &ErrorKind::NotFound.into()),
+            )),
+            Some(code)
+                if code != INTERRUPTED
+                    || ffmpeg.is_some_and(|version| !version.is_255_a_signal(&errors)) =>
+            {
+                let details = if errors.is_empty() { &messages } else { &errors };
+                Err(ProcessError::Failed(summarize_stderr(details, source)))
+            }
+            _ => Err(ProcessError::Killed(format!("{} ended with {status}", program.display()))),
+        }
+    }
+
+    /// Stops the child and everything it started.
+    #[boxed]
+    pub(crate) async fn stop(mut self) {
+        if let Err(error) = self.end().await {
+            tracing::warn!(%error, "cannot stop a child process");
+        }
+    }
+
+    async fn end(&mut self) -> std::io::Result<ExitStatus> {
+        self.signal(Signal::SIGTERM);
+        if let Ok(status) = timeout(TERM_GRACE, self.child.wait()).await {
+            return status;
+        }
+        self.signal(Signal::SIGKILL);
+        self.child.wait().await
+    }
+
+    fn signal(&self, signal: Signal) {
+        let Some(pid) = self.child.id().and_then(|id| i32::try_from(id).ok()) else { return };
+        // The group may have ended already.
+        let _ = killpg(Pid::from_raw(pid), signal);
+    }
+}
+
+impl Drop for ChildProcess {
+    /// The child still runs only if its task was cancelled; the runtime reaps it.
+    fn drop(&mut self) {
+        if self.child.id().is_some() {
+            self.signal(Signal::SIGKILL);
+        }
+    }
+}
+
+/// Reads all of a child's messages, or it would block, and keeps the first, which name the cause.
+async fn read_head(mut stderr: ChildStderr) -> String {
+    let mut kept = Vec::new();
+    let mut buffer = [0; 4096];
+    while let Ok(read @ 1..) = stderr.read(&mut buffer).await {
+        let room = STDERR_BYTES_MAX - kept.len();
+        kept.extend_from_slice(&buffer[..read.min(room)]);
+    }
+    String::from_utf8_lossy(&kept).into_owned()
+}
+
+/// Whether the program exists.
+pub fn program_exists(program: &Path) -> bool {
+    if program.components().count() > 1 {
+        return program.is_file();
+    }
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    std::env::split_paths(&path).any(|dir| dir.join(program).is_file())
+}
+
+/// The failure when a program is missing or cannot be started.
+pub(crate) fn program_missing(program: &Path, error: &std::io::Error) -> Failure {
+    Failure::new(ErrorCode::Internal, format!("cannot run {} on the server", program.display()))
+        .because(error)
+        .hint("install it on the server: apt-get install ffmpeg")
+}
+
+/// Why reading from a child failed.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum ChildReadError {
+    #[error("no output for {} s", .0.as_secs())]
+    Stalled(Duration),
+    #[error("it took longer than {} s", .0.as_secs())]
+    TooLong(Duration),
+    #[error("the pipe broke: {0}")]
+    Pipe(String),
+}
+
+impl ChildReadError {
+    /// Converts the error. `work` names what was stopped in its message.
+    pub(crate) fn to_process_error(&self, work: &str) -> ProcessError {
+        let why = format!("{work} was stopped: {self}");
+        match self {
+            Self::Stalled(_) | Self::Pipe(_) => ProcessError::Killed(why),
+            Self::TooLong(_) => ProcessError::TimedOut(why),
+        }
+    }
+}
+
+/// Limits the time without output, and the whole time.
+#[derive(Debug)]
+pub(crate) struct ReadDeadline {
+    stall: Duration,
+    total: Duration,
+    end: tokio::time::Instant,
+}
+
+impl ReadDeadline {
+    pub(crate) fn new(media: &MediaConfig) -> Self {
+        let total = media.timeout.0;
+        Self { stall: media.stall_timeout.0, total, end: tokio::time::Instant::now() + total }
+    }
+
+    /// Waits for one read, within both limits.
+    pub(crate) async fn read<T>(
+        &self,
+        reading: impl Future<Output = std::io::Result<T>>,
+    ) -> Result<T, ChildReadError> {
+        let stall = tokio::time::Instant::now() + self.stall;
+        match tokio::time::timeout_at(stall.min(self.end), reading).await {
+            Ok(Ok(read)) => Ok(read),
+            Ok(Err(error)) => Err(ChildReadError::Pipe(error.to_string())),
+            Err(_) if stall < self.end => Err(ChildReadError::Stalled(self.stall)),
+            Err(_) => Err(ChildReadError::TooLong(self.total)),
+        }
+    }
+}
+
+/// The lines that have a level, without it.
+fn logged_errors(messages: &str) -> String {
+    let untagged = |line: &str| {
+        LEVEL_TAGS.iter().find_map(|tag| line.split_once(tag)).map(|(a, b)| format!("{a}{b}\n"))
+    };
+    messages.lines().filter_map(untagged).collect()
+}
+
+/// The messages of ffmpeg or ffprobe as one line, without addresses, paths and repetitions.
+pub(crate) fn summarize_stderr(messages: &str, input: &str) -> String {
+    if messages.contains("Format not on whitelist") {
+        return "it is not a video or audio file in a supported container".to_owned();
+    }
+
+    let path = input.strip_prefix("file:").unwrap_or(input);
+    let mut lines: Vec<String> = Vec::new();
+    for line in messages.lines().map(str::trim).filter(|line| !line.is_empty()) {
+        let line = line.replace(input, "the file").replace(path, "the file");
+        let line = match line.strip_prefix('[').and_then(|rest| rest.split_once("] ")) {
+            Some((source, text)) => {
+                format!("{}: {text}", source.split(" @ ").next().unwrap_or(source))
+            }
+            None => line,
+        };
+        if !line.starts_with("Last message repeated") && !lines.contains(&line) {
+            lines.push(line);
+        }
+    }
+
+    lines.truncate(3);
+    if lines.is_empty() { "no reason was given".to_owned() } else { lines.join("; ") }
+}
+
+/// Longest standard output of a program.
+const ANSWER_BYTES_MAX: usize = 4 << 20;
+
+/// Probes the file at this URL and plans its tracks.
+#[boxed]
+pub(crate) async fn probe(media: &MediaConfig, input: &str) -> Result<MediaPlan, ProcessError> {
+    let args = [&common_args(input)[..], &PROBE_ARGS, &[input]].concat();
+    let report = output_of(media, &media.ffprobe, &args, input).await.map_err(in_plain_words)?;
+    let mut plan = plan_media(&report).map_err(|why| ProcessError::Failed(why.to_string()))?;
+
+    plan.source.recorded_ms = recorded::from_tags(&plan.date_tags);
+    Ok(plan)
+}
+
+/// Rewords the message with which ffprobe gives up on a file that it does not understand.
+fn in_plain_words(error: ProcessError) -> ProcessError {
+    match error {
+        ProcessError::Failed(why) => ProcessError::Failed(why.replace(
+            "the file: Invalid data found when processing input",
+            "it is not a video, or it is damaged",
+        )),
+        other => other,
+    }
+}
+
+/// Asks the configured ffmpeg for its version.
+pub(crate) async fn ffmpeg_version(media: &MediaConfig) -> Result<FfmpegVersion, Failure> {
+    match output_of(media, &media.ffmpeg, &["-version"], "-version").await {
+        Ok(output) => Ok(FfmpegVersion::parse(&String::from_utf8_lossy(&output))),
+        // a wrapper may not know the option
+        Err(ProcessError::Failed(_)) => Ok(FfmpegVersion::parse("")),
+        Err(ProcessError::Killed(why) | ProcessError::TimedOut(why)) => {
+            Err(Failure::new(ErrorCode::Internal, why))
+        }
+        Err(ProcessError::NotRunnable(failure)) => Err(failure),
+    }
+}
+
+/// Runs a program to its end, and returns its standard output.
+#[boxed]
+pub async fn output_of(
+    media: &MediaConfig,
+    program: &Path,
+    args: &[&str],
+    source: &str,
+) -> Result<Vec<u8>, ProcessError> {
+    run_to_end(media, program, args, source, None).await
+}
+
+/// The same for a program that reads these bytes from its standard input.
+pub(crate) async fn output_for_input(
+    media: &MediaConfig,
+    program: &Path,
+    args: &[&str],
+    input: Vec<u8>,
+) -> Result<Vec<u8>, ProcessError> {
+    run_to_end(media, program, args, "standard input", Some(input)).await
+}
+
+async fn run_to_end(
+    media: &MediaConfig,
+    program: &Path,
+    args: &[&str],
+    source: &str,
+    input: Option<Vec<u8>>,
+) -> Result<Vec<u8>, ProcessError> {
+    let args: Vec<_> = args.iter().map(|&arg| arg.to_owned()).collect();
+    let stdin = if input.is_some() { Stdio::piped() } else { Stdio::null() };
+    let started = ChildProcess::start(media, program, &args, 0, stdin, Priority::Low);
+    let mut child =
+        started.map_err(|error| ProcessError::NotRunnable(program_missing(program, &error)))?;
+
+    // The task ends with the input or with the process, whose status then tells what went wrong.
+    if let Some((mut stdin, input)) = child.child.stdin.take().zip(input) {
+        tokio::spawn(async move { stdin.write_all(&input).await });
+    }
+
+    let answer = match read(media, program, &mut child).await {
+        Ok(answer) => answer,
+        Err(failed) => {
+            child.stop().await;
+            return Err(failed);
+        }
+    };
+    child.finish(program, source, None).await?;
+    Ok(answer)
+}
+
+async fn read(
+    media: &MediaConfig,
+    program: &Path,
+    child: &mut ChildProcess,
+) -> Result<Vec<u8>, ProcessError> {
+    let work =
+        if program == media.ffprobe { "the probe".into() } else { program.to_string_lossy() };
+    let deadline = ReadDeadline::new(media);
+    let mut answer = Vec::new();
+    let mut buffer = vec![0; 64 << 10];
+    loop {
+        let read = deadline.read(child.stdout.read(&mut buffer)).await;
+        match read.map_err(|stopped| stopped.to_process_error(&work))? {
+            0 => return Ok(answer),
+            read if answer.len() + read <= ANSWER_BYTES_MAX => {
+                answer.extend_from_slice(&buffer[..read])
+            }
+            _ => return Err(ProcessError::Failed(format!("the answer of {work} is too long"))),
+        }
+    }
+}
+
+/// Fails if ffprobe or ffmpeg is missing on this machine.
+pub(crate) fn check_programs(media: &MediaConfig) -> Result<(), Failure> {
+    match [&media.ffprobe, &media.ffmpeg].into_iter().find(|program| !program_exists(program)) {
+        Some(program) => Err(program_missing(program, &ErrorKind::NotFound.into())),
+        None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reason_is_free_of_addresses_and_paths() {
+        let messages = "[mov,mp4 @ 0x56194aca] moov atom not found\nfile:/s/x: Invalid data\n    \
+                        Last message repeated 1 times\n[mov,mp4 @ 0x56194acae999] moov atom not \
+                        found\n";
+        assert_eq!(
+            summarize_stderr(messages, "file:/s/x"),
+            "mov,mp4: moov atom not found; the file: Invalid data"
+        );
+    }
+
+    #[tokio::test]
+    async fn a_child_that_hangs_is_stopped_and_reaped() {
+        let media = MediaConfig {
+            stall_timeout: vsd_base::config::HumanDuration(Duration::from_millis(200)),
+            ..MediaConfig::default()
+        };
+        let mut child = ChildProcess::start(
+            &media,
+            Path::new("sleep"),
+            &["60".to_owned()],
+            0,
+            Stdio::null(),
+            Priority::Low,
+        )
+        .expect("started");
+        let pid = child.child.id().expect("running");
+        let deadline = ReadDeadline::new(&media);
+        let read = deadline.read(child.stdout.read(&mut [0; 8])).await;
+        assert_eq!(read, Err(ChildReadError::Stalled(Duration::from_millis(200))));
+        child.stop().await;
+        assert!(!Path::new(&format!("/proc/{pid}")).exists(), "no zombie is left");
+    }
+
+    #[tokio::test]
+    async fn only_errors_of_ffmpeg_count_against_a_file() {
+        let (media, noise) = (
+            MediaConfig::default(),
+            "echo 'Warning: using insecure memory!' >&2; exec ffmpeg \"$@\"",
+        );
+        let run = async |format: &str| {
+            let common =
+                common_args("").map(|arg| if arg == FORMATS { "s16le" } else { arg }).join(" ");
+            let line =
+                format!("ffmpeg -nostdin {common} -f {format} -i /dev/zero -t 0.1 -f null -");
+            let args: Vec<_> =
+                ["-c", noise].into_iter().chain(line.split(' ')).map(str::to_owned).collect();
+            let mut child = ChildProcess::start(
+                &media,
+                Path::new("bash"),
+                &args,
+                0,
+                Stdio::null(),
+                Priority::Low,
+            )
+            .expect("started");
+            child.finish(Path::new("bash"), "/dev/zero", None).await
+        };
+        assert!(matches!(run("s16le").await, Ok(false)));
+        let failed = run("unknown").await;
+        assert!(
+            matches!(&failed, Err(ProcessError::Failed(why)) if why.contains("Unknown input") && !why.contains("insecure")),
+            "{failed:?}"
+        );
+    }
+
+    #[tokio::test]
+    async fn a_child_cannot_write_a_file() {
+        let scratch = tempfile::tempdir().expect("a scratch folder");
+        let target = scratch.path().join("x");
+        let args = ["-c".to_owned(), format!("echo secret > {}", target.display())];
+        let mut child = ChildProcess::start(
+            &MediaConfig::default(),
+            Path::new("bash"),
+            &args,
+            0,
+            Stdio::null(),
+            Priority::Low,
+        )
+        .expect("started");
+        let ended = child.finish(Path::new("bash"), "x", None).await;
+        assert!(
+            matches!(ended, Err(ProcessError::Failed(_) | ProcessError::Killed(_))),
+            "{ended:?}"
+        );
+        assert_eq!(std::fs::metadata(&target).map_or(0, |meta| meta.len()), 0);
+    }
+}

@@ -1,0 +1,187 @@
+//! Starts ffmpeg on a file or on bytes in memory, and reads its outputs.
+
+use std::{
+    process::Stdio,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
+};
+
+use bytes::Bytes;
+use futures::{StreamExt, channel::mpsc};
+use tokio::{io::AsyncWriteExt, net::unix::pipe, sync::OnceCell};
+use tokio_stream::StreamMap;
+use tokio_util::io::ReaderStream;
+use vs_core::error::Failure;
+use vsd_base::{boxed, config::MediaConfig};
+use vsd_core_media::{
+    encode::encoder::{Encoder, Priority},
+    upload::{
+        ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
+        host::{ProcessError, Program},
+        track_plan::{MediaPlan, TrackPlan},
+    },
+};
+
+use super::child::{
+    ChildProcess, ChildReadError, ReadDeadline, common_args, ffmpeg_version, probe, program_missing,
+};
+
+/// Read from ffmpeg at a time.
+const READ_BYTES: usize = 256 << 10;
+const STDIN: &str = "pipe:0";
+
+/// Starts ffmpeg processes, and remembers ffmpeg's version.
+#[derive(Clone, Debug)]
+pub struct FfmpegRunner {
+    media: MediaConfig,
+    priority: Priority,
+    version: Arc<OnceCell<FfmpegVersion>>,
+}
+
+impl FfmpegRunner {
+    pub fn new(media: MediaConfig) -> Self {
+        Self { media, priority: Priority::Low, version: Arc::default() }
+    }
+
+    /// The same ffmpeg under other limits.
+    pub fn limited(&self, media: MediaConfig, priority: Priority) -> Self {
+        Self { media, priority, version: self.version.clone() }
+    }
+
+    /// Probes the file at this URL and plans its tracks.
+    #[boxed]
+    pub async fn probe(&self, input: &str) -> Result<MediaPlan, ProcessError> {
+        probe(&self.media, input).await
+    }
+
+    /// Starts a pass that makes these tracks of the file at this URL.
+    pub(crate) async fn start_pass(
+        &self,
+        input: &str,
+        plan: &MediaPlan,
+        tracks: &[TrackPlan],
+    ) -> Result<Ffmpeg, Failure> {
+        let args = pass_args(input, plan, tracks, self.version().await?);
+        self.run(args, tracks.len(), input, Stdio::null()).await
+    }
+
+    /// Starts ffmpeg with `args` after the common arguments, and with `outputs` pipes to read from.
+    async fn run(
+        &self,
+        args: Vec<String>,
+        outputs: usize,
+        source: &str,
+        stdin: Stdio,
+    ) -> Result<Ffmpeg, Failure> {
+        let media = &self.media;
+        let version = self.version().await?;
+
+        let args: Vec<_> = ["-nostdin"]
+            .into_iter()
+            .chain(common_args(source))
+            .map(str::to_owned)
+            .chain(args)
+            .collect();
+        let started =
+            ChildProcess::start(media, &media.ffmpeg, &args, outputs, stdin, self.priority);
+        let mut child = started.map_err(|error| program_missing(&media.ffmpeg, &error))?;
+
+        let outputs = child
+            .outputs
+            .drain(..)
+            .map(|pipe| ReaderStream::with_capacity(pipe, READ_BYTES))
+            .enumerate()
+            .collect();
+        Ok(Ffmpeg {
+            child,
+            deadline: ReadDeadline::new(media),
+            outputs,
+            version,
+            source: source.into(),
+            media: media.clone(),
+            input_bytes: None,
+        })
+    }
+}
+
+impl Encoder for FfmpegRunner {
+    type Process = Ffmpeg;
+
+    async fn version(&self) -> Result<FfmpegVersion, Failure> {
+        self.version.get_or_try_init(|| ffmpeg_version(&self.media)).await.copied()
+    }
+
+    async fn start(
+        &self,
+        input_args: &str,
+        mut input: mpsc::Receiver<Bytes>,
+        output_args: &str,
+    ) -> Result<Ffmpeg, Failure> {
+        let piped =
+            pipe::pipe().and_then(|(sender, receiver)| Ok((sender, receiver.into_blocking_fd()?)));
+        let (mut sender, stdin) =
+            piped.map_err(|error| program_missing(&self.media.ffmpeg, &error))?;
+
+        // The task ends with the input or with the process.
+        tokio::spawn(async move {
+            while let Some(bytes) = input.next().await
+                && sender.write_all(&bytes).await.is_ok()
+            {}
+        });
+
+        let args = format!(
+            "{input_args} -i {STDIN} -map_metadata -1 {output_args} pipe:{FIRST_OUTPUT_FD}"
+        );
+        self.run(args.split_whitespace().map(str::to_owned).collect(), 1, STDIN, stdin.into()).await
+    }
+}
+
+/// A running ffmpeg.
+#[derive(Debug)]
+pub struct Ffmpeg {
+    child: ChildProcess,
+    deadline: ReadDeadline,
+    outputs: StreamMap<usize, ReaderStream<pipe::Receiver>>,
+    version: FfmpegVersion,
+    source: Arc<str>,
+    media: MediaConfig,
+    input_bytes: Option<Arc<AtomicU64>>,
+}
+
+impl Ffmpeg {
+    /// It does not count as stalled while this number of bytes that it has read is growing. A pass
+    /// that makes only subtitles may write nothing for a long time.
+    pub(crate) fn busy_while_reading(self, input_bytes: Arc<AtomicU64>) -> Self {
+        Self { input_bytes: Some(input_bytes), ..self }
+    }
+
+    fn input_read(&self) -> Option<u64> {
+        self.input_bytes.as_ref().map(|bytes| bytes.load(Relaxed))
+    }
+}
+
+impl Program for Ffmpeg {
+    async fn read(&mut self) -> Result<Option<(usize, Bytes)>, ProcessError> {
+        loop {
+            let read_before = self.input_read();
+            let next =
+                async { self.outputs.next().await.map(|(at, read)| Ok((at, read?))).transpose() };
+            match self.deadline.read(next).await {
+                Err(ChildReadError::Stalled(_)) if self.input_read() != read_before => {}
+                read => return read.map_err(|stopped| stopped.to_process_error("ffmpeg")),
+            }
+        }
+    }
+
+    async fn wait(&mut self) -> Result<bool, ProcessError> {
+        self.child.finish(&self.media.ffmpeg, &self.source, Some(self.version)).await
+    }
+
+    async fn kill(self) {
+        // With its pipes open, ffmpeg would wait to write its last bytes.
+        drop(self.outputs);
+        self.child.stop().await;
+    }
+}

@@ -1,0 +1,80 @@
+//! The gRPC service `Library`, as an adapter over the [library](crate::library).
+
+use std::sync::Arc;
+
+use tonic::{Request, service::Routes};
+use vs_wire::v1::{
+    self,
+    library_server::{self, LibraryServer},
+};
+use vsd_base::rpc::{Reply, reply, split};
+
+use crate::{library::service::Library, thumbnails::service::Thumbnails};
+
+struct Adapter {
+    library: Library,
+    thumbnails: Arc<Thumbnails>,
+}
+
+/// Adds the service to the routes of the node.
+pub(crate) fn add_routes(routes: Routes, library: Library, thumbnails: Arc<Thumbnails>) -> Routes {
+    routes.add_service(LibraryServer::new(Adapter { library, thumbnails }))
+}
+
+#[tonic::async_trait]
+impl library_server::Library for Adapter {
+    async fn browse(&self, request: Request<v1::BrowseRequest>) -> Reply<v1::BrowseResponse> {
+        let (call, request) = split(request)?;
+        reply(self.library.browse(&call.caller, request).await)
+    }
+
+    async fn get_neighbours(
+        &self,
+        request: Request<v1::GetNeighboursRequest>,
+    ) -> Reply<v1::Neighbours> {
+        let (call, request) = split(request)?;
+        reply(self.library.neighbours(&call.caller, &request.video).await)
+    }
+
+    async fn get_thumbnail(
+        &self,
+        request: Request<v1::GetThumbnailRequest>,
+    ) -> Reply<v1::Thumbnail> {
+        let (call, request) = split(request)?;
+        reply(self.thumbnails.own(&call.caller, &request.video).await)
+    }
+
+    async fn move_videos(
+        &self,
+        request: Request<v1::MoveVideosRequest>,
+    ) -> Reply<v1::MoveVideosResponse> {
+        let (call, request) = split(request)?;
+        reply(self.library.move_videos(&call, request).await)
+    }
+
+    async fn rename_folder(
+        &self,
+        request: Request<v1::RenameFolderRequest>,
+    ) -> Reply<v1::RenameFolderResponse> {
+        let (call, request) = split(request)?;
+        reply(self.library.rename_folder(&call, request).await)
+    }
+
+    async fn set_folder_viewers(
+        &self,
+        request: Request<v1::SetFolderViewersRequest>,
+    ) -> Reply<v1::SetFolderViewersResponse> {
+        let (call, request) = split(request)?;
+        reply(self.library.set_folder_viewers(&call, request).await)
+    }
+
+    async fn set_position(&self, request: Request<v1::SetPositionRequest>) -> Reply<v1::Position> {
+        let (call, request) = split(request)?;
+        reply(self.library.set_position(&call.caller, request).await)
+    }
+
+    async fn set_languages(&self, request: Request<v1::Languages>) -> Reply<v1::Languages> {
+        let (call, request) = split(request)?;
+        reply(self.library.set_languages(&call.caller, request.into()).await.map(Into::into))
+    }
+}

@@ -1,0 +1,12 @@
+//! Videos: how they come in, what is made of them, and how they are listed, read and changed.
+
+pub mod encode;
+pub mod ffmpeg;
+pub mod grpc;
+pub mod library;
+#[cfg(any(test, feature = "testing"))]
+pub mod testing;
+pub mod thumbnails;
+pub mod upload;
+
+pub use library::service::Library;

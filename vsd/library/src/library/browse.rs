@@ -1,0 +1,278 @@
+//! Lists folders, series and what the caller is watching.
+
+use prost::Message;
+use tokio::task::block_in_place;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    library::folder::FolderPath,
+    limit::TITLE_CHARS_MAX,
+};
+use vs_wire::v1::{self, entry::Item};
+use vsd_base::{boxed, rpc::check_limit};
+use vsd_core_cluster::catalog::{
+    SeriesSummary,
+    listings::{Entry, FolderSummary, History, Listings, Shelf},
+};
+use vsd_core_state::{
+    access::{caller::Caller, visibility::Visibility},
+    meta::{
+        View,
+        table::{Grant, streams::StreamState},
+    },
+};
+use vsd_meta::meta::StateRead;
+
+use super::{
+    describe::{DescribeContext, viewer_names},
+    find::find_playable,
+    list::PAGE_BYTES_MAX,
+    service::Library,
+};
+
+impl Library {
+    /// A part of one list.
+    #[boxed]
+    pub async fn browse(
+        &self,
+        caller: &Caller,
+        request: v1::BrowseRequest,
+    ) -> Result<v1::BrowseResponse, Failure> {
+        let start = usize::try_from(request.offset).unwrap_or(usize::MAX);
+        let wanted = start..start.saturating_add(check_limit(request.limit)?);
+
+        let (state, age_ms) = self.meta.read_with(request.consistency()).await?;
+        let mut shelf = shelf_of(&state.view(), &request)?;
+        let history = match caller.viewer().filter(|_| shelf.needs_history()) {
+            Some(viewer) => block_in_place(|| self.positions.history(viewer))?,
+            None => History::new(),
+        };
+
+        let mut answer = v1::BrowseResponse { age_ms, ..Default::default() };
+        let read_page = |listings: Listings<'_>| {
+            match &mut shelf {
+                Shelf::Folder(path) | Shelf::Subfolders(path) => {
+                    *path = listings.find_folder(path).ok_or_else(|| no_folder(path))?;
+                    answer.folder = path.as_str().to_owned();
+                }
+                Shelf::Series(name) => {
+                    let series = listings.series(name).ok_or_else(|| no_series(name))?;
+                    answer.series = Some(series_to_wire(series));
+                }
+                _ => {}
+            }
+            Ok(listings.page(&shelf, wanted))
+        };
+        let (state, page) = self.with_listings(caller, &history, read_page).await?;
+
+        answer.total = page.total as u64;
+        answer.entries = self.describe_entries(&state.view(), caller, page.entries)?;
+        Ok(answer)
+    }
+
+    /// The episodes around a video, by this node's state.
+    #[boxed]
+    pub async fn neighbours(&self, caller: &Caller, name: &str) -> Result<v1::Neighbours, Failure> {
+        let id = find_playable(&self.meta.local().view(), caller, name)?.id;
+        let (state, found) = self
+            .with_listings(caller, &History::new(), |listings| Ok(listings.neighbours(id)))
+            .await?;
+        let Some(found) = found else { return Ok(v1::Neighbours::default()) };
+
+        let view = state.view();
+        let context = self.describe_context(&view, caller)?;
+        let describe = |id| self.describe_listed(&view, id, &context);
+        Ok(v1::Neighbours {
+            number: found.number as u64,
+            count: found.count as u64,
+            previous: found.previous.map(describe).transpose()?,
+            next: found.next.map(describe).transpose()?,
+        })
+    }
+
+    /// The folder that a typed path means, by this node's state.
+    #[boxed]
+    pub async fn find_folder(
+        &self,
+        caller: &Caller,
+        typed: &FolderPath,
+    ) -> Result<Option<FolderPath>, Failure> {
+        let find = |listings: Listings<'_>| Ok(listings.find_folder(typed));
+        Ok(self.with_listings(caller, &History::new(), find).await?.1)
+    }
+
+    /// How many videos a link of the caller's to this folder would show now, and how many the
+    /// caller sees there.
+    #[boxed]
+    pub async fn reach_of_link(
+        &self,
+        caller: &Caller,
+        folder: &FolderPath,
+    ) -> Result<(usize, usize), Failure> {
+        let Some(mut link) = caller.holder().cloned() else { return Ok((0, 0)) };
+        link.token.grant = Grant::FolderLink { folder: folder.clone(), may_download: false };
+
+        let (state, catalog) = self.meta.catalog().await?;
+        let count = |visibility: Visibility| {
+            let listed = catalog.videos().map(|video| video.placed()).filter(|it| !it.is_trashed);
+            listed.filter(|it| folder.contains(it.folder) && visibility.sees_placed(*it)).count()
+        };
+        let view = state.view();
+        Ok((
+            count(Visibility::of_link(&link, &view.folder_rules()?)),
+            count(Visibility::new(&view, caller)?),
+        ))
+    }
+
+    /// The folders to suggest to the caller.
+    #[boxed]
+    pub async fn recent_folders(
+        &self,
+        caller: &Caller,
+        limit: usize,
+    ) -> Result<Vec<FolderPath>, Failure> {
+        let list = |listings: Listings<'_>| Ok(listings.recent_folders(limit));
+        Ok(self.with_listings(caller, &History::new(), list).await?.1)
+    }
+
+    /// Reads the catalog as the caller sees it. Also returns the state that it is of.
+    pub async fn with_listings<T>(
+        &self,
+        caller: &Caller,
+        history: &History,
+        read: impl FnOnce(Listings<'_>) -> Result<T, Failure>,
+    ) -> Result<(StateRead, T), Failure> {
+        let (state, catalog) = self.meta.catalog().await?;
+        let visibility = Visibility::new(&state.view(), caller)?;
+        let found = block_in_place(|| {
+            read(Listings { catalog: &catalog, visibility: &visibility, history })
+        })?;
+        Ok((state, found))
+    }
+
+    /// Those of these videos that the caller sees now, and that are not in the trash. This blocks.
+    pub fn describe_shown(
+        &self,
+        caller: &Caller,
+        ids: &[VideoId],
+    ) -> Result<Vec<v1::Video>, Failure> {
+        let state = self.meta.local();
+        let view = state.view();
+        let visibility = Visibility::new(&view, caller)?;
+        let context = self.describe_context(&view, caller)?;
+
+        let mut videos = Vec::new();
+        for id in ids {
+            if let Some(record) =
+                view.video(*id)?.filter(|it| it.trashed.is_none() && visibility.sees(it))
+            {
+                videos.push(self.describe(&view, &record, &context)?.0);
+            }
+        }
+        Ok(videos)
+    }
+
+    fn describe_entries(
+        &self,
+        view: &View<'_>,
+        caller: &Caller,
+        entries: Vec<Entry>,
+    ) -> Result<Vec<v1::Entry>, Failure> {
+        let context = self.describe_context(view, caller)?;
+        let mut described = Vec::new();
+        let mut bytes = 0;
+
+        for entry in entries {
+            let item = match entry {
+                Entry::Folder(folder) => Item::Folder(folder_to_wire(view, &folder, &context)?),
+                Entry::Series(series) => Item::Series(series_to_wire(series)),
+                Entry::Video(id) => Item::Video(self.describe_listed(view, id, &context)?),
+            };
+            let entry = v1::Entry { item: Some(item) };
+            bytes += entry.encoded_len();
+            described.push(entry);
+            if bytes > PAGE_BYTES_MAX {
+                break;
+            }
+        }
+        Ok(described)
+    }
+
+    /// `id` is from the catalog of this state.
+    fn describe_listed(
+        &self,
+        view: &View<'_>,
+        id: VideoId,
+        context: &DescribeContext<'_>,
+    ) -> Result<v1::Video, Failure> {
+        let record = view.video(id)?.ok_or_else(|| {
+            Failure::new(ErrorCode::Internal, format!("video {id} is in the catalog only"))
+        })?;
+        Ok(self.describe(view, &record, context)?.0)
+    }
+}
+
+fn shelf_of(view: &View<'_>, request: &v1::BrowseRequest) -> Result<Shelf, Failure> {
+    let name = request.name.clone();
+    if name.chars().nth(TITLE_CHARS_MAX).is_some() {
+        let what = format!("a name or a search has at most {TITLE_CHARS_MAX} characters");
+        return Err(Failure::new(ErrorCode::Invalid, what));
+    }
+
+    Ok(match request.shelf() {
+        v1::Shelf::RecentlyAdded => Shelf::RecentlyAdded,
+        v1::Shelf::Continue => Shelf::Continue,
+        v1::Shelf::Live => {
+            let live = view
+                .open_streams()?
+                .into_iter()
+                .filter(|stream| stream.state() == StreamState::Live);
+            Shelf::Live(live.map(|stream| stream.video).collect())
+        }
+        v1::Shelf::NextEpisodes => Shelf::NextEpisodes,
+        v1::Shelf::Recorded => Shelf::Recorded,
+        v1::Shelf::Folder => Shelf::Folder(FolderPath::of_tag(&name)),
+        v1::Shelf::Subfolders => Shelf::Subfolders(FolderPath::of_tag(&name)),
+        v1::Shelf::AllSeries => Shelf::AllSeries,
+        v1::Shelf::Series => Shelf::Series(name),
+        v1::Shelf::Search => Shelf::Search(name),
+    })
+}
+
+fn folder_to_wire(
+    view: &View<'_>,
+    folder: &FolderSummary,
+    context: &DescribeContext<'_>,
+) -> Result<v1::Folder, Failure> {
+    // The rules of other uploaders are about videos that the caller may not know of.
+    let viewers = context.rules.viewers(&folder.path, context.caller.account());
+    Ok(v1::Folder {
+        path: folder.path.as_str().to_owned(),
+        videos: folder.videos as u64,
+        cover: id_text(folder.cover),
+        viewers: viewers.map(|ids| viewer_names(view, &ids)).transpose()?,
+    })
+}
+
+pub fn series_to_wire(series: SeriesSummary) -> v1::Series {
+    v1::Series {
+        name: series.name,
+        seasons: series.seasons as u64,
+        episodes: series.episodes as u64,
+        watched: series.watched as u64,
+        cover: id_text(series.cover),
+        next: id_text(series.next),
+    }
+}
+
+fn id_text(id: Option<VideoId>) -> String {
+    id.map(|id| id.to_string()).unwrap_or_default()
+}
+
+pub fn no_folder(path: &FolderPath) -> Failure {
+    Failure::new(ErrorCode::NotFound, format!("no folder `{path}`")).hint("vsctl folder ls")
+}
+
+fn no_series(name: &str) -> Failure {
+    Failure::new(ErrorCode::NotFound, format!("no series `{name}`")).hint("vsctl series ls")
+}

@@ -1,0 +1,145 @@
+//! The library as a tree of files: each original, with its subtitles and its poster beside it.
+//!
+//! Invariant: names depend only on videos that the caller sees, so that none gives a private one
+//! away.
+
+use std::{collections::HashSet, path::Path};
+
+use tokio::task::block_in_place;
+use vs_core::{
+    error::Failure,
+    hash::Hash,
+    id::VideoId,
+    library::{
+        file_names::{paths_beside, portable_name, split_name},
+        folder::FolderPath,
+    },
+    manifest::{Track, TrackKind},
+    natural::NaturalKey,
+    text::fold,
+};
+use vsd_base::boxed;
+use vsd_core_cluster::catalog::listings::{FolderContents, History, Listings};
+use vsd_core_media::live::joined::JoinedFile;
+use vsd_core_state::{access::caller::Caller, meta::View};
+
+use super::{find::asset_of, service::Library};
+
+/// One track of a video, as a file.
+#[derive(Debug)]
+pub struct LibraryFile {
+    pub name: String,
+    pub video: VideoId,
+    pub track: String,
+    pub bytes: u64,
+    pub sha256: Hash,
+    /// Wall time.
+    pub modified_ms: u64,
+}
+
+/// What is directly in a folder, each by name.
+#[derive(Debug, Default)]
+pub struct Directory {
+    pub folders: Vec<String>,
+    pub files: Vec<LibraryFile>,
+}
+
+impl Library {
+    /// Lists a folder by this node's state. With `only`, it lists just what has that name.
+    #[boxed]
+    pub async fn directory(
+        &self,
+        caller: &Caller,
+        path: &FolderPath,
+        only: Option<&str>,
+    ) -> Result<Directory, Failure> {
+        let read_names = |listings: Listings<'_>| {
+            let contents = listings.contents(path);
+            let folders = contents.subfolders.iter().map(|folder| folder.path.name().to_owned());
+            Ok((folders.collect(), unique_stems(&contents)))
+        };
+        let (state, (folders, stems)) =
+            self.with_listings(caller, &History::new(), read_names).await?;
+
+        let mut directory = Directory { folders, files: Vec::new() };
+        let mut taken: HashSet<_> = directory.folders.iter().cloned().collect();
+        block_in_place(|| {
+            for (video, stem) in stems {
+                if only.is_none_or(|name| name.starts_with(&stem)) {
+                    directory.files.extend(files_of(&state.view(), video, &stem, &mut taken)?);
+                }
+            }
+            Ok::<_, Failure>(())
+        })?;
+
+        if let Some(name) = only {
+            directory.folders.retain(|folder| folder == name);
+            directory.files.retain(|file| file.name == name);
+        }
+        directory.folders.sort_by_cached_key(|name| NaturalKey::of(name));
+        directory.files.sort_by_cached_key(|file| NaturalKey::of(&file.name));
+        Ok(directory)
+    }
+}
+
+/// The name of each video without an extension, oldest first. Of several with one name, the oldest
+/// keeps it, and the others get the start of their id.
+fn unique_stems(contents: &FolderContents<'_>) -> Vec<(VideoId, String)> {
+    let mut taken = HashSet::new();
+    let mut stems = Vec::new();
+    for video in contents.videos.iter().rev() {
+        let mut stem = portable_name(&video.file_stem);
+        if stem.is_empty() || !taken.insert(fold(&stem)) {
+            stem = format!("{stem} ({})", video.id.short()).trim_start().to_owned();
+        }
+        stems.push((video.id, stem));
+    }
+    stems
+}
+
+/// A video without an original has no files, unless it is a recording.
+fn files_of(
+    view: &View<'_>,
+    id: VideoId,
+    stem: &str,
+    taken: &mut HashSet<String>,
+) -> Result<Vec<LibraryFile>, Failure> {
+    let Some(video) = view.video(id)? else { return Ok(Vec::new()) };
+    let asset = asset_of(view, &video)?;
+    let recording = JoinedFile::of(&asset.tracks)
+        .filter(|_| asset.is_finished())
+        .map(|file| file.as_original());
+    let Some(original) = asset.original().or(recording.as_ref()) else { return Ok(Vec::new()) };
+
+    let file = |name: String, track: &Track| LibraryFile {
+        name,
+        video: id,
+        track: track.name.clone(),
+        bytes: track.bytes,
+        sha256: track.sha256,
+        modified_ms: video.file_modified_ms.unwrap_or(video.created_ms),
+    };
+
+    // A file without an extension may have the name of a folder.
+    let extension = if recording.is_some() {
+        ".mp4".to_owned()
+    } else {
+        split_name(&video.file_name, original).1
+    };
+    let mut name = format!("{stem}{extension}");
+    if !taken.insert(name.clone()) {
+        name = format!("{stem} ({}){extension}", id.short());
+    }
+    let mut files = vec![file(name, original)];
+
+    let with_any_extension = format!("{stem}.video");
+    for track in &asset.tracks {
+        if matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster) {
+            let free_name = paths_beside(Path::new(&with_any_extension), track)
+                .map(|path| path.to_string_lossy().into_owned())
+                .find(|name| taken.insert(name.clone()));
+            files.extend(free_name.map(|name| file(name, track)));
+        }
+    }
+    Ok(files)
+}

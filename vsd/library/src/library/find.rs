@@ -1,0 +1,103 @@
+//! Finds the video that a caller names, if the caller may see or change it.
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{AssetId, VideoId},
+    limit::PAGE_ITEMS_MAX,
+};
+use vsd_core_state::{
+    access::{caller::Caller, routes::Need, visibility::Visibility},
+    meta::{
+        VideoMatch, View,
+        table::{AssetRecord, Scope, VideoRecord},
+    },
+};
+
+/// The video with this id, prefix of an id, or title, among those that the caller may see.
+pub fn find_video(view: &View<'_>, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
+    let visibility = Visibility::new(view, caller)?;
+    let resolve = || view.resolve_among(name, |video| visibility.sees(video));
+
+    // Any other name than a whole id may need a scan of all videos, which a link cannot ask for.
+    let found = if name.parse::<VideoId>().is_ok() {
+        resolve()
+    } else if caller.is_guest() {
+        Ok(VideoMatch::None)
+    } else {
+        tokio::task::block_in_place(resolve)
+    };
+
+    match found? {
+        VideoMatch::One(record) => Ok(*record),
+        VideoMatch::None => {
+            Err(Failure::new(ErrorCode::NotFound, format!("no video `{name}`")).hint("vsctl ls"))
+        }
+        VideoMatch::Ambiguous(candidates) => {
+            let mut failure =
+                Failure::new(ErrorCode::Ambiguous, format!("`{name}` names more than one video"));
+            for video in candidates {
+                failure = failure.because(format!("{}  {}", video.id, video.naming().title));
+            }
+            Err(failure.hint("give more characters of the id"))
+        }
+    }
+}
+
+/// The same for a video that is to be played, which one in the trash is not.
+pub fn find_playable(view: &View<'_>, caller: &Caller, name: &str) -> Result<VideoRecord, Failure> {
+    let video = find_video(view, caller, name)?;
+    if video.trashed.is_some() {
+        return Err(Failure::new(ErrorCode::NotFound, format!("no video `{name}`"))
+            .because("it is in the trash")
+            .hint(format!("vsctl restore {}", video.id)));
+    }
+    Ok(video)
+}
+
+/// The same for a video that is to be changed.
+pub fn find_own_video(
+    view: &View<'_>,
+    caller: &Caller,
+    name: &str,
+) -> Result<VideoRecord, Failure> {
+    let video = find_video(view, caller, name)?;
+    caller.require(Need::Scope(Scope::Upload))?;
+
+    if !caller.may_change(&video.access) {
+        let what = "an uploader changes only what it has uploaded";
+        return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
+    }
+    Ok(video)
+}
+
+/// The same for a change of its tracks or its redundancy, which videos of the same file share.
+pub(super) fn find_own_content(
+    view: &View<'_>,
+    caller: &Caller,
+    name: &str,
+) -> Result<VideoRecord, Failure> {
+    let video = find_own_video(view, caller, name)?;
+
+    let sharing = view.videos_of(video.asset, PAGE_ITEMS_MAX)?;
+    if !sharing.iter().all(|other| caller.may_change(&other.access)) {
+        let what = "a video of another account has the same content";
+        return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
+    }
+    Ok(video)
+}
+
+/// Whether a caller may see a video with this content.
+pub fn may_read_asset(view: &View<'_>, caller: &Caller, asset: AssetId) -> Result<bool, Failure> {
+    if caller.has(Scope::Operate) {
+        return Ok(true);
+    }
+    let visibility = Visibility::new(view, caller)?;
+    Ok(view.videos_of(asset, PAGE_ITEMS_MAX)?.iter().any(|video| visibility.sees(video)))
+}
+
+/// The content of a video. Every video has one, so its absence is a bug.
+pub fn asset_of(view: &View<'_>, video: &VideoRecord) -> Result<AssetRecord, Failure> {
+    view.asset(video.asset)?.ok_or_else(|| {
+        Failure::new(ErrorCode::Internal, format!("video {} has no asset", video.id))
+    })
+}

@@ -1,0 +1,133 @@
+//! Reads any range of a track's bytes, through the node's reader.
+
+use std::{ops::Range, sync::Arc};
+
+use bytes::Bytes;
+use futures::{
+    StreamExt, TryStreamExt,
+    stream::{self, BoxStream},
+};
+use vs_client::read::video::VideoManifest;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    manifest::{Track, TrackKind},
+    media::details::Chapter,
+};
+use vsd_core_media::{
+    live::joined::JoinedFile,
+    playlists::{presentation::Presentation, retime::Retimer},
+};
+
+use super::{
+    lookup::PlayableVideo,
+    reader::{NodeReader, OpenVideo},
+    service::Library,
+    tracks::not_indexed,
+};
+
+pub type ByteStream = BoxStream<'static, Result<Bytes, Failure>>;
+
+/// One version of a video, ready to be read.
+#[derive(Debug)]
+pub struct Media {
+    /// Without the hidden ones.
+    pub tracks: Vec<Track>,
+    pub chapters: Vec<Chapter>,
+    /// None until the fragments are indexed.
+    pub presentation: Option<Presentation>,
+    pub video: OpenVideo,
+    reader: Arc<NodeReader>,
+}
+
+impl Media {
+    /// Reads the video's manifest and its index. This blocks.
+    pub fn open(
+        library: &Library,
+        reader: &Arc<NodeReader>,
+        found: &PlayableVideo,
+    ) -> Result<Arc<Self>, Failure> {
+        let shown = found.asset.tracks.iter().filter(|track| track.kind != TrackKind::Hidden);
+        Ok(Arc::new(Self {
+            tracks: shown.cloned().collect(),
+            chapters: found.asset.chapters().to_vec(),
+            presentation: found.presentation()?,
+            video: library.open_playable(found)?,
+            reader: reader.clone(),
+        }))
+    }
+
+    /// The newest known manifest.
+    pub fn manifest(&self) -> Arc<VideoManifest> {
+        self.video.reader.manifest()
+    }
+
+    /// The first track of this kind.
+    pub fn first(&self, kind: TrackKind) -> Option<&Track> {
+        self.tracks.iter().find(|track| track.kind == kind)
+    }
+
+    /// What playlists are made of, or why the video cannot be played.
+    pub fn playable(&self) -> Result<&Presentation, Failure> {
+        if self.manifest().video.stream().is_open() {
+            let failure =
+                Failure::new(ErrorCode::Conflict, "a stream has this only once it has ended");
+            return Err(failure.hint("until then it plays as master.m3u8"));
+        }
+        let presentation = self.presentation.as_ref().ok_or_else(not_indexed)?;
+        if presentation.streams.is_empty() {
+            let hint = format!("see why: `vsctl show {}`", self.manifest().id);
+            return Err(
+                Failure::new(ErrorCode::Conflict, "the video has no tracks to play").hint(hint)
+            );
+        }
+        Ok(presentation)
+    }
+
+    /// The bytes of a track behind its init segment. A chunk is read when the one before it was
+    /// taken.
+    pub fn read(self: &Arc<Self>, track: &Track, range: Range<u64>) -> ByteStream {
+        let media = self.clone();
+        let name = track.name.clone();
+        let positions = self.video.lists.get(&name).map_or(0..0, |list| list.covering(&range));
+
+        let read = move |position: usize| {
+            let listed = media.video.lists[&name].chunks()[position].clone();
+            let slice = listed.overlap(&range);
+            let media = media.clone();
+            async move { Ok(media.reader.chunk(&media.video, &listed).await?.slice(slice)) }
+        };
+        stream::iter(positions).then(read).boxed()
+    }
+
+    /// What stands in for the original of a stream that has ended.
+    pub fn recording(&self) -> Option<JoinedFile<'_>> {
+        JoinedFile::of(&self.tracks).filter(|_| !self.manifest().video.stream().is_open())
+    }
+
+    /// The same as [`Self::read`], also for that stand-in.
+    pub fn read_file(self: &Arc<Self>, track: &Track, range: Range<u64>) -> ByteStream {
+        let Some(recording) = self.recording().filter(|_| track.kind == TrackKind::Original) else {
+            return self.read(track, range);
+        };
+
+        let excerpt = recording.excerpt(&self.video.lists, &range);
+        let header = Some(excerpt.header).filter(|header| !header.is_empty());
+        let runs: Vec<_> =
+            excerpt.runs.into_iter().map(|(track, run)| self.read(track, run)).collect();
+        stream::iter(header.map(Ok)).chain(stream::iter(runs).flatten()).boxed()
+    }
+
+    /// Whole fragments, with the times that go with the patched init segment.
+    pub fn read_fragments(self: &Arc<Self>, track: &Track, range: Range<u64>) -> ByteStream {
+        let (mut retimer, _) = Retimer::new(&track.init);
+        self.read(track, range)
+            .map_ok(move |bytes| stream::iter(retimer.push(bytes)).map(Ok))
+            .try_flatten()
+            .boxed()
+    }
+
+    /// Subtitles or a poster.
+    pub async fn read_whole(self: &Arc<Self>, track: &Track) -> Result<Bytes, Failure> {
+        Ok(self.read(track, 0..track.bytes).try_collect::<Vec<_>>().await?.concat().into())
+    }
+}

@@ -1,0 +1,33 @@
+//! The library as a service: finding, listing, reading and changing videos.
+//!
+//! gRPC, the HTTP API and the pages all call [`service::Library`]. Its operations are in the file
+//! of their subject.
+//!
+//! Invariants:
+//! - An operation that finds a video takes its caller, and treats a video that the caller may not
+//!   see as missing. Those that take a record trust whoever has found it.
+//! - Whether the caller may use an operation at all was checked before, by its route.
+
+pub mod browse;
+pub mod change;
+pub mod describe;
+pub mod files;
+pub mod find;
+mod folders;
+pub mod list;
+pub mod lookup;
+pub(crate) mod manifest;
+pub mod media;
+mod piece_waits;
+pub(crate) mod positions;
+pub mod reader;
+pub mod redundancy;
+pub mod replicas;
+pub mod segments;
+pub(crate) mod service;
+pub(crate) mod tracks;
+pub mod transcripts;
+pub mod unfinished;
+pub mod unstored_chunks;
+mod views;
+mod watching;

@@ -1,0 +1,326 @@
+//! The redundancy of videos: their scheme, the desired one, and the bytes that each takes.
+
+use vs_core::{
+    error::Failure,
+    id::{TierId, VideoId},
+    layout::Scheme,
+    limit::{PAGE_ITEMS_MAX, STRIPE_DATA, STRIPE_PARITY},
+    state::NodeState,
+    tier::estimated_objects,
+};
+use vs_wire::{scheme_to_wire, v1};
+use vsd_base::{
+    boxed,
+    call::Call,
+    rpc::{check_limit, page_start, previous_response},
+};
+use vsd_core_cluster::repair::scheme_policy::{
+    self, DesiredScheme, RedundancyPolicy, SchemeFacts, SchemeReason,
+};
+use vsd_core_state::{
+    access::{caller::Caller, visibility::Visibility},
+    meta::{
+        Command, View,
+        table::{AssetRecord, ClusterTime, JobKind, Redundancy, SettingName, VideoRecord},
+    },
+};
+
+use super::{
+    find::{asset_of, find_own_content, find_video},
+    service::Library,
+};
+use crate::upload::begin::find_redundancy;
+
+/// What to do about a damaged video, in the order of what costs least.
+pub const DAMAGE_ADVICE: &str = "first start nodes that are down, mount missing disks and \
+                                        take removed nodes back with `vsd rejoin`; only then \
+                                        `vsctl backup restore DIR`, or upload the same file again";
+
+/// Bytes on disk under another scheme, with parity chunks as long as the mean chunk of their track.
+fn estimated_bytes(asset: &AssetRecord, scheme: Scheme, room: usize) -> u64 {
+    if !scheme.is_erasure_coded() {
+        return asset.replicated_bytes(scheme, room);
+    }
+
+    let data = STRIPE_DATA as u64;
+    let parity = STRIPE_PARITY as u64;
+    let parity_of = |track: &vs_core::manifest::Track| {
+        let chunk = track.bytes.checked_div(track.chunks).unwrap_or(0);
+        track.chunks.div_ceil(data).saturating_mul(parity).saturating_mul(chunk)
+    };
+    asset.track_bytes() + asset.stored_tracks().map(parity_of).sum::<u64>()
+}
+
+pub(super) fn describe_scheme(
+    view: &View<'_>,
+    scheme: Scheme,
+    tier: Option<TierId>,
+) -> Result<v1::Scheme, Failure> {
+    Ok(v1::Scheme { tier: view.tier_name(tier)?.unwrap_or_default(), ..scheme_to_wire(scheme) })
+}
+
+/// About how many objects a move writes, and how many it reads. Each new one is read back.
+fn requests_for_move(asset: &AssetRecord, to: Option<TierId>) -> (u64, u64) {
+    if asset.tier() == to {
+        return (0, 0);
+    }
+    let written = to.map_or(0, |_| {
+        estimated_objects(asset.track_bytes(), asset.stored_tracks().count() as u64)
+    });
+    (written, written + asset.object_count())
+}
+
+fn format_redundancy(redundancy: Redundancy) -> String {
+    match redundancy {
+        // Earlier clients copy this text into backups, so a tier has a field of its own.
+        Redundancy::Auto | Redundancy::Tier(_) => "auto".to_owned(),
+        Redundancy::Replicate(copies) => format!("replicate:{copies}"),
+        Redundancy::Erasure => "erasure".to_owned(),
+    }
+}
+
+/// What the desired scheme of every asset depends on.
+#[derive(Debug)]
+pub struct PolicyContext {
+    policy: RedundancyPolicy,
+    now: ClusterTime,
+    /// How many replicas the current layout has room for.
+    room: usize,
+    /// How many nodes of the layout are not down.
+    up: usize,
+}
+
+impl PolicyContext {
+    /// The scheme that an asset with this many views should have.
+    pub fn desired(&self, asset: SchemeFacts, views: u64) -> DesiredScheme {
+        scheme_policy::desired_scheme(asset, views, self.now, &self.policy, self.room)
+    }
+
+    /// The same with the views read, if they matter.
+    fn desired_in(&self, view: &View<'_>, asset: &AssetRecord) -> Result<DesiredScheme, Failure> {
+        Ok(match self.desired(asset.into(), 0) {
+            DesiredScheme { reason: SchemeReason::Views(_), .. } => {
+                self.desired(asset.into(), scheme_policy::total_views(*view, asset.id)?)
+            }
+            desired => desired,
+        })
+    }
+
+    /// What is said of an asset that waits for more nodes.
+    pub fn too_few_nodes(&self) -> String {
+        format!("erasure deferred: {} nodes needed, {} up", Scheme::ERASURE_CODED.width(), self.up)
+    }
+
+    /// Whether an asset waits for more nodes to be erasure-coded.
+    pub fn defers(&self, desired: &DesiredScheme, scheme: Scheme) -> bool {
+        let becomes_coded = desired.scheme.is_erasure_coded() && !scheme.is_erasure_coded();
+        desired.deferred.is_some() || (becomes_coded && self.up < desired.scheme.width())
+    }
+}
+
+impl Library {
+    /// Reads the policy, the current layout and the states of the nodes, once for many assets.
+    pub fn policy_context(&self, view: &View<'_>) -> Result<PolicyContext, Failure> {
+        let layout = self.meta.layouts().current(view)?;
+        let cluster = self.meta.watch_cluster_state().borrow().clone();
+        let down: Vec<_> = cluster
+            .nodes
+            .iter()
+            .filter(|node| node.status() == NodeState::Down)
+            .map(|node| node.id)
+            .collect();
+        let up = layout
+            .iter()
+            .flat_map(|layout| &layout.nodes)
+            .filter(|node| !down.contains(&node.id.0))
+            .count();
+
+        Ok(PolicyContext {
+            policy: RedundancyPolicy::from_settings(*view)?,
+            now: view.cluster_time()?,
+            room: layout.map_or(0, |layout| layout.width()),
+            up,
+        })
+    }
+
+    /// Why an asset cannot have its desired scheme yet; empty when it can.
+    pub(crate) fn deferral_reason(
+        view: &View<'_>,
+        asset: &AssetRecord,
+        context: &PolicyContext,
+    ) -> Result<String, Failure> {
+        if context.up >= Scheme::ERASURE_CODED.width() {
+            return Ok(String::new());
+        }
+        let desired = context.desired_in(view, asset)?;
+        Ok(deferral_text(&desired, asset, context))
+    }
+
+    /// How far the change to the desired scheme is; empty if the asset has it.
+    pub(crate) fn scheme_change(
+        view: &View<'_>,
+        asset: &AssetRecord,
+        context: &PolicyContext,
+    ) -> Result<String, Failure> {
+        let desired = context.desired_in(view, asset)?;
+        if desired.is_met_by(asset) {
+            return Ok(String::new());
+        }
+        let desired = scheme_policy::scheme_label(view, desired.scheme, desired.tier)?;
+
+        let jobs = view.jobs(None, PAGE_ITEMS_MAX)?;
+        let migration = jobs.iter().find(|job| {
+            job.kind == JobKind::Migrate && job.asset == Some(asset.id) && !job.state.is_over()
+        });
+        let progress = match migration {
+            Some(job) => format!(
+                "{} % ({})",
+                (job.bytes_done * 100).checked_div(job.bytes_total).unwrap_or(0),
+                job.id
+            ),
+            None => "0 %, waiting for its turn".to_owned(),
+        };
+        Ok(format!("being changed to {desired}: {progress}"))
+    }
+
+    fn redundancy_of(
+        &self,
+        view: &View<'_>,
+        video: &VideoRecord,
+        asset: &AssetRecord,
+        context: &PolicyContext,
+    ) -> Result<v1::RedundancyInfo, Failure> {
+        let views = scheme_policy::total_views(*view, asset.id)?;
+        let desired = context.desired(asset.into(), views);
+        let room = self.meta.layouts().width(view, asset.placement_epoch)?;
+        let physical = asset.physical_bytes(room);
+        let (put_requests, get_requests) = requests_for_move(asset, desired.tier);
+        let chosen_tier =
+            if let Redundancy::Tier(tier) = asset.redundancy { Some(tier) } else { None };
+        let wanted_bytes = if desired.is_met_by(asset) {
+            physical
+        } else if desired.tier.is_some() {
+            0
+        } else {
+            estimated_bytes(asset, desired.scheme, context.room)
+        };
+
+        Ok(v1::RedundancyInfo {
+            video: video.id.to_string(),
+            title: video.naming().title,
+            scheme: Some(describe_scheme(view, asset.scheme, asset.tier())?),
+            wanted: Some(describe_scheme(view, desired.scheme, desired.tier)?),
+            chosen: format_redundancy(asset.redundancy),
+            why: desired.reason.to_string(),
+            note: deferral_text(&desired, asset, context),
+            views,
+            age_ms: context.now.0.saturating_sub(asset.created_at.0),
+            logical_bytes: asset.track_bytes(),
+            physical_bytes: physical,
+            wanted_bytes,
+            stand_ins: asset.handoffs,
+            owed: asset.missing_replicas,
+            pending: asset
+                .pending
+                .filter(|pending| pending.lease.is_none())
+                .map(|pending| describe_scheme(view, pending.scheme, pending.tier))
+                .transpose()?,
+            asset: asset.id.0,
+            shared_with: Vec::new(),
+            chosen_tier: view.tier_name(chosen_tier)?.unwrap_or_default(),
+            put_requests,
+            get_requests,
+        })
+    }
+
+    /// A page of the videos that the caller may see, with their schemes.
+    #[boxed]
+    pub async fn list_redundancies(
+        &self,
+        caller: &Caller,
+        request: v1::ListRedundancyRequest,
+    ) -> Result<v1::ListRedundancyResponse, Failure> {
+        let limit = check_limit(request.limit)?;
+        let (state, age_ms) = self.meta.read_with(request.consistency()).await?;
+        let view = state.view();
+        let context = self.policy_context(&view)?;
+
+        let of = |video: &VideoRecord| {
+            let asset = asset_of(&view, video)?;
+            self.redundancy_of(&view, video, &asset, &context)
+        };
+        let mut answer =
+            v1::ListRedundancyResponse { age_ms, ..v1::ListRedundancyResponse::default() };
+        if !request.video.is_empty() {
+            answer.items.push(of(&find_video(&view, caller, &request.video)?)?);
+            return Ok(answer);
+        }
+
+        let visibility = Visibility::new(&view, caller)?;
+        let mut after = page_start::<VideoId>(&request.page_token)?;
+        loop {
+            let page = view.videos(after, PAGE_ITEMS_MAX)?;
+            let Some(last) = page.last() else { return Ok(answer) };
+            after = Some(last.id);
+            for video in
+                page.iter().filter(|video| video.trashed.is_none() && visibility.sees(video))
+            {
+                if answer.items.len() == limit {
+                    answer.next_page_token =
+                        answer.items.last().map(|info| info.video.clone()).unwrap_or_default();
+                    return Ok(answer);
+                }
+                answer.items.push(of(video)?);
+            }
+        }
+    }
+
+    /// Chooses the scheme of a video, and so of all that share its content.
+    #[boxed]
+    pub async fn change_redundancy(
+        &self,
+        call: &Call,
+        request: v1::SetRedundancyRequest,
+    ) -> Result<v1::RedundancyInfo, Failure> {
+        let state = self.meta.read().await?;
+        let redundancy = find_redundancy(&state.view(), &request.redundancy)?;
+        let before = previous_response(&state.view(), call)?;
+        let video = find_own_content(&state.view(), &call.caller, &request.video)?;
+        let sharing = state.view().videos_of(video.asset, PAGE_ITEMS_MAX)?;
+        let shared_with = sharing
+            .into_iter()
+            .filter(|other| other.id != video.id)
+            .map(|other| other.naming().title)
+            .collect();
+
+        let set = Command::RedundancySet { video: video.id, redundancy };
+        match before {
+            Some(response) => drop(response.into_result()?),
+            None if request.dry_run => {
+                self.meta.dry_run(set).await?.into_result()?;
+                let view = state.view();
+                let context = self.policy_context(&view)?;
+                let is_policy_on = view.setting(SettingName::TierAuto)? > 0;
+                let asset = asset_of(&view, &video)?.with_redundancy(redundancy, is_policy_on);
+                return Ok(v1::RedundancyInfo {
+                    shared_with,
+                    ..self.redundancy_of(&view, &video, &asset, &context)?
+                });
+            }
+            None => drop(self.meta.propose_for(call, set).await?.into_result()?),
+        }
+
+        let state = self.meta.read().await?;
+        let view = state.view();
+        let context = self.policy_context(&view)?;
+        Ok(v1::RedundancyInfo {
+            shared_with,
+            ..self.redundancy_of(&view, &video, &asset_of(&view, &video)?, &context)?
+        })
+    }
+}
+
+/// Why an asset is not erasure-coded yet, if it should be.
+fn deferral_text(desired: &DesiredScheme, asset: &AssetRecord, context: &PolicyContext) -> String {
+    if context.defers(desired, asset.scheme) { context.too_few_nodes() } else { String::new() }
+}

@@ -1,0 +1,112 @@
+//! Remembers where the caller is in a video, and which languages the caller prefers.
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::watching::{Languages, SUBTITLES_OFF, is_finished},
+    media::language::LanguageTag,
+};
+use vs_wire::v1;
+use vsd_base::{boxed, system::wall_ms};
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{
+        LibraryCommand, View,
+        table::{Progress, ViewerId},
+    },
+};
+
+use super::service::Library;
+
+impl Library {
+    /// Notes a position, or marks a video as watched or not. This needs no quorum.
+    #[boxed]
+    pub async fn set_position(
+        &self,
+        caller: &Caller,
+        request: v1::SetPositionRequest,
+    ) -> Result<v1::Position, Failure> {
+        let viewer = viewer_of(caller)?;
+        self.meta.local().view().upgrade()?.require_library_commands()?;
+
+        let found = self.find_playable_soon(caller, &request.video).await?;
+        let video = found.video.id;
+        let mut progress = self.positions.get(viewer, video)?;
+
+        // A report of this moment has to win, even if another node's clock is ahead.
+        let at_ms = match request.age_ms {
+            Some(age_ms) => wall_ms().saturating_sub(age_ms),
+            None => wall_ms().max(progress.at_ms.saturating_add(1)),
+        };
+        if at_ms > progress.at_ms {
+            let is_at_end = is_finished(request.position_ms, found.asset.duration_ms());
+            progress = Progress {
+                position_ms: if is_at_end { 0 } else { request.position_ms },
+                is_watched: request.watched.unwrap_or(progress.is_watched || is_at_end),
+                at_ms,
+            };
+            self.positions.report(viewer, video, progress)?;
+        }
+
+        Ok(v1::Position {
+            video: video.to_string(),
+            position_ms: progress.position_ms,
+            watched: progress.is_watched,
+        })
+    }
+
+    /// Changes the languages that are given, and forgets those that are empty.
+    #[boxed]
+    pub async fn set_languages(
+        &self,
+        caller: &Caller,
+        changes: Languages,
+    ) -> Result<Languages, Failure> {
+        let viewer = viewer_of(caller)?;
+        let before = self.meta.read().await?.view().languages(viewer)?;
+
+        let mut languages = before.clone();
+        if let Some(audio) = changes.audio {
+            languages.audio = parse_language(&audio)?;
+        }
+        if let Some(subtitles) = changes.subtitles {
+            let is_off = subtitles == SUBTITLES_OFF;
+            languages.subtitles =
+                if is_off { Some(subtitles) } else { parse_language(&subtitles)? };
+        }
+
+        if languages != before {
+            let command = LibraryCommand::LanguagesSet { viewer, languages: languages.clone() };
+            self.meta.change_as_node(command).await?;
+        }
+        Ok(languages)
+    }
+
+    /// The caller's languages, as this node knows them.
+    pub fn languages(&self, caller: &Caller) -> Result<Option<Languages>, Failure> {
+        languages_in(&self.meta.local().view(), caller)
+    }
+}
+
+/// `None` if nothing is remembered for this caller, or not before the upgrade is finished.
+pub(super) fn languages_in(view: &View<'_>, caller: &Caller) -> Result<Option<Languages>, Failure> {
+    match caller.viewer() {
+        Some(viewer) if view.upgrade()?.has_library_commands() => Ok(Some(view.languages(viewer)?)),
+        _ => Ok(None),
+    }
+}
+
+fn viewer_of(caller: &Caller) -> Result<ViewerId, Failure> {
+    caller.viewer().ok_or_else(|| {
+        Failure::new(ErrorCode::Denied, "watching is remembered only for accounts")
+            .hint("vsctl login")
+    })
+}
+
+fn parse_language(text: &str) -> Result<Option<String>, Failure> {
+    match LanguageTag::parse(text) {
+        Some(tag) => Ok(Some(tag.to_string())),
+        None if text.is_empty() => Ok(None),
+        None => Err(Failure::new(ErrorCode::Invalid, format!("`{text:.40}` is no language"))
+            .hint("write it like `de`, `deu` or `pt-BR`")),
+    }
+}

@@ -1,0 +1,178 @@
+//! Has ffmpeg make pictures of a few fragments, or of another picture.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures::{
+    SinkExt, StreamExt, TryStreamExt,
+    channel::mpsc,
+    future::{BoxFuture, try_join},
+    stream,
+};
+use moka::{future::Cache, policy::EvictionPolicy};
+use tokio::sync::Semaphore;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    manifest::{Track, TrackKind},
+};
+use vsd_base::boxed;
+use vsd_core_media::{
+    encode::encoder::Encoder,
+    playlists::{
+        presentation::Stream,
+        retime::Retimer,
+        thumbnails::{self, CONTRAST_ENOUGH, Recipe},
+    },
+    upload::host::Program,
+};
+
+use crate::{
+    ffmpeg::runner::FfmpegRunner,
+    library::media::{ByteStream, Media},
+};
+
+const PROCESSES_MAX: usize = 2;
+
+/// Makes pictures, and holds the recent ones in memory.
+#[derive(Debug)]
+pub struct Pictures {
+    ffmpeg: Arc<FfmpegRunner>,
+    slots: Semaphore,
+    /// By the hash of what they are made of, and a name.
+    recent: Cache<(Hash, String), Bytes>,
+}
+
+impl Pictures {
+    pub fn new(ffmpeg: Arc<FfmpegRunner>, cache_bytes: u64) -> Self {
+        let recent = Cache::builder()
+            .max_capacity(cache_bytes)
+            .eviction_policy(EvictionPolicy::lru())
+            .weigher(|_, image: &Bytes| image.len().try_into().unwrap_or(u32::MAX));
+        Self { ffmpeg, slots: Semaphore::new(PROCESSES_MAX), recent: recent.build() }
+    }
+
+    pub fn cached_bytes(&self) -> u64 {
+        self.recent.weighted_size()
+    }
+
+    /// A JPEG of an uploaded poster, or of a frame of a video track.
+    pub(super) async fn thumbnail(
+        &self,
+        media: &Arc<Media>,
+        source: &Track,
+    ) -> Result<Bytes, Failure> {
+        let make = async {
+            if source.kind == TrackKind::Poster {
+                let (input_args, output_args) = thumbnails::small_poster_args();
+                return self
+                    .convert(input_args, media.read(source, 0..source.bytes), &output_args)
+                    .await;
+            }
+            self.best_frame(media, media.playable()?.picture().ok_or_else(no_picture)?).await
+        };
+        self.once((source.sha256, "thumbnail".to_owned()), Box::pin(make)).await
+    }
+
+    /// One strip of a storyboard.
+    #[boxed]
+    pub async fn strip(
+        &self,
+        media: &Arc<Media>,
+        track: &Track,
+        name: String,
+        recipe: Recipe,
+    ) -> Result<Bytes, Failure> {
+        self.once((track.sha256, name), Box::pin(self.of_fragments(media, track, recipe))).await
+    }
+
+    /// A thumbnail in as few pixels as a terminal draws.
+    #[boxed]
+    pub async fn for_terminal(&self, jpeg: Bytes, width: u32) -> Result<Bytes, Failure> {
+        let key = (Hash::of(&jpeg), format!("{width}.ppm"));
+        let (input_args, output_args) = thumbnails::terminal_poster_args(width);
+        let input = stream::iter([Ok(jpeg)]).boxed();
+        self.once(key, Box::pin(self.convert(input_args, input, &output_args))).await
+    }
+
+    /// Callers that ask for the same picture share the work.
+    async fn once(
+        &self,
+        key: (Hash, String),
+        make: BoxFuture<'_, Result<Bytes, Failure>>,
+    ) -> Result<Bytes, Failure> {
+        self.recent.try_get_with(key, make).await.map_err(Arc::unwrap_or_clone)
+    }
+
+    /// The first candidate that shows something, or else the one that shows most.
+    async fn best_frame(&self, media: &Arc<Media>, stream: &Stream) -> Result<Bytes, Failure> {
+        let mut best: Option<(u8, Bytes)> = None;
+        for recipe in thumbnails::poster_candidates(stream) {
+            let image = match self.of_fragments(media, &stream.track, recipe).await {
+                Ok(image) => image,
+                // A blank poster is better than none.
+                Err(_) if best.is_some() => break,
+                Err(failure) => return Err(failure),
+            };
+
+            let (input_args, output_args) = thumbnails::brightness_args();
+            let input = stream::iter([Ok(image.clone())]).boxed();
+            let contrast =
+                thumbnails::contrast(&self.convert(input_args, input, output_args).await?);
+            if best.as_ref().is_none_or(|(best, _)| contrast > *best) {
+                best = Some((contrast, image));
+            }
+            if contrast == CONTRAST_ENOUGH {
+                break;
+            }
+        }
+        best.map(|(_, image)| image).ok_or_else(no_picture)
+    }
+
+    async fn of_fragments(
+        &self,
+        media: &Arc<Media>,
+        track: &Track,
+        recipe: Recipe,
+    ) -> Result<Bytes, Failure> {
+        let fragments: Vec<_> =
+            recipe.ranges.into_iter().map(|range| media.read_fragments(track, range)).collect();
+        let input = stream::iter([Ok(Retimer::new(&track.init).1)])
+            .chain(stream::iter(fragments).flatten())
+            .boxed();
+        self.convert(recipe.input_args, input, &recipe.output_args).await
+    }
+
+    async fn convert(
+        &self,
+        input_args: &str,
+        mut input: ByteStream,
+        output_args: &str,
+    ) -> Result<Bytes, Failure> {
+        let _slot = self.slots.acquire().await;
+        let (mut sender, received) = mpsc::channel(0);
+        let mut process = self.ffmpeg.start(input_args, received, output_args).await?;
+
+        // ffmpeg stops reading once it has the frames that it needs.
+        let feeding = async move {
+            while let Some(bytes) = input.try_next().await?
+                && sender.send(bytes).await.is_ok()
+            {}
+            Ok(())
+        };
+        let reading = async {
+            let mut image = Vec::new();
+            while let Some((_, bytes)) = process.read().await? {
+                image.extend_from_slice(&bytes);
+            }
+            process.wait().await?;
+            if image.is_empty() { Err(no_picture()) } else { Ok(image.into()) }
+        };
+
+        try_join(feeding, reading).await.map(|((), image)| image)
+    }
+}
+
+pub(super) fn no_picture() -> Failure {
+    Failure::new(ErrorCode::NotFound, "no picture in this video")
+}

@@ -1,0 +1,195 @@
+//! Finds the thumbnail of a video, and makes those of new videos ahead of time.
+
+use std::{
+    collections::BTreeSet,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
+    time::{Duration, Instant},
+};
+
+use bytes::Bytes;
+use tokio::task::block_in_place;
+use vs_client::connect::{Client, channel::call};
+use vs_core::{
+    error::Failure,
+    hash::Hash,
+    id::{AssetId, VideoId},
+    manifest::{Track, TrackKind},
+};
+use vs_wire::v1;
+use vsd_base::{boxed, metrics::Metrics};
+use vsd_core_media::playlists::{presentation::track_version, thumbnails::POSTER_REVISION};
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::table::{IngestStatus, Role},
+};
+use vsd_meta::Meta;
+
+use super::{
+    files::ThumbnailFiles,
+    pictures::{Pictures, no_picture},
+};
+use crate::library::{lookup::PlayableVideo, media::Media, reader::NodeReader, service::Library};
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+const WORKER_TIMEOUT: Duration = Duration::from_secs(10);
+/// A large library is searched so seldom that this many times as long is spent waiting.
+const IDLE_PER_SCAN: u32 = 500;
+const IDLE_MAX: Duration = Duration::from_secs(30);
+
+/// The thumbnails of one node.
+#[derive(Debug)]
+pub struct Thumbnails {
+    pub pictures: Pictures,
+    files: ThumbnailFiles,
+    meta: Meta,
+    library: Library,
+    reader: Arc<NodeReader>,
+    made: AtomicU64,
+}
+
+/// The poster that was uploaded, or else the video track to make one of.
+pub fn source_of(found: &PlayableVideo) -> Result<&Track, Failure> {
+    let first = |kind| found.asset.tracks.iter().find(|track| track.kind == kind);
+    first(TrackKind::Poster).or(first(TrackKind::Video)).ok_or_else(no_picture)
+}
+
+/// Changes whenever the thumbnail of this source would.
+pub fn version_of(source: &Track) -> String {
+    format!("{}-{POSTER_REVISION}", track_version(source))
+}
+
+impl Thumbnails {
+    pub fn new(
+        meta: Meta,
+        library: Library,
+        reader: Arc<NodeReader>,
+        pictures: Pictures,
+        files: ThumbnailFiles,
+    ) -> Self {
+        Self { pictures, files, meta, library, reader, made: 0.into() }
+    }
+
+    /// The thumbnail of a video, as a JPEG.
+    #[boxed]
+    pub async fn get(&self, found: &PlayableVideo) -> Result<Bytes, Failure> {
+        let asset = found.asset.id;
+        let version = version_of(source_of(found)?);
+        if let Some(jpeg) = block_in_place(|| self.files.read(asset, &version)) {
+            return Ok(jpeg);
+        }
+
+        match Box::pin(self.ask_worker(found)).await {
+            Some(fetched) if fetched.version == version => {
+                self.keep(asset, &version, &fetched.jpeg);
+                Ok(fetched.jpeg.into())
+            }
+            _ => self.make(found).await,
+        }
+    }
+
+    /// The same as a worker gives it. This asks no other node, so two cannot wait for each other.
+    #[boxed]
+    pub async fn own(&self, caller: &Caller, video: &str) -> Result<v1::Thumbnail, Failure> {
+        let found = self.library.local().find_playable(caller, video)?;
+        let version = version_of(source_of(&found)?);
+
+        let jpeg = match block_in_place(|| self.files.read(found.asset.id, &version)) {
+            Some(jpeg) => jpeg,
+            None => self.make(&found).await?,
+        };
+        Ok(v1::Thumbnail { jpeg: jpeg.into(), version })
+    }
+
+    async fn ask_worker(&self, found: &PlayableVideo) -> Option<v1::Thumbnail> {
+        let cluster = self.meta.cluster_state();
+        let worker = worker_for(found.asset.id, &cluster.nodes)?;
+        if worker.id == self.meta.node().0 || !worker.status().is_up() {
+            return None;
+        }
+
+        let addrs = std::slice::from_ref(&worker.addr);
+        let client = Client::connect(addrs, CONNECT_TIMEOUT).await.ok()?;
+        let request = v1::GetThumbnailRequest { video: found.video.id.to_string() };
+        call(WORKER_TIMEOUT, client.library().get_thumbnail(request)).await.ok()
+    }
+
+    async fn make(&self, found: &PlayableVideo) -> Result<Bytes, Failure> {
+        let source = source_of(found)?;
+        let media = block_in_place(|| Media::open(&self.library, &self.reader, found))?;
+        let jpeg = Box::pin(self.pictures.thumbnail(&media, source)).await?;
+
+        self.keep(found.asset.id, &version_of(source), &jpeg);
+        self.made.fetch_add(1, Relaxed);
+        Ok(jpeg)
+    }
+
+    /// A full disk must not keep a page from showing the picture.
+    fn keep(&self, asset: AssetId, version: &str, jpeg: &[u8]) {
+        if let Err(error) = block_in_place(|| self.files.write(asset, version, jpeg)) {
+            tracing::warn!(%asset, %error, "cannot keep a thumbnail");
+        }
+    }
+
+    /// Makes this node's share of the thumbnails, and deletes those of purged videos, for ever.
+    #[boxed]
+    pub async fn run(self: Arc<Self>) {
+        let caller = Caller::Node(self.meta.node());
+        let pause_min = self.meta.timing().thumbnail_scan;
+        let mut pause = pause_min;
+        let mut seen = self.files.kept();
+
+        loop {
+            tokio::time::sleep(pause).await;
+            let began = Instant::now();
+            let new = self.scan(&mut seen).await;
+            pause = (began.elapsed() * IDLE_PER_SCAN).min(IDLE_MAX).max(pause_min);
+
+            // One that fails here is tried again when somebody asks for it.
+            for video in new {
+                if let Err(failure) = self.own(&caller, &video.to_string()).await {
+                    tracing::debug!(%video, %failure, "cannot make a thumbnail");
+                }
+            }
+        }
+    }
+
+    /// Deletes what no asset needs. Returns this worker's videos that were not `seen`, newest first.
+    async fn scan(&self, seen: &mut BTreeSet<AssetId>) -> Vec<VideoId> {
+        // The files are listed first, so that each is older than the catalog.
+        let mut unneeded = self.files.kept();
+        let Ok((_, catalog)) = self.meta.catalog().await else { return Vec::new() };
+        let nodes = self.meta.cluster_state().nodes;
+
+        block_in_place(|| {
+            let is_ready =
+                |id| catalog.asset(id).is_some_and(|it| it.status == IngestStatus::Ready);
+            let is_own = |id| worker_for(id, &nodes).is_some_and(|it| it.id == self.meta.node().0);
+            let mut new = Vec::new();
+            for video in catalog.videos().filter(|video| video.trashed_at.is_none()) {
+                if is_ready(video.asset) && seen.insert(video.asset) && is_own(video.asset) {
+                    new.push(video.id);
+                }
+            }
+
+            unneeded.retain(|asset| catalog.asset(*asset).is_none());
+            drop(catalog);
+            unneeded.into_iter().for_each(|asset| self.files.remove(asset));
+            new
+        })
+    }
+
+    pub fn metrics(&self, to: &mut Metrics) {
+        let made = self.made.load(Relaxed);
+        to.total("thumbnails_made_total", "Thumbnails that this node has made.", made);
+    }
+}
+
+/// By rendezvous hashing, so that a new worker takes over only its own share. One that is down keeps
+/// its share.
+fn worker_for(asset: AssetId, nodes: &[v1::NodeInfo]) -> Option<&v1::NodeInfo> {
+    let workers = nodes.iter().filter(|node| node.has_role(Role::Worker) && !node.is_removed());
+    workers.max_by_key(|node| Hash::of([asset.0, node.id].map(u64::to_le_bytes).as_flattened()))
+}

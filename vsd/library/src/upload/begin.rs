@@ -1,0 +1,324 @@
+//! What a new upload is checked for before its first byte.
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{UploadId, VideoId},
+    library::naming::VideoFacts,
+    limit::TITLE_CHARS_MAX,
+    media::rendition::Rendition,
+};
+use vs_wire::v1;
+use vsd_base::rpc::find_account;
+use vsd_cluster::cluster::buckets::find_tier;
+use vsd_core_cluster::derive::policy::is_deriving_on;
+use vsd_core_media::upload::space;
+use vsd_core_state::{
+    access::{caller::Caller, routes::Need},
+    meta::{
+        UploadAmendment, UploadBegin, View,
+        table::{
+            AssetRecord, OnDuplicate, Reason, Redundancy, Rejection, Scope, TrackOptions,
+            UploadRecord, VideoAccess,
+        },
+    },
+};
+use vsd_meta::meta::cluster_view::disk_usage;
+
+use super::sessions::Uploader;
+
+/// Longest file name that is kept, in characters.
+const FILE_NAME_CHARS_MAX: usize = 255;
+
+/// Parses a client's request into the command that begins the upload.
+pub(super) fn begin_command(
+    uploader: &Uploader,
+    request: v1::BeginRequest,
+    access: VideoAccess,
+) -> Result<UploadBegin, Failure> {
+    let state = uploader.meta().local();
+    let keeps_tus_metadata = state.view().upgrade()?.has_upload_changes();
+    let described = amendment_of(&state.view(), &request)?;
+
+    let video = match request.video.as_str() {
+        "" => VideoId::from_random(rand::random()),
+        id => id.parse().map_err(|_| invalid(format!("`{id}` is not a video's id")))?,
+    };
+    let on_duplicate = match request.on_duplicate() {
+        v1::OnDuplicate::Skip => OnDuplicate::Skip,
+        v1::OnDuplicate::New => OnDuplicate::New,
+        v1::OnDuplicate::Error => OnDuplicate::Error,
+        v1::OnDuplicate::Leave => OnDuplicate::Leave,
+    };
+    let offered_sha256 =
+        (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
+
+    let repaired = repaired_asset(&state.view(), &request.repairs)?;
+    let keeps_facts = state.view().upgrade()?.has_library_commands();
+    let facts = VideoFacts::from(request.facts.filter(|_| keeps_facts).unwrap_or_default());
+    facts.check()?;
+
+    Ok(UploadBegin {
+        upload: described.upload,
+        video,
+        access,
+        node: uploader.node(),
+        file_name: base_name(&request.file_name),
+        title: described.title,
+        description: described.description,
+        tags: described.tags,
+        size: Some(request.size).filter(|size| *size > 0),
+        options: TrackOptions {
+            // Later uploads of the file find the asset by these options.
+            renditions: repaired
+                .as_ref()
+                .map_or(described.renditions, |old| old.options.renditions.clone()),
+            keep_original: !request.drop_original,
+        },
+        redundancy: described.redundancy,
+        on_duplicate,
+        facts,
+        file_modified_ms: Some(request.file_modified_ms).filter(|ms| *ms > 0),
+        offered_sha256: offered_sha256.map_err(|error| invalid(error.to_string()))?,
+        tus_metadata: if keeps_tus_metadata { request.tus_metadata } else { String::new() },
+        repairs: repaired.map(|old| old.id),
+    })
+}
+
+/// The asset of the video that an upload is to repair, if it names one.
+fn repaired_asset(view: &View<'_>, video: &str) -> Result<Option<AssetRecord>, Failure> {
+    if video.is_empty() {
+        return Ok(None);
+    }
+    view.upgrade()?.require_recovery()?;
+
+    let id = video.parse().map_err(|_| invalid(format!("`{video}` is not a video's id")))?;
+    let asset = view.video(id)?.map(|video| view.asset(video.asset)).transpose()?.flatten();
+    match asset {
+        Some(asset) if asset.damaged => Ok(Some(asset)),
+        _ => Err(Failure::new(ErrorCode::Conflict, format!("there is no damaged video {video}"))
+            .hint(format!("vsctl show {video}"))),
+    }
+}
+
+/// What a request says of its video.
+pub(super) fn amendment_of(
+    view: &View<'_>,
+    request: &v1::BeginRequest,
+) -> Result<UploadAmendment, Failure> {
+    let title = match request.title.trim() {
+        "" => title_of(&request.file_name),
+        title => title.to_owned(),
+    };
+    let mut tags = request.tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())).collect();
+    view.folder_rules()?.respell_tag(&mut tags);
+
+    Ok(UploadAmendment {
+        upload: upload_id(&request.upload)?,
+        title,
+        description: request.description.clone(),
+        tags,
+        renditions: Rendition::parse_list(&request.renditions)?
+            .iter()
+            .map(Rendition::to_string)
+            .collect(),
+        redundancy: find_redundancy(view, &request.redundancy)?,
+        is_private: request.private,
+    })
+}
+
+/// Whose the upload is.
+pub fn access_of(
+    view: &View<'_>,
+    caller: &Caller,
+    request: &v1::BeginRequest,
+) -> Result<VideoAccess, Failure> {
+    let is_restored =
+        [&request.owner, &request.video, &request.repairs].iter().any(|it| !it.is_empty());
+    if is_restored || !request.viewers.is_empty() {
+        caller.require(Need::Scope(Scope::Operate))?;
+    }
+    if request.private && view.security()?.is_none() {
+        return Err(Rejection::from(Reason::NotSecured).into());
+    }
+
+    let named =
+        (!request.owner.is_empty()).then(|| find_account(view, &request.owner)).transpose()?;
+    let viewers = request.viewers.iter().filter_map(|name| view.account_named(name).transpose());
+    let viewers = viewers.map(|account| Ok(account?.id)).collect::<Result<_, Failure>>()?;
+    Ok(VideoAccess {
+        is_confined: named.is_some() || !caller.has(Scope::Operate),
+        owner: named.map(|account| account.id).or(caller.account()),
+        viewers: request.private.then_some(viewers),
+    })
+}
+
+/// Stops an upload of unknown length when it has outgrown the quota of its owner.
+pub(super) fn check_quota(
+    view: &View<'_>,
+    upload: &UploadRecord,
+    bytes: u64,
+) -> Result<(), Failure> {
+    let Some(owner) = view.owner(&upload.access)?.filter(|_| upload.size.is_none()) else {
+        return Ok(());
+    };
+
+    let used = owner.used_bytes();
+    match owner.quota_bytes {
+        Some(quota) if used.saturating_add(bytes) > quota => {
+            Err(Rejection::from(Reason::OverQuota { used, quota }).into())
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Refuses a new upload if there is no room for it, here or in the cluster.
+pub(super) async fn check_can_begin(
+    uploader: &Uploader,
+    begin: &UploadBegin,
+) -> Result<(), Failure> {
+    let state = uploader.meta().read().await?;
+    let view = state.view();
+    if view.upload(begin.upload)?.is_some() {
+        return Ok(());
+    }
+
+    let existing = match &begin.offered_sha256 {
+        Some(offered) => view.asset_with_content(offered, &begin.options)?,
+        None => None,
+    };
+    // The client sends no bytes if the library can reuse the content that it has.
+    if !begin.access.is_confined
+        && let Some(existing) = &existing
+        && view.is_reusable(existing)?
+    {
+        return Ok(());
+    }
+
+    let bytes = begin.size.unwrap_or(0);
+    check_room(uploader, bytes, begin.options.keep_original && !is_deriving_on(&view)?)?;
+    // Only an original can be checked against the cluster: the size of the tracks is not known yet.
+    if existing.is_some() || begin.repairs.is_some() || !begin.options.keep_original {
+        Ok(())
+    } else {
+        check_cluster_room(uploader, &view, begin, bytes)
+    }
+}
+
+/// Refuses an original that the cluster has no room for.
+fn check_cluster_room(
+    uploader: &Uploader,
+    view: &View<'_>,
+    begin: &UploadBegin,
+    bytes: u64,
+) -> Result<(), Failure> {
+    let meta = uploader.meta();
+    let Some(layout) = meta.layouts().current(view)? else { return Ok(()) };
+    let scheme = begin.redundancy.initial_scheme(layout.width(), view.default_replicas()?);
+    Ok(space::check_capacity(bytes, scheme, &layout, &disk_usage(&meta.cluster_state().nodes))?)
+}
+
+/// Refuses `more` bytes if the disk has no room for them in the spool, or for the chunks made from
+/// them: the tracks, and the original if that is stored too.
+pub(super) fn check_room(
+    uploader: &Uploader,
+    more: u64,
+    stores_original: bool,
+) -> Result<(), Failure> {
+    let options = uploader.options();
+    let stored = more.saturating_mul(if stores_original { 3 } else { 2 });
+    let limits = [(Some(options.spool_full_percent), more), (options.chunks_full_percent, stored)];
+
+    for (percent, more) in limits {
+        let Some(percent) = percent else { continue };
+        let is_full = uploader.spool().is_full(percent, more).map_err(|error| {
+            Failure::new(ErrorCode::Internal, "cannot check the spool").because(error)
+        })?;
+        if is_full {
+            return Err(Failure::new(ErrorCode::NoSpace, "no room for the upload")
+                .because(format!("it would fill the server's disk above {percent} %"))
+                .hint(
+                    "free some space; `vsctl df` shows what the trash and purged videos give \
+                     back, and when",
+                ));
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn upload_id(text: &str) -> Result<UploadId, Failure> {
+    text.parse().map_err(|_| invalid(format!("`{text}` is not an upload's id")))
+}
+
+/// The redundancy of a video as people write it.
+pub(crate) fn find_redundancy(view: &View<'_>, text: &str) -> Result<Redundancy, Failure> {
+    match text.strip_prefix("tier:") {
+        Some(name) => Ok(Redundancy::Tier(find_tier(view, name)?.id)),
+        None => parse_redundancy(text),
+    }
+}
+
+fn parse_redundancy(text: &str) -> Result<Redundancy, Failure> {
+    let (kind, numbers) = text.split_once(':').unwrap_or((text, ""));
+    match (kind, numbers) {
+        ("" | "auto", "") => Ok(Redundancy::Auto),
+        ("replicate", "") => Ok(Redundancy::Replicate(3)),
+        ("replicate", n) => n
+            .parse()
+            .map(Redundancy::Replicate)
+            .map_err(|_| invalid(format!("`{n}` is not a number of replicas"))),
+        ("erasure", "" | "3+2") => Ok(Redundancy::Erasure),
+        _ => Err(Failure::new(ErrorCode::Invalid, format!("unknown redundancy `{text}`"))
+            .hint("auto, replicate:N, erasure:3+2 or tier:NAME")),
+    }
+}
+
+/// A file's name without its folders.
+fn base_name(name: &str) -> String {
+    name.rsplit(['/', '\\']).next().unwrap_or(name).chars().take(FILE_NAME_CHARS_MAX).collect()
+}
+
+/// The default title: the file's name without its extension.
+fn title_of(file_name: &str) -> String {
+    let name = base_name(file_name);
+    let stem = name.rsplit_once('.').map_or(name.as_str(), |(stem, _)| stem).trim();
+    let title = if stem.is_empty() { name.trim() } else { stem };
+    if title.is_empty() {
+        "untitled".to_owned()
+    } else {
+        title.chars().take(TITLE_CHARS_MAX).collect()
+    }
+}
+
+pub(super) fn invalid(what: impl Into<String>) -> Failure {
+    Failure::new(ErrorCode::Invalid, what.into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn titles_come_from_file_names() {
+        for (name, title) in [
+            ("a/b/My Film.mp4", "My Film"),
+            (".mp4", ".mp4"),
+            ("", "untitled"),
+            ("c:\\x\\naïve名前 'q' $x.mkv", "naïve名前 'q' $x"),
+        ] {
+            assert_eq!(title_of(name), title);
+        }
+    }
+
+    #[test]
+    fn redundancy_is_parsed_strictly() {
+        assert_eq!(parse_redundancy("replicate:2"), Ok(Redundancy::Replicate(2)));
+        assert_eq!(parse_redundancy("erasure:3+2"), Ok(Redundancy::Erasure));
+        for bad in ["raid", "replicate:x", "erasure:9+1", "auto:1"] {
+            assert_eq!(
+                parse_redundancy(bad).map_err(|failure| failure.code),
+                Err(ErrorCode::Invalid),
+                "{bad}"
+            );
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! Ends the receiving of an upload: checks its bytes, commits that they are all there, and starts
+//! the processing.
+
+use vs_core::error::{ErrorCode, Failure};
+use vs_wire::v1::{self, SessionState};
+use vsd_base::{boxed, call::Call};
+use vsd_core_media::upload::sidecar::sidecar_tracks;
+use vsd_core_state::meta::{Command, table::UploadRecord};
+
+use super::{
+    begin::upload_id, service::is_over, sessions::Uploader, sidecar::sidecar_from_wire,
+    spool::blocking,
+};
+
+impl Uploader {
+    /// Refused unless exactly `request.size` bytes are durable. The call may be repeated.
+    #[boxed]
+    pub async fn finish_upload(
+        &self,
+        call: &Call,
+        request: v1::FinishRequest,
+    ) -> Result<v1::Session, Failure> {
+        self.check_owner(&call.caller, &request.upload).await?;
+        let upload = upload_id(&request.upload)?;
+
+        let session = self.session(upload).await?;
+        if session.state() != SessionState::Receiving {
+            // The call is repeated, perhaps after a restart that has ended the processing.
+            if !is_over(session.state()) && session.node == self.node().0 {
+                self.spawn_processing(upload);
+            }
+            return Ok(session);
+        }
+
+        let live = self.live(upload);
+        live.take_over();
+        let mut file = live.file.lock().await;
+        // This is read under the lock, since another call may have finished the upload.
+        let record = match self.receiving(upload).await {
+            Err(failure) if failure.code == ErrorCode::Conflict => {
+                return self.session(upload).await;
+            }
+            record => record?,
+        };
+
+        let spooled = self.open_spool_file(&mut file, upload).await?;
+        let bytes = spooled.synced;
+        let sha256 = spooled.sha256();
+        if bytes != request.size {
+            let what = format!("{bytes} of {} bytes have arrived", request.size);
+            return Err(Failure::new(ErrorCode::WrongOffset, what)
+                .hint(format!("vsctl session resume {upload} PATH")));
+        }
+        if !request.sha256.is_empty() && request.sha256 != sha256.0 {
+            let reason = "the received bytes differ from those that were sent";
+            return Err(self.refuse(&record, ErrorCode::Integrity, reason).await);
+        }
+        if bytes == 0 {
+            return Err(self.refuse(&record, ErrorCode::MediaRejected, "the file is empty").await);
+        }
+
+        // The sidecars are in the spool before the commit, since any later attempt needs them.
+        let sidecars: Vec<_> = request.sidecars.into_iter().map(sidecar_from_wire).collect();
+        sidecar_tracks(&sidecars, 0)?;
+        let spool = self.spool().clone();
+        blocking(move || spool.write_sidecars(upload, &sidecars)).await?;
+        *file = None;
+        drop(file);
+
+        let received = Command::UploadReceived { upload, ballot: record.ballot, sha256, bytes };
+        self.meta().propose_for(&call.repeatable(), received).await?.into_result()?;
+
+        let session = self.session(upload).await?;
+        if session.deduplicated || is_over(session.state()) {
+            self.discard(upload);
+        } else {
+            self.spawn_processing(upload);
+        }
+        Ok(session)
+    }
+
+    /// Fails an upload whose bytes cannot be used. Returns what its client is told.
+    async fn refuse(&self, record: &UploadRecord, code: ErrorCode, reason: &str) -> Failure {
+        let fail = Command::UploadFail {
+            upload: record.id,
+            ballot: record.ballot,
+            code: code.name().to_owned(),
+            reason: reason.to_owned(),
+        };
+        let ended = self.meta().propose(fail).await.map_err(Failure::from);
+        if let Err(failure) = ended.and_then(|response| Ok(response.into_result()?)) {
+            return failure;
+        }
+
+        self.discard(record.id);
+        Failure::new(code, reason)
+    }
+}

@@ -1,0 +1,243 @@
+//! An upload whose client stays with this node, as those of HTTP do, wherever its spool is.
+//!
+//! A gRPC client goes to the node of the spool by itself, and needs none of this.
+
+use std::{pin::pin, time::Duration};
+
+use bytes::{Bytes, BytesMut};
+use futures::{SinkExt, Stream, StreamExt, channel::mpsc, future::try_join};
+use vs_client::{
+    connect::{Client, channel::call as call_node},
+    span::Span,
+};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::UploadId,
+    limit::APPEND_BYTES_MAX,
+};
+use vs_wire::{failure_from_status, v1};
+use vsd_base::{boxed, call::Call, opaque_debug};
+use vsd_core_state::{access::caller::Caller, meta::Command};
+
+use super::{
+    begin::{access_of, amendment_of},
+    service::is_over,
+    sessions::Uploader,
+};
+
+const CALL_TIMEOUT: Duration = Duration::from_secs(10);
+/// After a restart the spool is read again for its hash.
+const FINISH_TIMEOUT: Duration = Duration::from_secs(600);
+/// A body comes in slices of a few kB, and each block costs a write, so this many are joined.
+const SLICES_PER_BLOCK: usize = 16;
+
+/// A session that a call may use.
+pub struct UploadHandle<'a> {
+    /// As it was after the last operation.
+    pub session: v1::Session,
+    id: UploadId,
+    uploader: &'a Uploader,
+    call: &'a Call,
+    /// The node that has the spool, if that is another one and the upload has not ended.
+    other_node: Option<Client>,
+}
+
+opaque_debug!(UploadHandle<'_>);
+
+impl Uploader {
+    /// Opens a session for the caller's own account.
+    pub async fn begin_handle<'a>(
+        &'a self,
+        call: &'a Call,
+        request: v1::BeginRequest,
+    ) -> Result<UploadHandle<'a>, Failure> {
+        call.audit(format!("{} {}", request.upload, request.file_name));
+
+        // Not even an operator's upload is answered with the video of another account.
+        let mut access = access_of(&self.meta().local().view(), &call.caller, &request)?;
+        access.is_confined |= access.owner.is_some();
+
+        let session = self.begin_with_access(call, request, access).await?;
+        self.open_handle(call, &session.upload).await
+    }
+
+    /// The caller's session with this whole id.
+    pub async fn open_handle<'a>(
+        &'a self,
+        call: &'a Call,
+        id: &str,
+    ) -> Result<UploadHandle<'a>, Failure> {
+        let id = self.own_upload(&call.caller, id).await?;
+        let session = self.session(id).await?;
+        let mut handle = UploadHandle { session, id, uploader: self, call, other_node: None };
+
+        if handle.session.node != self.node().0 && !is_over(handle.session.state()) {
+            let addrs = [handle.session.node_addr.clone()];
+            handle.other_node = Some(Client::connect(&addrs, CALL_TIMEOUT).await?);
+            handle.refresh().await?;
+        }
+        Ok(handle)
+    }
+
+    /// The session as its node has it, or else as the log has it, which also says that the node is
+    /// down.
+    #[boxed]
+    pub async fn describe_upload(&self, call: &Call, id: &str) -> Result<v1::Session, Failure> {
+        match self.open_handle(call, id).await {
+            Err(failure) if failure.code == ErrorCode::Unreachable => {
+                self.session(self.own_upload(&call.caller, id).await?).await
+            }
+            handle => Ok(handle?.session),
+        }
+    }
+
+    async fn own_upload(&self, caller: &Caller, id: &str) -> Result<UploadId, Failure> {
+        let upload = id
+            .parse()
+            .map_err(|_| Failure::new(ErrorCode::NotFound, format!("no upload `{id}`")))?;
+        self.check_owner(caller, id).await?;
+        Ok(upload)
+    }
+}
+
+impl UploadHandle<'_> {
+    /// What a tus client has sent as `Upload-Metadata`, if anything.
+    pub fn tus_metadata(&self) -> Result<Option<String>, Failure> {
+        // This node has just read the session, so its state has the record.
+        let record = self.uploader.meta().local().view().upload(self.id)?;
+        Ok(record.map(|record| record.tus_metadata).filter(|metadata| !metadata.is_empty()))
+    }
+
+    /// Replaces what was said of the video at the beginning.
+    #[boxed]
+    pub async fn amend(&self, request: v1::BeginRequest) -> Result<(), Failure> {
+        let request = v1::BeginRequest { upload: self.id.to_string(), ..request };
+        let amendment = amendment_of(&self.uploader.meta().local().view(), &request)?;
+        let amend = Command::UploadAmend(Box::new(amendment));
+        self.uploader.meta().change(&self.call.repeatable(), amend, false).await.map(drop)
+    }
+
+    /// Appends at the session's offset, and returns where the body has ended. If the body breaks
+    /// off, what has come of it is kept, and its error is returned.
+    pub async fn append<E: From<Failure>>(
+        &mut self,
+        body: impl Stream<Item = Result<Bytes, E>>,
+    ) -> Result<u64, E> {
+        let (blocks, received) = mpsc::channel(1);
+
+        // A broken body must not cancel the writing, so its error is no error of the join.
+        let sending = async { Ok(self.send_blocks(body, blocks).await) };
+        let (sent, ()) = try_join(sending, self.write_blocks(received)).await?;
+        let end = sent?;
+
+        self.refresh().await?;
+        Ok(end)
+    }
+
+    async fn send_blocks<E: From<Failure>>(
+        &self,
+        body: impl Stream<Item = Result<Bytes, E>>,
+        mut blocks: mpsc::Sender<v1::AppendRequest>,
+    ) -> Result<u64, E> {
+        let mut offset = self.session.durable_offset;
+        let mut body = pin!(body.ready_chunks(SLICES_PER_BLOCK));
+
+        while let Some(slices) = body.next().await {
+            let mut bytes = BytesMut::new();
+            let read = slices
+                .into_iter()
+                .try_for_each(|slice| slice.map(|slice| bytes.extend_from_slice(&slice)));
+
+            while !bytes.is_empty() {
+                let data = bytes.split_to(bytes.len().min(APPEND_BYTES_MAX)).freeze();
+                let block = v1::AppendRequest { upload: self.id.to_string(), offset, data };
+                offset += block.data.len() as u64;
+                blocks.send(block).await.map_err(|_| {
+                    Failure::new(ErrorCode::Busy, "the upload takes no more bytes of this request")
+                        .because("another request has taken it over, or its node stops")
+                })?;
+            }
+            read?;
+        }
+        Ok(offset)
+    }
+
+    /// Returns when the node of the spool has synced the last block.
+    async fn write_blocks(&self, blocks: mpsc::Receiver<v1::AppendRequest>) -> Result<(), Failure> {
+        match &self.other_node {
+            None => {
+                let mut offsets =
+                    self.uploader.append_blocks(self.call.caller.clone(), blocks.boxed());
+                while offsets.recv().await.transpose()?.is_some() {}
+            }
+            Some(node) => {
+                let mut offsets = call_node(CALL_TIMEOUT, node.upload().append(blocks)).await?;
+                while offsets
+                    .message()
+                    .await
+                    .map_err(|status| failure_from_status(&status))?
+                    .is_some()
+                {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Refused unless exactly this many bytes are durable.
+    #[boxed]
+    pub async fn finish(&mut self, size: u64, sidecars: Vec<v1::Sidecar>) -> Result<(), Failure> {
+        self.call.audit(self.id.to_string());
+        let request =
+            v1::FinishRequest { upload: self.id.to_string(), size, sidecars, ..Default::default() };
+
+        self.session = match &self.other_node {
+            None => {
+                // A client that hangs up must not come between the commit and the processing.
+                let uploader = self.uploader.clone();
+                let call = self.call.clone();
+                let finishing = tokio::spawn(
+                    Span::current()
+                        .around(async move { uploader.finish_upload(&call, request).await }),
+                );
+                finishing
+                    .await
+                    .map_err(|error| Failure::new(ErrorCode::Internal, error.to_string()))??
+            }
+            Some(node) => call_node(FINISH_TIMEOUT, node.upload().finish(request)).await?,
+        };
+        Ok(())
+    }
+
+    /// Cancels the upload.
+    #[boxed]
+    pub async fn abort(&self) -> Result<(), Failure> {
+        let upload = self.id.to_string();
+        self.call.audit(&upload);
+
+        match &self.other_node {
+            None => self.uploader.abort_upload(self.call, &upload, false).await.map(drop),
+            Some(node) => {
+                let request = v1::SessionRef { upload, dry_run: false };
+                call_node(CALL_TIMEOUT, node.upload().abort(request)).await.map(drop)
+            }
+        }
+    }
+
+    async fn refresh(&mut self) -> Result<(), Failure> {
+        let Some(node) = &self.other_node else {
+            self.session = self.uploader.session(self.id).await?;
+            return Ok(());
+        };
+
+        // No RPC returns one session, but a watch begins with it.
+        let first = async {
+            let request = v1::WatchRequest { upload: self.id.to_string() };
+            let session = node.upload().watch(request).await?.into_inner().message().await?;
+            session
+                .map(tonic::Response::new)
+                .ok_or_else(|| tonic::Status::unavailable("the node stops"))
+        };
+        self.session = call_node(CALL_TIMEOUT, first).await?;
+        Ok(())
+    }
+}

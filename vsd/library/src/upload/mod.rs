@@ -1,0 +1,29 @@
+//! The uploader: receives videos and makes them playable. [`vsd_core_media::upload::process`] has the
+//! steps; here are the spool and the sessions of clients.
+//!
+//! | step | what is stored | after a crash |
+//! |---|---|---|
+//! | receive | bytes in the spool, synced up to the offset that clients get | the session continues at that offset |
+//! | probe | nothing | the step is repeated, under a higher ballot |
+//! | store | the original's chunks on a quorum, then their parts, then one commit: the video is listed | the step is repeated |
+//! | segment | each track's chunks and parts as ffmpeg makes them, then one commit: the video is ready | the step is repeated |
+//!
+//! Invariants:
+//! - A chunk counts as stored only on a quorum, and a video is listed only when all of it can be
+//!   read.
+//! - Memory does not grow with the video: segments share a budget, and the spool is a file.
+//! - Every child process ends before its upload does.
+
+mod append;
+pub mod begin;
+mod finish;
+pub mod handle;
+pub(crate) mod host;
+mod service;
+pub mod sessions;
+pub(crate) mod sidecar;
+pub mod spool;
+mod spool_cipher;
+mod spool_input;
+mod watch;
+pub(crate) mod worker;

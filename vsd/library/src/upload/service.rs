@@ -1,0 +1,299 @@
+//! Uploads as a service: beginning, finding, listing and cancelling sessions. `append`, `finish`
+//! and `watch` have the other operations.
+//!
+//! Invariant: a caller reaches only its own sessions, unless it is an operator.
+
+use std::time::Duration;
+
+use vs_client::{connect::FailoverClient, rpc};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::UploadId,
+    limit::{ID_PREFIX_MIN, PAGE_ITEMS_MAX},
+};
+use vs_wire::v1::{self, SessionState};
+use vsd_base::{
+    boxed,
+    call::Call,
+    rpc::{check_limit, page_start},
+};
+use vsd_core_media::upload::stored_track::verify_asset;
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{
+        Command, View,
+        table::{AssetState, Role, Scope, UploadPhase, UploadRecord, VideoAccess},
+    },
+};
+use vsd_meta::meta::cluster_view::addrs_to_try;
+
+use super::{
+    begin::{access_of, begin_command, check_can_begin, invalid, upload_id},
+    sessions::Uploader,
+};
+use crate::ffmpeg::child::check_programs;
+
+const FORWARD_TIMEOUT: Duration = Duration::from_secs(10);
+/// An error names this many of the uploads that a prefix may mean.
+const CANDIDATES_MAX: usize = 10;
+
+impl Uploader {
+    /// Opens a session, or returns the one with this id. It names the node that takes its bytes.
+    #[boxed]
+    pub(crate) async fn begin_upload(
+        &self,
+        call: &Call,
+        request: v1::BeginRequest,
+    ) -> Result<v1::Session, Failure> {
+        self.check_owner(&call.caller, &request.upload).await?;
+        let access = access_of(&self.meta().local().view(), &call.caller, &request)?;
+        self.begin_with_access(call, request, access).await
+    }
+
+    /// The same, if it is already decided whose the upload is.
+    pub(super) async fn begin_with_access(
+        &self,
+        call: &Call,
+        request: v1::BeginRequest,
+        access: VideoAccess,
+    ) -> Result<v1::Session, Failure> {
+        if !self.options().roles.contains(&Role::Uploader) {
+            return self.begin_elsewhere(call, request).await;
+        }
+
+        // The first upload into a new library may be quicker than the leader's own upgrade, and
+        // needs it for its sidecars.
+        self.meta().take_upgrade_step().await?;
+
+        // A repeated call may come after the repair, when the video is no longer damaged.
+        if !request.repairs.is_empty() {
+            let upload = upload_id(&request.upload)?;
+            if self.meta().read().await?.view().upload(upload)?.is_some() {
+                return self.session(upload).await;
+            }
+        }
+
+        let begin = begin_command(self, request, access)?;
+        let upload = begin.upload;
+        check_programs(&self.options().media)?;
+        check_can_begin(self, &begin).await?;
+
+        let command = Command::UploadBegin(Box::new(begin));
+        self.meta().propose_for(&call.repeatable(), command).await?.into_result()?;
+        self.session(upload).await
+    }
+
+    /// Passes the request on to a node with the role `uploader`.
+    async fn begin_elsewhere(
+        &self,
+        call: &Call,
+        mut request: v1::BeginRequest,
+    ) -> Result<v1::Session, Failure> {
+        call.audit(format!("{} {}", request.upload, request.file_name));
+
+        // The other node sees this node's certificate, and not the caller's token.
+        if let Some(holder) = call.caller.holder()
+            && request.owner.is_empty()
+        {
+            request.owner.clone_from(&holder.account.name);
+        }
+
+        let mut others = self.meta().cluster_state();
+        others.nodes.retain(|node| node.id != self.node().0);
+        let uploaders = addrs_to_try(&others, Role::Uploader);
+        if uploaders.is_empty() {
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                "no node with the role `uploader` is up",
+            )
+            .hint("see their roles: `vsctl node ls`"));
+        }
+
+        let begin = rpc!(upload.begin);
+        let answer = FailoverClient::new(uploaders).query(FORWARD_TIMEOUT, request, begin).await?;
+        answer
+            .value
+            .session
+            .ok_or_else(|| Failure::new(ErrorCode::Internal, "the uploader has named no session"))
+    }
+
+    /// Cancels an upload, and removes its files from this node.
+    #[boxed]
+    pub(crate) async fn abort_upload(
+        &self,
+        call: &Call,
+        name: &str,
+        dry_run: bool,
+    ) -> Result<v1::Session, Failure> {
+        let upload = self.find_upload(&call.caller, name).await?;
+        if !dry_run {
+            self.meta().propose_for(call, Command::UploadAbort { upload }).await?.into_result()?;
+            self.discard(upload);
+        }
+        self.session(upload).await
+    }
+
+    /// A page of the caller's uploads.
+    #[boxed]
+    pub(crate) async fn list_uploads(
+        &self,
+        caller: &Caller,
+        request: &v1::ListSessionsRequest,
+    ) -> Result<v1::ListSessionsResponse, Failure> {
+        let limit = check_limit(request.limit)?;
+        let mut after = page_start::<UploadId>(&request.page_token)?;
+        let is_listed = |record: &&UploadRecord| {
+            caller.may_change(&record.access) && (request.all || !record.is_over())
+        };
+
+        let state = self.meta().read().await?;
+        let view = state.view();
+        let mut answer = v1::ListSessionsResponse::default();
+        loop {
+            let page = view.uploads(after, PAGE_ITEMS_MAX)?;
+            let Some(last) = page.last() else { return Ok(answer) };
+            after = Some(last.id);
+
+            for record in page.iter().filter(is_listed) {
+                if let Some(last) = answer.items.last().filter(|_| answer.items.len() >= limit) {
+                    answer.next_page_token = last.upload.clone();
+                    return Ok(answer);
+                }
+                answer.items.push(self.describe_session(&view, record)?);
+            }
+        }
+    }
+
+    /// The caller's upload with this id or prefix of an id.
+    pub(super) async fn find_upload(
+        &self,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<UploadId, Failure> {
+        if let Ok(upload) = name.parse() {
+            self.check_owner(caller, name).await?;
+            return Ok(upload);
+        }
+
+        let prefix = name.replace('-', "").to_ascii_lowercase();
+        if prefix.len() < ID_PREFIX_MIN {
+            return Err(invalid(format!(
+                "`{name}` is too short for an id; give at least {ID_PREFIX_MIN} characters"
+            )));
+        }
+
+        match uploads_with_prefix(&self.meta().read().await?.view(), caller, &prefix)?.as_slice() {
+            [one] => Ok(*one),
+            [] => Err(Failure::new(ErrorCode::NotFound, format!("no upload `{name}`"))
+                .hint("vsctl session ls --all")),
+            many => {
+                let what = format!("`{name}` names {} uploads", many.len());
+                let failure = Failure::new(ErrorCode::Ambiguous, what);
+                Err(many.iter().take(CANDIDATES_MAX).fold(failure, Failure::because))
+            }
+        }
+    }
+
+    /// Refuses the id of another account's upload.
+    pub(super) async fn check_owner(&self, caller: &Caller, id: &str) -> Result<(), Failure> {
+        if caller.has(Scope::Operate) {
+            return Ok(());
+        }
+
+        match self.meta().read().await?.view().upload(upload_id(id)?)? {
+            Some(upload) if !caller.may_change(&upload.access) => {
+                Err(Failure::new(ErrorCode::Denied, "this upload is of another account"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Reads all that is stored of the video of an upload that has ended.
+    #[boxed]
+    pub(crate) async fn verify_stored_video(
+        &self,
+        caller: &Caller,
+        upload: &str,
+    ) -> Result<v1::StoredVerdict, Failure> {
+        self.check_owner(caller, upload).await?;
+        let state = self.meta().read().await?;
+        let record = find_record(&state.view(), upload_id(upload)?)?;
+        let asset = state.view().asset(record.asset)?;
+        drop(state);
+
+        let asset = asset.filter(|asset| asset.state == AssetState::Live).ok_or_else(|| {
+            Failure::new(ErrorCode::Conflict, "the upload has no stored video")
+                .hint("upload the file again")
+        })?;
+        let failure = Box::pin(verify_asset(self.host(), &asset)).await?;
+
+        // A failure may name the bucket of a tier and its server.
+        let failure = match failure {
+            Some(_) if !caller.has(Scope::Operate) => "a read has failed".to_owned(),
+            failure => failure.map(|it| it.to_string()).unwrap_or_default(),
+        };
+        Ok(v1::StoredVerdict { failure })
+    }
+
+    /// The session as it is now. It has the progress only if its spool is on this node.
+    pub(super) async fn session(&self, upload: UploadId) -> Result<v1::Session, Failure> {
+        let state = self.meta().read().await?;
+        let record = find_record(&state.view(), upload)?;
+        self.describe_session(&state.view(), &record)
+    }
+
+    /// The record of an upload, if its bytes can still be appended to here.
+    pub(super) async fn receiving(&self, upload: UploadId) -> Result<UploadRecord, Failure> {
+        let state = self.meta().read().await?;
+        let view = state.view();
+        let record = find_record(&view, upload)?;
+
+        if record.node != self.node() {
+            let addr = view.node(record.node)?.map(|node| node.spec.addr).unwrap_or_default();
+            let what = format!("the upload's spool is on {}", record.node);
+            return Err(Failure::new(ErrorCode::Conflict, what)
+                .hint(format!("go on there with `--endpoint {addr}`")));
+        }
+        if record.phase != UploadPhase::Receiving {
+            return Err(Failure::new(
+                ErrorCode::Conflict,
+                "all bytes of this upload were received",
+            ));
+        }
+        Ok(record)
+    }
+}
+
+/// Whether a session in this state has ended, well or not.
+pub(super) fn is_over(state: SessionState) -> bool {
+    matches!(
+        state,
+        SessionState::Ready | SessionState::Rejected | SessionState::Failed | SessionState::Aborted
+    )
+}
+
+fn find_record(view: &View<'_>, upload: UploadId) -> Result<UploadRecord, Failure> {
+    view.upload(upload)?.ok_or_else(|| {
+        Failure::new(ErrorCode::NotFound, format!("no upload {upload}"))
+            .hint("vsctl session ls --all")
+    })
+}
+
+fn uploads_with_prefix(
+    view: &View<'_>,
+    caller: &Caller,
+    prefix: &str,
+) -> Result<Vec<UploadId>, Failure> {
+    let is_meant = |record: &&UploadRecord| {
+        caller.may_change(&record.access) && record.id.0.simple().to_string().starts_with(prefix)
+    };
+
+    let mut found = Vec::new();
+    let mut after = None;
+    loop {
+        let page = view.uploads(after, PAGE_ITEMS_MAX)?;
+        let Some(last) = page.last() else { return Ok(found) };
+        after = Some(last.id);
+        found.extend(page.iter().filter(is_meant).map(|record| record.id));
+    }
+}

@@ -1,0 +1,470 @@
+//! Upload sessions: the live part in memory, and what a client sees of it and the record.
+
+use std::{
+    collections::HashMap,
+    path::PathBuf,
+    sync::{Arc, Mutex},
+};
+
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio_util::{sync::CancellationToken, task::TaskTracker};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{NodeId, UploadId},
+    manifest::TrackKind,
+    state::NodeState,
+    sync::lock,
+};
+use vs_wire::v1::{self, SessionState};
+use vsd_base::{
+    boxed,
+    config::MediaConfig,
+    metrics::{Histogram, Metrics, Value},
+    rpc::to_wall_ms,
+};
+use vsd_cluster::DaemonHost;
+use vsd_core_engine::storage::cipher::KeyRing;
+use vsd_core_media::{
+    playlists::presentation::Presentation,
+    upload::{
+        host::ProcessingStage, lease::DeclinedUploads, process::NO_SPACE_PREFIX,
+        segment::SEGMENT_BYTES_MAX, state::UploadState, warnings::source_warnings,
+    },
+};
+use vsd_core_state::meta::{
+    View,
+    table::{
+        AssetRecord, Role, SettingName, UploadEnd, UploadPhase, UploadRecord,
+        uploads::RepairOutcome,
+    },
+};
+use vsd_meta::Meta;
+
+use super::spool::{Spool, SpoolFile};
+use crate::ffmpeg::runner::FfmpegRunner;
+
+/// Memory for segments on their way to the nodes, over all uploads, and its granularity.
+const BUDGET_BYTES: usize = 64 << 20;
+pub(super) const BUDGET_UNIT: usize = 64 << 10;
+/// The budget as permits. The longest segment must fit, or its upload would wait for ever.
+const BUDGET_UNITS: usize = BUDGET_BYTES / BUDGET_UNIT;
+const _: () = assert!(SEGMENT_BYTES_MAX <= BUDGET_BYTES);
+
+/// What the uploader takes from the node's configuration.
+#[derive(Clone, Debug)]
+pub struct UploaderOptions {
+    pub node: NodeId,
+    /// Without `uploader` the node begins no uploads.
+    pub roles: Vec<Role>,
+    /// Writes the chunks of uploads.
+    pub host: Arc<DaemonHost>,
+    pub spool: PathBuf,
+    pub keys: KeyRing,
+    pub concurrency: usize,
+    pub spool_full_percent: u8,
+    /// How full chunks may make the spool's disk, if they are on it too, in percent.
+    pub chunks_full_percent: Option<u8>,
+    pub media: MediaConfig,
+}
+
+/// The progress of an upload's current step.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct UploadProgress {
+    pub(crate) stage: Option<ProcessingStage>,
+    pub(crate) done: u64,
+    pub(crate) total: u64,
+    /// What `done` and `total` count.
+    pub(crate) unit: &'static str,
+    pub(crate) tracks_done: u32,
+    pub(crate) tracks_total: u32,
+    pub(crate) replicas: usize,
+    pub(crate) quorum: usize,
+    /// The failure after which it waits for a retry.
+    pub(crate) waiting: Option<Failure>,
+}
+
+/// The live part of a session.
+#[derive(Clone, Debug)]
+pub struct LiveSession {
+    /// The spool file while bytes arrive. Only the holder of the lock appends.
+    pub file: Arc<tokio::sync::Mutex<Option<SpoolFile>>>,
+    /// Cancels the appender when a new connection of the client takes over.
+    appender: Arc<Mutex<CancellationToken>>,
+    pub offset: Arc<watch::Sender<u64>>,
+    progress: Arc<watch::Sender<UploadProgress>>,
+}
+
+impl LiveSession {
+    fn new(offset: u64) -> Self {
+        Self {
+            file: Arc::default(),
+            appender: Arc::default(),
+            offset: Arc::new(watch::Sender::new(offset)),
+            progress: Arc::new(watch::Sender::new(UploadProgress::default())),
+        }
+    }
+
+    /// Cancels the current appender, and returns the token that cancels the caller.
+    pub(crate) fn take_over(&self) -> CancellationToken {
+        let fresh = CancellationToken::new();
+        let mut current = lock(&self.appender);
+        std::mem::replace(&mut *current, fresh.clone()).cancel();
+        fresh
+    }
+}
+
+/// The uploader role of this node; cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Uploader {
+    pub(super) inner: Arc<Inner>,
+}
+
+/// The state that the clones of an [`Uploader`] share.
+#[derive(Debug)]
+pub(super) struct Inner {
+    pub(super) options: UploaderOptions,
+    pub(super) meta: Meta,
+    pub(super) spool: Spool,
+    pub(super) live: Mutex<HashMap<UploadId, LiveSession>>,
+    /// Uploads that are being processed, each with its cancellation.
+    pub(super) running: Mutex<HashMap<UploadId, CancellationToken>>,
+    /// Uploads that this node has no room for.
+    pub(super) declined: Mutex<DeclinedUploads>,
+    pub(super) ffmpeg: FfmpegRunner,
+    pub(super) processing_times: Mutex<Histogram>,
+    upload_slots: Arc<Semaphore>,
+    memory_budget: Arc<Semaphore>,
+    pub(super) tasks: TaskTracker,
+    pub(super) stop: CancellationToken,
+}
+
+impl Uploader {
+    pub(super) fn new(options: UploaderOptions, meta: Meta) -> Self {
+        let inner = Inner {
+            spool: Spool::new(options.spool.clone(), options.keys.clone()),
+            upload_slots: Arc::new(Semaphore::new(options.concurrency)),
+            memory_budget: Arc::new(Semaphore::new(BUDGET_UNITS)),
+            live: Mutex::default(),
+            running: Mutex::default(),
+            declined: Mutex::default(),
+            processing_times: Histogram::new(&[1, 3, 10, 30, 100, 300, 1_000, 3_000]).into(),
+            ffmpeg: FfmpegRunner::new(options.media.clone()),
+            tasks: TaskTracker::new(),
+            stop: CancellationToken::new(),
+            options,
+            meta,
+        };
+        Self { inner: Arc::new(inner) }
+    }
+
+    /// Workers share it, so that ffmpeg is asked for its version only once.
+    pub fn ffmpeg(&self) -> FfmpegRunner {
+        self.inner.ffmpeg.clone()
+    }
+
+    /// Lets running steps end; unfinished uploads continue at the next start.
+    #[boxed]
+    pub async fn stop(&self) {
+        self.inner.stop.cancel();
+        self.inner.tasks.close();
+        self.inner.tasks.wait().await;
+    }
+
+    pub(super) fn is_running(&self, upload: UploadId) -> bool {
+        lock(&self.inner.running).contains_key(&upload)
+    }
+
+    /// The upload is over: cancels its processing and removes its files.
+    pub(crate) fn discard(&self, upload: UploadId) {
+        if let Some(stop) = lock(&self.inner.running).get(&upload) {
+            stop.cancel();
+        }
+        self.drop_live(upload);
+        self.inner.spool.remove(upload);
+    }
+
+    /// Forgets the live part of a session, and cancels its appender.
+    pub(super) fn drop_live(&self, upload: UploadId) {
+        let removed = lock(&self.inner.live).remove(&upload);
+        if let Some(live) = removed {
+            live.take_over().cancel();
+        }
+    }
+
+    /// The live part of a session. If there is none, it is made at the spool's synced offset.
+    pub fn live(&self, upload: UploadId) -> LiveSession {
+        let fresh = || LiveSession::new(self.inner.spool.offset(upload));
+        lock(&self.inner.live).entry(upload).or_insert_with(fresh).clone()
+    }
+
+    pub(crate) fn update_progress(
+        &self,
+        upload: UploadId,
+        change: impl FnOnce(&mut UploadProgress),
+    ) {
+        self.live(upload).progress.send_modify(change);
+    }
+
+    pub(crate) fn watch_progress(&self, upload: UploadId) -> watch::Receiver<UploadProgress> {
+        self.live(upload).progress.subscribe()
+    }
+
+    /// What a client sees of a session.
+    pub(crate) fn describe_session(
+        &self,
+        view: &View<'_>,
+        record: &UploadRecord,
+    ) -> Result<v1::Session, Failure> {
+        let live = lock(&self.inner.live).get(&record.id).cloned();
+        let progress = live.as_ref().map(|live| live.progress.borrow().clone()).unwrap_or_default();
+        let addr = view.node(record.node)?.map(|node| node.spec.addr).unwrap_or_default();
+        let state = UploadState::of(view, record, progress.stage)?;
+
+        let mut session = v1::Session {
+            upload: record.id.to_string(),
+            state: state_to_wire(state).into(),
+            stored: state.is_stored(),
+            video: if state.is_stored() { record.video.to_string() } else { String::new() },
+            node: record.node.0,
+            node_addr: addr,
+            file_name: record.file_name.clone(),
+            title: record.title.clone(),
+            size: record.size.unwrap_or(0),
+            durable_offset: live
+                .map_or_else(|| self.inner.spool.offset(record.id), |live| *live.offset.borrow()),
+            done: progress.done,
+            total: progress.total,
+            unit: progress.unit.to_owned(),
+            tracks_done: progress.tracks_done,
+            tracks_total: progress.tracks_total,
+            created_at_ms: record.begun_ms,
+            quorum: u32::try_from(progress.quorum).unwrap_or(0),
+            replicas: u32::try_from(progress.replicas).unwrap_or(0),
+            failure: progress.waiting.as_ref().map(vs_wire::failure_to_wire),
+            ..v1::Session::default()
+        };
+
+        if record.is_only_spooled() {
+            let expiry_ms = view.setting(SettingName::UploadExpiry)?;
+            session.expires_at_ms = to_wall_ms(view, record.last_active.plus_ms(expiry_ms))?;
+            session.failure = self
+                .spool_failure(record, state)
+                .as_ref()
+                .map(vs_wire::failure_to_wire)
+                .or(session.failure);
+        }
+
+        match &record.phase {
+            UploadPhase::Receiving => {}
+            UploadPhase::Received { sha256, bytes } | UploadPhase::Stored { sha256, bytes } => {
+                session.sha256 = sha256.0.to_vec();
+                session.size = *bytes;
+                session.durable_offset = *bytes;
+            }
+            UploadPhase::Ended(end) => fill_outcome(&mut session, record, end, view)?,
+        }
+        Ok(session)
+    }
+
+    /// Why an upload that only one spool has cannot go on, if the node with that spool is the
+    /// reason.
+    fn spool_failure(&self, record: &UploadRecord, state: UploadState) -> Option<Failure> {
+        let node = record.node;
+        if state == UploadState::Lost {
+            let failure =
+                Failure::new(ErrorCode::Integrity, "the upload was lost before it was stored")
+                    .because(format!("only {node} had its bytes, and {node} was removed"));
+            return Some(failure.hint("upload the file again"));
+        }
+
+        let cluster = self.meta().watch_cluster_state().borrow().clone();
+        let is_down =
+            cluster.nodes.iter().any(|info| info.id == node.0 && info.status() == NodeState::Down);
+        is_down.then(|| {
+            Failure::new(ErrorCode::Unreachable, "the upload is not stored yet")
+                .because(format!("only {node} has its bytes, and {node} is down"))
+                .hint(format!(
+                    "start {node}, or `vsctl session cancel {}` and upload the file again",
+                    record.id.short()
+                ))
+        })
+    }
+
+    /// Waits until this node may process one more upload.
+    pub(crate) async fn acquire_slot(&self) -> Option<OwnedSemaphorePermit> {
+        self.inner.upload_slots.clone().acquire_owned().await.ok()
+    }
+
+    pub fn meta(&self) -> &Meta {
+        &self.inner.meta
+    }
+
+    pub fn options(&self) -> &UploaderOptions {
+        &self.inner.options
+    }
+
+    pub fn node(&self) -> NodeId {
+        self.inner.options.node
+    }
+
+    pub fn spool(&self) -> &Spool {
+        &self.inner.spool
+    }
+
+    pub fn host(&self) -> &DaemonHost {
+        &self.inner.options.host
+    }
+
+    pub fn metrics(&self, to: &mut Metrics) {
+        self.host().sender().metrics("upload", to);
+        let times = lock(&self.inner.processing_times).clone();
+        to.push(
+            "upload_processing_seconds",
+            "From the last byte of an upload to its end.",
+            Vec::new(),
+            Value::Histogram(times),
+        );
+        to.total(
+            "uploads_processing",
+            "Uploads that this node is making tracks of, or is about to.",
+            lock(&self.inner.running).len() as u64,
+        );
+    }
+
+    /// The memory for segments, in permits of [`BUDGET_UNIT`] bytes.
+    pub(crate) fn budget(&self) -> Arc<Semaphore> {
+        self.inner.memory_budget.clone()
+    }
+
+    pub(crate) fn is_stopping(&self) -> bool {
+        self.inner.stop.is_cancelled()
+    }
+
+    #[boxed]
+    pub async fn cancelled(&self) {
+        self.inner.stop.cancelled().await;
+    }
+}
+
+fn state_to_wire(state: UploadState) -> SessionState {
+    match state {
+        UploadState::Receiving => SessionState::Receiving,
+        UploadState::Probing => SessionState::Probing,
+        UploadState::Storing => SessionState::Storing,
+        UploadState::Processing => SessionState::Processing,
+        UploadState::Ready => SessionState::Ready,
+        UploadState::Unplayable => SessionState::Failed,
+        UploadState::Rejected | UploadState::Lost => SessionState::Rejected,
+        UploadState::Aborted => SessionState::Aborted,
+    }
+}
+
+/// Fills in the outcome of an upload.
+fn fill_outcome(
+    session: &mut v1::Session,
+    record: &UploadRecord,
+    end: &UploadEnd,
+    view: &View<'_>,
+) -> Result<(), Failure> {
+    let state = session.state();
+    let failure = match end {
+        UploadEnd::Ready | UploadEnd::Duplicate { .. } | UploadEnd::Aborted => None,
+        UploadEnd::Unplayable { reason } => {
+            let code = if reason.starts_with(NO_SPACE_PREFIX) {
+                ErrorCode::NoSpace
+            } else {
+                ErrorCode::MediaRejected
+            };
+            Some((code, reason.clone()))
+        }
+        UploadEnd::Failed { code, reason } => {
+            Some((code.parse().unwrap_or(ErrorCode::Internal), reason.to_string()))
+        }
+        UploadEnd::Expired => {
+            Some((ErrorCode::NotFound, "it was unfinished for too long".to_owned()))
+        }
+    };
+
+    session.done = session.total;
+    session.failure = failure.map(|(code, reason)| {
+        let what = match code {
+            _ if state == SessionState::Failed => {
+                "the video has no playable tracks; its original is stored"
+            }
+            ErrorCode::Conflict => "the library has this file already",
+            ErrorCode::NotFound => "the upload has expired",
+            ErrorCode::NoSpace => "no room for the upload",
+            _ => "the file cannot be used",
+        };
+
+        let mut failure = Failure::new(code, what).because(reason);
+        if state == SessionState::Rejected && code == ErrorCode::MediaRejected {
+            failure = failure.hint("if it is a video that plays elsewhere, export it again as MP4");
+        }
+        vs_wire::failure_to_wire(&failure)
+    });
+
+    session.deduplicated = matches!(end, UploadEnd::Duplicate { .. });
+    session.restored = *end == UploadEnd::Duplicate { restored: true };
+    if !session.stored {
+        return Ok(());
+    }
+
+    if let Some(video) = view.video(record.video)? {
+        session.title = video.naming().title;
+    }
+    if let Some(asset) = view.asset(record.asset)? {
+        let room = view.layout(asset.placement_epoch)?.map_or(0, |layout| layout.width());
+        session.logical_bytes = asset.track_bytes();
+        session.physical_bytes = asset.physical_bytes(room);
+        session.duration_ms = asset.duration_ms();
+        session.sha256 = asset.sha256.map(|hash| hash.0.to_vec()).unwrap_or_default();
+        session.size = asset.bytes;
+        session.missing_ms = asset.missing_ms();
+        if state == SessionState::Ready {
+            session.warnings = source_warnings(&asset);
+            let presentation = Presentation::load(view, &asset)?;
+            session.notices.extend(presentation.as_ref().and_then(Presentation::browser_notice));
+        }
+        fill_repair(session, record, &asset, view)?;
+
+        let sidecars = asset
+            .tracks
+            .iter()
+            .filter(|track| matches!(track.kind, TrackKind::Subtitle | TrackKind::Poster));
+        session.sidecar_hashes = sidecars.map(|track| track.sha256.0.to_vec()).collect();
+    }
+    session.durable_offset = session.size;
+    Ok(())
+}
+
+/// Says what has become of a stored copy that could not be read, or how sure a duplicate is.
+fn fill_repair(
+    session: &mut v1::Session,
+    record: &UploadRecord,
+    asset: &AssetRecord,
+    view: &View<'_>,
+) -> Result<(), Failure> {
+    match record.repair.outcome {
+        Some(RepairOutcome::Replaced) => session
+            .notices
+            .push("the library could not use its copy of this file, and has this one now".into()),
+        Some(RepairOutcome::KeptBeside(old)) => session.warnings.push(format!(
+            "the library cannot read its copy of this file now, so this is a second video; video {} \
+             stays, because its subtitles or its poster may come back. If it stays damaged, only \
+             `vsctl backup restore` repairs it",
+            old.short()
+        )),
+        None => {}
+    }
+
+    if session.deduplicated {
+        session.tier = view.tier_name(asset.tier())?.unwrap_or_default();
+        session.verified_at_ms = asset.objects.verified_ms.unwrap_or(0);
+        // Before the cluster version is raised, such a video still counts as a duplicate.
+        if view.is_in_doubt(asset)? {
+            session.warnings.push("the library cannot read its copy now, so keep your file".into());
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,137 @@
+//! A stream as callers see it.
+
+use hyper::Uri;
+use vs_core::{error::Failure, sync::lock};
+use vs_wire::v1;
+use vsd_base::{call::Call, web_address::is_loopback};
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{
+        View,
+        table::{
+            Role, VideoRecord,
+            streams::{PUBLISHER_SILENCE_MS, StreamRecord, StreamState},
+        },
+    },
+};
+use vsd_library::library::{describe::stream_state, find::asset_of};
+
+use crate::{hub::in_one_line, ports::own_host, service::LiveService};
+
+impl LiveService {
+    /// All but its addresses.
+    pub fn status(
+        &self,
+        view: &View<'_>,
+        caller: &Caller,
+        video: &VideoRecord,
+        stream: &StreamRecord,
+    ) -> Result<v1::Stream, Failure> {
+        let asset = asset_of(view, video)?;
+        let picture = stream.takes.last().map(|take| &take.format.video);
+        let is_live = stream.state() == StreamState::Live;
+        let is_recent = view.cluster_time()? < stream.last_active.plus_ms(PUBLISHER_SILENCE_MS);
+        let node = stream
+            .publisher
+            .map(|publisher| publisher.node)
+            .filter(|node| is_recent && self.hub.is_up(*node));
+
+        let watching = self.reports(|report| report.viewers.get(&asset.id.0).copied());
+        Ok(v1::Stream {
+            video: video.id.to_string(),
+            title: video.title.clone(),
+            state: stream_state(stream).into(),
+            reconnecting: is_live && node.is_none(),
+            viewers: if stream.is_open() { watching.iter().sum() } else { 0 },
+            duration_ms: asset.duration_ms(),
+            bytes: asset.bytes,
+            width: picture.map_or(0, |picture| picture.width.into()),
+            height: picture.map_or(0, |picture| picture.height.into()),
+            node: node.map(|node| node.0),
+            created_at_ms: video.created_ms,
+            started_at_ms: stream.takes.first().map_or(0, |take| take.origin_ms),
+            ended_at_ms: stream.ended_ms.unwrap_or(0),
+            trouble: stream
+                .trouble
+                .clone()
+                .filter(|_| caller.may_change(&video.access))
+                .unwrap_or_default(),
+            takes: stream.takes.len() as u64,
+            ..v1::Stream::default()
+        })
+    }
+
+    /// With where to watch it, and for its owner where to send it.
+    pub fn describe(
+        &self,
+        view: &View<'_>,
+        call: &Call,
+        video: &VideoRecord,
+        stream: &StreamRecord,
+    ) -> Result<v1::Stream, Failure> {
+        let mut described = self.status(view, &call.caller, video, stream)?;
+        described.base_url = self.base_url(call);
+
+        if stream.is_open() && call.caller.may_change(&video.access) {
+            described.rtmp_servers = self.rtmp_servers(call);
+            described.warnings = self.port_failures().iter().map(in_one_line).collect();
+            described
+                .warnings
+                .extend(self.rtmp_warning(described.rtmp_servers.first()).map(str::to_owned));
+        }
+        Ok(described)
+    }
+
+    /// This node's, unless only another one has both roles that the addresses need.
+    fn base_url(&self, call: &Call) -> String {
+        let has_tls = self.hub.meta.tls().authority().is_some();
+        let mut able = self.hub.meta.cluster_state().nodes;
+        able.retain(|node| {
+            node.status().is_up() && node.has_role(Role::Gateway) && node.has_role(Role::Live)
+        });
+
+        let is_able = self.has_role() && self.hub.config.node.roles.contains(&Role::Gateway);
+        match able.first().filter(|_| !is_able && self.hub.config.gateway.url.is_empty()) {
+            Some(other) => format!("{}://{}", if has_tls { "https" } else { "http" }, other.addr),
+            None => self.web_address.link_base(call, has_tls).url,
+        }
+    }
+
+    pub fn rtmp_servers(&self, call: &Call) -> Vec<String> {
+        let node = &self.hub.config.node;
+        let own = self.hub.presence.rtmp_server();
+        let others = self.reports(|report| {
+            Some(report.rtmp_server.clone()).filter(|it| !it.is_empty() && *it != own)
+        });
+
+        // The name that the caller has used is also right behind a router, but not behind a proxy on loopback.
+        let used = call.host.as_ref().filter(|_| node.listen.ip().is_unspecified());
+        let host = used.map_or_else(|| own_host(&self.hub), |used| used.host().to_owned());
+        lock(&self.ports).rtmp_server(&self.hub, &host).into_iter().chain(others).collect()
+    }
+
+    fn rtmp_warning(&self, server: Option<&String>) -> Option<&'static str> {
+        let Some(server) = server else { return Some("no node has its port for RTMP open") };
+        let url: Uri = server.parse().ok()?;
+
+        if url.scheme_str() == Some("rtmps") && self.hub.meta.tls().public.is_none() {
+            Some(
+                "OBS does not trust this library's certificate: set gateway.certificate, or at home live.plain_rtmp",
+            )
+        } else if url.scheme_str() == Some("rtmp")
+            && !is_loopback(url.host()?)
+            && !self.hub.config.live.plain_rtmp
+        {
+            Some("other machines may not send RTMP without TLS: set live.plain_rtmp")
+        } else {
+            None
+        }
+    }
+
+    /// Something of the last heartbeat of each node that is up.
+    fn reports<T>(&self, pick: impl Fn(&v1::NodeReport) -> Option<T>) -> Vec<T> {
+        let cluster = self.hub.meta.watch_cluster_state().borrow().clone();
+        let up = cluster.nodes.iter().filter(|node| node.status().is_up());
+        up.filter_map(|node| pick(node.report.as_ref()?)).collect()
+    }
+}

@@ -1,0 +1,199 @@
+//! Fits what a publisher sends to the recording, and passes it to the feed and the recorder.
+
+use tokio::sync::mpsc;
+use vs_core::error::Failure;
+use vsd_core_media::{
+    frames::{Frame, FrameKind, Input, unsupported},
+    live::{
+        item::{Item, Unit},
+        packager::Packager,
+        recorder::Slice,
+        sequencer::{Sequencer, TrackTimes},
+        tracks::{audio_conversion, check_video_fits},
+    },
+};
+use vsd_core_state::stream_format::{AudioFormat, Format, VideoFormat};
+use vsd_library::ffmpeg::runner::FfmpegRunner;
+
+use crate::{convert::Converter, feed::FeedWriter};
+
+/// A publisher that has announced no audio within this many pictures has none.
+const PICTURES_BEFORE_AUDIO_MAX: usize = 15;
+/// About ten seconds.
+const AUDIO_BEFORE_VIDEO_MAX: usize = 500;
+
+/// What a publisher has sent until its format was known.
+pub(crate) struct Beginning {
+    pub(crate) format: Format,
+    pictures: Vec<Frame>,
+}
+
+impl Beginning {
+    /// `None` if the publisher leaves before its first keyframe.
+    pub(crate) async fn receive(
+        inputs: &mut mpsc::Receiver<Input>,
+    ) -> Result<Option<Self>, Failure> {
+        let mut video = None;
+        let mut audio = None;
+        let mut pictures = Vec::new();
+        let mut audio_frames = 0;
+
+        while (pictures.is_empty()
+            || (audio.is_none() && pictures.len() < PICTURES_BEFORE_AUDIO_MAX))
+            && let Some(input) = inputs.recv().await
+        {
+            match input {
+                Input::Video(format) => video = Some(format),
+                Input::Audio(format) => audio = Some(format),
+                Input::Frame(frame) if frame.is_audio() => audio_frames += 1,
+                Input::Frame(frame) => {
+                    let can_be_decoded =
+                        video.is_some() && (frame.kind == FrameKind::Key || !pictures.is_empty());
+                    pictures.extend(can_be_decoded.then_some(frame));
+                }
+            }
+            if video.is_none() && audio_frames > AUDIO_BEFORE_VIDEO_MAX {
+                return Err(unsupported("the stream has no video")
+                    .hint("send a still picture with the audio"));
+            }
+        }
+
+        let video = video.filter(|_| !pictures.is_empty());
+        Ok(video.map(|video| Self { format: Format { video, audio }, pictures }))
+    }
+}
+
+pub(crate) struct Intake<'a> {
+    ffmpeg: &'a FfmpegRunner,
+    /// That of the take.
+    format: Format,
+    /// What the publisher sends now.
+    video: VideoFormat,
+    audio: Option<AudioFormat>,
+    converter: Option<Converter>,
+    sequencer: Sequencer,
+    outlet: Outlet,
+}
+
+struct Outlet {
+    feed: FeedWriter,
+    packager: Packager,
+    parts: Slice,
+    slices: mpsc::Sender<Slice>,
+}
+
+impl<'a> Intake<'a> {
+    pub(crate) fn new(
+        ffmpeg: &'a FfmpegRunner,
+        format: Format,
+        start: TrackTimes,
+        feed: FeedWriter,
+        slices: mpsc::Sender<Slice>,
+    ) -> Self {
+        let mut sequencer = Sequencer::new(format.audio.clone(), start);
+        sequencer.expects_audio = false;
+        let outlet = Outlet {
+            feed,
+            packager: Packager::new(format.audio.clone()),
+            parts: Vec::new(),
+            slices,
+        };
+        Self {
+            ffmpeg,
+            video: format.video.clone(),
+            audio: None,
+            format,
+            converter: None,
+            sequencer,
+            outlet,
+        }
+    }
+
+    /// Runs until the publisher has gone or has sent something wrong. All before that is passed on.
+    pub(crate) async fn run(
+        mut self,
+        beginning: Beginning,
+        inputs: &mut mpsc::Receiver<Input>,
+    ) -> Result<(), Failure> {
+        let outcome = self.take_all(beginning, inputs).await;
+        self.outlet.pass_on(self.sequencer.finish()).await;
+        outcome
+    }
+
+    async fn take_all(
+        &mut self,
+        beginning: Beginning,
+        inputs: &mut mpsc::Receiver<Input>,
+    ) -> Result<(), Failure> {
+        if let Some(audio) = beginning.format.audio {
+            self.set_audio(audio).await?;
+        }
+        for picture in beginning.pictures {
+            self.push(picture).await?;
+        }
+
+        loop {
+            tokio::select! {
+                biased;
+                converted = Converter::next_of(&mut self.converter) => self.push(converted?).await?,
+                input = inputs.recv() => match input {
+                    Some(input) => self.take(input).await?,
+                    None => return Ok(()),
+                },
+            }
+        }
+    }
+
+    async fn take(&mut self, input: Input) -> Result<(), Failure> {
+        // A browser without a microphone announces audio, and never sends any.
+        self.sequencer.expects_audio |= matches!(&input, Input::Frame(frame) if frame.is_audio());
+
+        match (input, &mut self.converter) {
+            (Input::Video(video), _) => {
+                check_video_fits(&self.format, &video)?;
+                self.video = video;
+            }
+            (Input::Audio(audio), _) => self.set_audio(audio).await?,
+            (Input::Frame(frame), _) if frame.is_audio() && self.audio.is_none() => {}
+            (Input::Frame(frame), Some(converter)) if frame.is_audio() => {
+                converter.send(frame).await
+            }
+            (Input::Frame(frame), _) => self.push(frame).await?,
+        }
+        Ok(())
+    }
+
+    async fn set_audio(&mut self, sent: AudioFormat) -> Result<(), Failure> {
+        if self.audio.as_ref() != Some(&sent) {
+            self.converter = match audio_conversion(&self.format, &sent)? {
+                Some(recorded) => Some(Converter::audio(self.ffmpeg, &sent, recorded).await?),
+                None => None,
+            };
+            self.audio = Some(sent);
+        }
+        Ok(())
+    }
+
+    async fn push(&mut self, mut frame: Frame) -> Result<(), Failure> {
+        if frame.kind == FrameKind::Key {
+            frame.data = self.video.self_contained(frame.data);
+        }
+        self.outlet.pass_on(self.sequencer.push(frame)?).await;
+        Ok(())
+    }
+}
+
+impl Outlet {
+    /// Waits while the recorder is too far behind.
+    async fn pass_on(&mut self, items: Vec<Item>) {
+        for item in items {
+            self.feed.push(item.clone());
+            self.parts.extend(self.packager.push(item));
+
+            if self.parts.last().is_some_and(|part| part.ends >= Unit::Slice) {
+                // A recorder that has failed stops the publisher itself.
+                let _ = self.slices.send(std::mem::take(&mut self.parts)).await;
+            }
+        }
+    }
+}

@@ -1,0 +1,218 @@
+//! Creates, lists, ends and removes streams.
+
+use std::{
+    cmp::Reverse,
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
+
+use vs_core::{
+    error::{ErrorCode, Failure},
+    hash::Hash,
+    id::VideoId,
+    library::folder::{FOLDER_TAG, FolderPath},
+    limit::PAGE_ITEMS_MAX,
+};
+use vs_wire::v1::{self, StreamAction};
+use vsd_base::{boxed, call::Call, rpc::previous_response};
+use vsd_core_state::{
+    access::{caller::Caller, visibility::Visibility},
+    meta::{
+        Command, NewStream, StreamCommand, View,
+        table::{
+            Reason, Role, VideoRecord,
+            streams::{StreamRecord, StreamState},
+        },
+    },
+};
+use vsd_library::{
+    library::find::{find_own_video, find_video},
+    upload::begin::access_of,
+};
+use vsd_meta::meta::cluster_view::addrs_with_role;
+
+use crate::{
+    hub::{POLL_INTERVAL, Release, failure_of},
+    service::LiveService,
+};
+
+/// Another node tells of its port with its next heartbeat.
+const PORT_WAIT: Duration = Duration::from_secs(4);
+
+impl LiveService {
+    #[boxed]
+    pub async fn create(
+        &self,
+        call: &Call,
+        request: v1::CreateStreamRequest,
+    ) -> Result<v1::Stream, Failure> {
+        let meta = &self.hub.meta;
+        let new = new_stream(&meta.read().await?.view(), &call.caller, &request)?;
+        if !self.has_role() && addrs_with_role(&meta.cluster_state(), Role::Live).is_empty() {
+            let failure = Failure::new(ErrorCode::NotSupported, "no node takes live streams");
+            return Err(failure.hint("add \"live\" to node.roles of a gateway, and start it again"));
+        }
+
+        // A repeated call has the same key, and so finds the same video.
+        let video = VideoId::from_random(Hash::of(&new.key.0).0.as_chunks().0[0]);
+        meta.change(call, Command::stream(video, StreamCommand::Create(new)), request.dry_run)
+            .await?;
+        if request.dry_run {
+            return Ok(v1::Stream {
+                title: request.title,
+                state: v1::StreamState::Scheduled.into(),
+                ..Default::default()
+            });
+        }
+
+        let began = Instant::now();
+        while !self.has_role() && self.rtmp_servers(call).is_empty() && began.elapsed() < PORT_WAIT
+        {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        self.get(call, &video.to_string()).await
+    }
+
+    #[boxed]
+    pub async fn get(&self, call: &Call, name: &str) -> Result<v1::Stream, Failure> {
+        let state = self.hub.meta.freshest().await;
+        let (video, stream) = find_stream(&state.view(), &call.caller, name)?;
+
+        // Its addresses must work at once, also if this node has only just heard of it.
+        self.update_ports();
+        self.describe(&state.view(), call, &video, &stream)
+    }
+
+    #[boxed]
+    pub async fn list(&self, call: &Call) -> Result<Vec<v1::Stream>, Failure> {
+        let state = self.hub.meta.freshest().await;
+        let view = state.view();
+        let visibility = Visibility::new(&view, &call.caller)?;
+
+        let mut found = Vec::new();
+        let mut page = view.streams(None)?;
+        while let Some(last) = page.last().map(|stream| stream.video) {
+            for stream in page {
+                let video = view
+                    .video(stream.video)?
+                    .filter(|video| video.trashed.is_none() && visibility.sees(video));
+                found.extend(video.map(|video| (video, stream)));
+            }
+            page = view.streams(Some(last))?;
+        }
+
+        found.sort_by_key(|(video, stream)| {
+            (!stream.is_open(), stream.state() != StreamState::Live, Reverse(video.created_ms))
+        });
+        found.truncate(PAGE_ITEMS_MAX as usize);
+
+        self.update_ports();
+        found.iter().map(|(video, stream)| self.describe(&view, call, video, stream)).collect()
+    }
+
+    #[boxed]
+    pub async fn control(
+        &self,
+        call: &Call,
+        request: v1::ControlStreamRequest,
+    ) -> Result<v1::Stream, Failure> {
+        let meta = &self.hub.meta;
+        let command = match request.action() {
+            StreamAction::End => StreamCommand::End,
+            StreamAction::Remove => StreamCommand::Remove,
+            StreamAction::SetKey => {
+                StreamCommand::SetKey { key: key_from_wire(&request.key_sha256)? }
+            }
+            StreamAction::Unspecified => {
+                return Err(Failure::new(ErrorCode::Invalid, "no action is named"));
+            }
+        };
+
+        let state = meta.read().await?;
+        if let Some(answered) = previous_response(&state.view(), call)? {
+            answered.into_result()?;
+            return Ok(self.get(call, &request.video).await.unwrap_or_default());
+        }
+        let (video, stream) = find_stream(&state.view(), &call.caller, &request.video)?;
+        let id = find_own_video(&state.view(), &call.caller, &video.id.to_string())?.id;
+        let before = self.describe(&state.view(), call, &video, &stream)?;
+
+        // Each of these shuts the publisher out, so its last seconds are recorded first.
+        if let Some(publisher) = stream.publisher.filter(|_| !request.dry_run) {
+            // A key that has become known must be replaced in any case.
+            let is_recorded = self.hub.release(id, publisher, Release::Now).await;
+            if !is_recorded && request.action() != StreamAction::SetKey {
+                let failure = Failure::new(
+                    ErrorCode::Busy,
+                    "the last seconds of the stream are not stored yet",
+                );
+                return Err(failure.hint("try again once `vsctl status` shows the nodes as up"));
+            }
+        }
+        let state = meta.change(call, Command::stream(id, command), request.dry_run).await?;
+
+        self.update_ports();
+        match state.view().stream(id)? {
+            Some(stream) => self.describe(&state.view(), call, &video, &stream),
+            None => Ok(v1::Stream {
+                state: v1::StreamState::Ended.into(),
+                reconnecting: false,
+                ..before
+            }),
+        }
+    }
+}
+
+fn new_stream(
+    view: &View<'_>,
+    caller: &Caller,
+    request: &v1::CreateStreamRequest,
+) -> Result<NewStream, Failure> {
+    let folder = FolderPath::parse(&request.folder)?;
+    let mut tags = BTreeMap::new();
+    if !folder.is_top() {
+        tags.insert(FOLDER_TAG.to_owned(), folder.as_str().to_owned());
+        view.folder_rules()?.respell_tag(&mut tags);
+    }
+
+    let as_upload = v1::BeginRequest { private: request.private, ..Default::default() };
+    Ok(NewStream {
+        key: key_from_wire(&request.key_sha256)?,
+        title: request.title.trim().to_owned(),
+        description: request.description.clone(),
+        tags,
+        access: access_of(view, caller, &as_upload)?,
+    })
+}
+
+fn key_from_wire(bytes: &[u8]) -> Result<Hash, Failure> {
+    vs_wire::hash_from_wire(bytes)
+        .map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))
+}
+
+/// A weekly stream has the title of its earlier recordings, so one that is open goes first.
+fn find_stream(
+    view: &View<'_>,
+    caller: &Caller,
+    name: &str,
+) -> Result<(VideoRecord, StreamRecord), Failure> {
+    let visibility = Visibility::new(view, caller)?;
+    let mut titled = Vec::new();
+    for stream in view.open_streams()? {
+        titled.extend(
+            view.video(stream.video)?.filter(|video| video.title == name && visibility.sees(video)),
+        );
+    }
+
+    let video = match <[_; 1]>::try_from(titled) {
+        Ok([only]) => only,
+        Err(_) => find_video(view, caller, name).map_err(|failure| match failure.code {
+            ErrorCode::NotFound => {
+                Failure::new(failure.code, format!("no stream `{name}`")).hint("vsctl live ls")
+            }
+            _ => failure,
+        })?,
+    };
+    let stream = view.stream(video.id)?.ok_or_else(|| failure_of(Reason::NoStream))?;
+    Ok((video, stream))
+}

@@ -1,0 +1,379 @@
+//! Opens log and state of a node, starts Raft on them, and makes sure that there is a cluster.
+
+use std::{
+    collections::BTreeMap,
+    net::IpAddr,
+    path::{Path, PathBuf},
+    pin::Pin,
+    sync::Arc,
+    time::Duration,
+};
+
+use openraft::{BasicNode, Config, ServerState, SnapshotPolicy};
+use tokio::{runtime::Handle, sync::watch};
+use tokio_util::sync::CancellationToken;
+use vs_core::{
+    error::ErrorCode,
+    id::{ClusterId, NodeId},
+};
+use vs_wire::v1;
+use vsd_base::{boxed, call::CommandOrigin, system::as_millis};
+use vsd_core_cluster::cluster::FullNodeReport;
+use vsd_core_state::{
+    meta::{Command, LayoutCache, table::COMMAND_VERSION},
+    timing::Timing,
+};
+
+use super::{
+    audit::AuditLog,
+    cluster_view::ClusterMonitor,
+    leader_tasks::{Housekeeping, LeaderTasks},
+};
+use crate::{
+    raft::{
+        database::{OpenError, check_log_matches_state},
+        elections::Elections,
+        leadership::{self, CurrentLeader, Leadership},
+        log::RaftLog,
+        peers::{PeerError, PeerIdentity, Peers},
+        propose::{self, Proposals},
+        quorum,
+        read_index::{ReadBarrier, ReadIndexWorker},
+        rebuild::rebuild_state_if_damaged,
+        state::StateStore,
+        types::{MetaError, Raft},
+    },
+    sealing::SealingKeys,
+    tls::node::NodeTls,
+};
+
+/// How long a cluster of one may take to elect itself.
+const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long another node may take to store entries: openraft's heartbeat interval. The heartbeats
+/// themselves are sent by [`Elections`].
+const APPEND_TIMEOUT_MS: u64 = 10_000;
+/// How long a vote may take to become durable, and for how long after hearing of a leader a node
+/// votes for no other: openraft's election timeouts, in percent of ours. [`Elections`] decides when
+/// an election starts.
+const VOTE_TIMEOUT_PERCENT: u64 = 63;
+/// How much of a snapshot is sent at once, and how long that may take: 9 kB/s is enough.
+const SNAPSHOT_PART_BYTES: u64 = 256 << 10;
+const SNAPSHOT_PART_MS: u64 = 30_000;
+
+/// How to open the metadata of a node.
+#[derive(Clone, Debug)]
+pub struct MetaOptions {
+    /// The folder; made when it is not there.
+    pub dir: PathBuf,
+    pub cluster: ClusterId,
+    /// As of when the node was admitted. Once there is a state, its incarnation counts.
+    pub incarnation: u64,
+    pub node: NodeId,
+    /// Where others reach this node.
+    pub addr: String,
+    /// The local address of connections to other nodes, if it is a certain one.
+    pub source_ip: Option<IpAddr>,
+    pub mode: OpenMode,
+    /// Last known addresses of other nodes.
+    pub seeds: Vec<(NodeId, String)>,
+    /// Entries after which a snapshot is made. A quarter as many are kept in the log behind it.
+    pub snapshot_entries: u64,
+    pub tls: Arc<NodeTls>,
+    pub sealing_keys: Arc<SealingKeys>,
+    pub timing: Timing,
+    /// The shortest one, on a quiet machine.
+    pub election_timeout: Duration,
+    pub heartbeat_interval: Duration,
+}
+
+/// What is expected in the folder.
+#[derive(Clone, Debug)]
+pub enum OpenMode {
+    /// A new cluster is to begin with this [`Command::Bootstrap`]. An existing cluster is left as
+    /// it is.
+    Bootstrap(Box<Command>),
+    /// Nothing yet, or the part of the log that the leader has sent so far.
+    Join,
+    /// A log.
+    Existing,
+}
+
+type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
+
+/// The parts that serve the calls of this node and of others.
+pub(crate) struct MetaNode {
+    pub(crate) node: NodeId,
+    pub(crate) raft: Raft,
+    pub(crate) log: RaftLog,
+    pub(crate) state: StateStore,
+    pub(crate) peers: Peers,
+    pub(crate) leadership: Leadership,
+    pub(crate) elections: Elections,
+    pub(crate) read_barrier: ReadBarrier,
+    pub(crate) proposals: Proposals,
+    pub(crate) monitor: ClusterMonitor,
+    pub(crate) layouts: LayoutCache,
+    pub(crate) full_nodes: watch::Sender<FullNodeReport>,
+    pub(crate) stop: CancellationToken,
+    pub(crate) audit: Arc<AuditLog>,
+    pub(crate) tls: Arc<NodeTls>,
+    pub(crate) sealing_keys: Arc<SealingKeys>,
+    pub(crate) timing: Timing,
+}
+
+/// Opens both stores, checks them against each other and starts Raft, on Raft's own threads.
+pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, OpenError> {
+    rebuild_state_if_damaged(&options.dir)?;
+    let state = StateStore::open(&options.dir.join("state"))?;
+
+    // This comes before the log, in which the commands of a newer release would look like damage.
+    let upgrade = state.read().view().upgrade();
+    let needed = upgrade.map_err(|error| OpenError::damaged(&options.dir, error))?.version;
+    if needed > COMMAND_VERSION {
+        return Err(OpenError::BuildTooOld { has: COMMAND_VERSION, needed });
+    }
+
+    let log = RaftLog::open(&options.dir.join("raft"), state.clone())?;
+    check_consistency(&options.dir, &log, &state)?;
+    log.claim(options.node)?;
+
+    let node = options.node;
+    let existing =
+        state.read().view().cluster().map_err(|error| OpenError::damaged(&options.dir, error))?;
+    let incarnation = existing.map_or(options.incarnation, |cluster| cluster.incarnation.into());
+    let me = PeerIdentity { cluster: options.cluster, incarnation, node };
+    let peers = Peers::new(me, options.source_ip, options.dir.parent(), Handle::current());
+    for (seed, addr) in &options.seeds {
+        peers.set_addr(*seed, addr);
+    }
+    peers.set_addr(node, &options.addr);
+
+    let config = Arc::new(raft_config(options.snapshot_entries, options.election_timeout));
+    let raft = Raft::new(node.0, config, peers.clone(), log.clone(), state.clone());
+    let raft = raft.await.map_err(|error| OpenError::damaged(&options.dir, error))?;
+
+    let stop = CancellationToken::new();
+    let leadership = Leadership::new(node, peers.clone(), raft.metrics(), options.election_timeout);
+    let elections = Elections {
+        raft: raft.clone(),
+        leadership: leadership.clone(),
+        peers: peers.clone(),
+        log: log.clone(),
+        campaign_timeout: options.election_timeout,
+        heartbeat_interval: options.heartbeat_interval,
+    };
+    let reader = ReadIndexWorker {
+        raft: raft.clone(),
+        leadership: leadership.clone(),
+        peers: peers.clone(),
+        applied: state.watch_applied(),
+    };
+    let read_barrier = ReadBarrier::start(reader, stop.clone());
+    let proposals = Proposals::new(
+        raft.clone(),
+        leadership.clone(),
+        peers.clone(),
+        state.clone(),
+        Handle::current(),
+    );
+    let layouts = LayoutCache::default();
+    let monitor = ClusterMonitor::new(
+        leadership.clone(),
+        peers.clone(),
+        state.clone(),
+        layouts.clone(),
+        options.timing,
+    );
+
+    let inner = Arc::new(MetaNode {
+        node,
+        raft,
+        log,
+        state,
+        peers,
+        leadership,
+        elections,
+        read_barrier,
+        proposals,
+        monitor,
+        layouts,
+        full_nodes: watch::channel(FullNodeReport::default()).0,
+        stop,
+        tls: options.tls.clone(),
+        sealing_keys: options.sealing_keys.clone(),
+        timing: options.timing,
+        audit: Arc::default(),
+    });
+    inner.load_peer_addrs();
+
+    // Elections run first, because a cluster of one has to elect itself in `ensure_cluster`.
+    let run = |task| drop(tokio::spawn(inner.stop.clone().run_until_cancelled_owned(task)));
+    run(Box::pin(inner.elections.clone().run()) as Task);
+    inner.ensure_cluster(&options).await?;
+    inner.load_peer_addrs();
+
+    run(Box::pin(inner.housekeeping().run()));
+    run(Box::pin(inner.leader_tasks().run()));
+    run(Box::pin(inner.audit.clone().run(node, inner.proposals.clone(), inner.state.clone())));
+    run(Box::pin(inner.monitor.clone().run()));
+    Ok(inner)
+}
+
+impl MetaNode {
+    fn housekeeping(&self) -> Housekeeping {
+        Housekeeping {
+            raft: self.raft.clone(),
+            leadership: self.leadership.clone(),
+            log: self.log.clone(),
+            state: self.state.clone(),
+            read_barrier: self.read_barrier.clone(),
+            proposals: self.proposals.clone(),
+        }
+    }
+
+    fn leader_tasks(&self) -> LeaderTasks {
+        LeaderTasks {
+            raft: self.raft.clone(),
+            leadership: self.leadership.clone(),
+            peers: self.peers.clone(),
+            state: self.state.clone(),
+            monitor: self.monitor.clone(),
+            proposals: self.proposals.clone(),
+            layouts: self.layouts.clone(),
+            full_nodes: self.full_nodes.subscribe(),
+            timing: self.timing,
+        }
+    }
+
+    /// Makes sure that there is a cluster, and, when it is a cluster of one, that it answers.
+    async fn ensure_cluster(&self, options: &MetaOptions) -> Result<(), OpenError> {
+        let failed = |error: &dyn std::fmt::Display| OpenError::Bootstrap(error.to_string());
+        let existing = self.raft.is_initialized().await.map_err(|error| failed(&error))?;
+        match &options.mode {
+            OpenMode::Existing if !existing => {
+                return Err(OpenError::NotBootstrapped { path: options.dir.clone() });
+            }
+            OpenMode::Bootstrap(command) if !existing => {
+                let Command::Bootstrap { node, .. } = &**command else {
+                    return Err(failed(&"the first command does not begin a cluster"));
+                };
+                let members = BTreeMap::from([(options.node.0, BasicNode::new(&node.addr))]);
+                self.raft.initialize(members).await.map_err(|error| failed(&error))?;
+            }
+            _ => {}
+        }
+
+        // its membership comes with the log, which the leader sends once the port is open
+        if matches!(options.mode, OpenMode::Join) {
+            return Ok(());
+        }
+
+        let has_voters = |metrics: &leadership::Metrics| {
+            metrics.membership_config.membership().voter_ids().next().is_some()
+        };
+        let known =
+            self.raft.wait(Some(LEADER_TIMEOUT)).metrics(has_voters, "the voters are known").await;
+        let known = known.map_err(|error| failed(&error))?;
+        let voters: Vec<_> = known.membership_config.membership().voter_ids().collect();
+        if voters != [options.node.0] {
+            return Ok(());
+        }
+
+        let leads = self
+            .raft
+            .wait(Some(LEADER_TIMEOUT))
+            .state(ServerState::Leader, "a cluster of one leads itself")
+            .await;
+        leads.map_err(|error| failed(&error))?;
+        self.read_barrier.wait().await.map_err(|error| failed(&error))?;
+
+        if let OpenMode::Bootstrap(first) = &options.mode
+            && self.state.read().view().cluster().map_err(|error| failed(&error))?.is_none()
+        {
+            let answer = self.proposals.propose(CommandOrigin::Node, (**first).clone()).await;
+            answer
+                .map_err(|error| failed(&error))?
+                .into_result()
+                .map_err(|error| failed(&error))?;
+        }
+        Ok(())
+    }
+
+    /// Takes the last known addresses of the other nodes.
+    fn load_peer_addrs(&self) {
+        // the leader tasks read them again, and log a failure
+        let _ = self.peers.update_addrs(&self.state.read().view());
+    }
+
+    /// The index of the last entry applied.
+    pub(crate) fn applied(&self) -> u64 {
+        *self.state.watch_applied().borrow()
+    }
+
+    /// Transfers leadership, or asks the leader to. Returns the old leader and the new one.
+    #[boxed]
+    pub(crate) async fn transfer_leadership(
+        &self,
+        to: Option<NodeId>,
+    ) -> Result<(NodeId, NodeId), MetaError> {
+        match self.leadership.wait_for_leader(self.leadership.leaderless_max()).await {
+            CurrentLeader::ThisNode => self
+                .elections
+                .transfer_leadership(to, &self.proposals)
+                .await
+                .map(|to| (self.node, to)),
+            CurrentLeader::Unknown => {
+                Err(quorum::no_quorum_error(&self.leadership, &self.peers, false).await)
+            }
+            CurrentLeader::Other(leader) if to == Some(leader) => Ok((leader, leader)),
+            CurrentLeader::Other(leader) => {
+                let order = v1::HandOverRequest { to: to.map(|to| to.0) };
+                let asked = self.peers.call(
+                    leader,
+                    propose::PROPOSE_TIMEOUT,
+                    order,
+                    |mut peer, request| async move { peer.hand_over(request).await },
+                );
+                match asked.await {
+                    Ok(answer) => Ok((leader, NodeId(answer.to))),
+                    Err(PeerError::Refused(failure)) if failure.code == ErrorCode::Conflict => {
+                        Err(MetaError::NoTransferTarget { wanted: to })
+                    }
+                    Err(_) => Err(MetaError::OutcomeUnknown(propose::PROPOSE_TIMEOUT)),
+                }
+            }
+        }
+    }
+}
+
+/// Refuses a log and a state that do not fit together.
+pub(crate) fn check_consistency(
+    dir: &Path,
+    log: &RaftLog,
+    state: &StateStore,
+) -> Result<(), OpenError> {
+    let damaged = |why: &dyn std::fmt::Display| OpenError::damaged(dir, why);
+    let applied = state.applied().map_err(|error| damaged(&error))?;
+    let purged = log.purged().map_err(|error| damaged(&error))?;
+    let last = log.last().map_err(|error| damaged(&error))?;
+    check_log_matches_state(dir, (purged, last), (applied, state.installed()))
+}
+
+/// openraft's configuration. Its heartbeats and elections are off, because [`Elections`] runs them.
+pub(crate) fn raft_config(snapshot_entries: u64, election_timeout: Duration) -> Config {
+    let vote_timeout_ms = as_millis(election_timeout) * VOTE_TIMEOUT_PERCENT / 100;
+    Config {
+        cluster_name: "v-stack".to_owned(),
+        heartbeat_interval: APPEND_TIMEOUT_MS,
+        enable_heartbeat: false,
+        election_timeout_min: vote_timeout_ms,
+        election_timeout_max: vote_timeout_ms + 1,
+        enable_elect: false,
+        install_snapshot_timeout: SNAPSHOT_PART_MS,
+        snapshot_max_chunk_size: SNAPSHOT_PART_BYTES,
+        snapshot_policy: SnapshotPolicy::LogsSinceLast(snapshot_entries),
+        max_in_snapshot_log_to_keep: snapshot_entries / 4,
+        replication_lag_threshold: snapshot_entries.saturating_mul(2),
+        ..Config::default()
+    }
+}

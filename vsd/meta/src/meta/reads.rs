@@ -1,0 +1,61 @@
+//! The reads that services begin with: the state as fresh as a caller asks for, and the nodes.
+
+use std::fs::File;
+
+use vs_core::error::{ErrorCode, Failure};
+use vs_wire::v1::{self, Consistency};
+use vsd_base::boxed;
+use vsd_core_state::meta::{View, table::NodeRecord};
+
+use super::{cluster_view::node_info, handle::Meta};
+use crate::raft::generation::StateRead;
+
+impl Meta {
+    /// Takes a snapshot of the state as it is now, and opens its file.
+    #[boxed]
+    pub async fn snapshot_file(&self) -> Result<File, Failure> {
+        self.inner.snapshot().await?;
+        let file = self.inner.state.snapshot_file();
+        file.ok_or_else(|| Failure::new(ErrorCode::Busy, "the snapshot was replaced meanwhile"))
+    }
+
+    /// The state, and for a stale read how many milliseconds old it may be.
+    #[boxed]
+    pub async fn read_with(
+        &self,
+        consistency: Consistency,
+    ) -> Result<(StateRead, Option<u64>), Failure> {
+        match consistency {
+            Consistency::Linearizable => Ok((self.read().await?, None)),
+            Consistency::Stale => {
+                let stale = self.stale();
+                Ok((stale.state, Some(stale.age_ms)))
+            }
+        }
+    }
+
+    /// The newest state if there is a quorum, and otherwise this node's, so that videos play
+    /// without one. Stale reads are as new as this afterwards.
+    #[boxed]
+    pub async fn freshest(&self) -> StateRead {
+        let has_leader = self.watch_cluster_state().borrow().leader.is_some();
+        if has_leader && let Ok(state) = self.read().await {
+            return state;
+        }
+        self.local()
+    }
+
+    /// Every registered node, with its values from the last heartbeat.
+    pub fn node_infos(&self, view: &View<'_>) -> Result<Vec<v1::NodeInfo>, Failure> {
+        let cluster = self.cluster_state();
+        let hidden = view.notes()?.hidden_nodes;
+
+        let describe = |record: NodeRecord| {
+            let reported = cluster.nodes.iter().find(|node| node.id == record.id.0);
+            let info = node_info(&record, reported.cloned().unwrap_or_default());
+            let has_left = record.is_ephemeral && record.removed;
+            v1::NodeInfo { hidden: has_left || hidden.contains(&record.id), ..info }
+        };
+        Ok(view.all_nodes()?.into_iter().map(describe).collect())
+    }
+}

@@ -1,0 +1,135 @@
+//! Metadata tests and their shared helpers.
+
+pub(crate) mod cluster;
+pub(crate) mod disorder;
+mod incarnation;
+pub(crate) mod install;
+pub(crate) mod kill;
+pub(crate) mod restart;
+pub(crate) mod store;
+
+use std::{path::Path, time::Duration};
+
+use uuid::Uuid;
+use vs_core::{
+    hash::Hash,
+    id::{Ballot, NodeId},
+};
+use vsd_core_state::{
+    meta::{
+        Command,
+        table::{NodeSpec, Response, Role},
+    },
+    timing::Timing,
+};
+
+use super::{
+    handle::Meta,
+    meta_node::{MetaOptions, OpenMode},
+};
+use crate::{
+    raft::{database::OpenError, leadership},
+    testing::{options, propose_accepted, upload_begin, upload_id},
+};
+
+/// Opens the metadata.
+async fn open(dir: &Path) -> Meta {
+    reopen(options(dir)).await.expect("intact")
+}
+
+/// Reopens the metadata once the previous instance has released it.
+async fn reopen(options: MetaOptions) -> Result<Meta, OpenError> {
+    loop {
+        match Meta::open(options.clone()).await {
+            Err(OpenError::Io { source, .. })
+                if source.to_string().contains("lock hold by current process") =>
+            {
+                tokio::time::sleep(Duration::from_millis(10)).await;
+            }
+            opened => return opened,
+        }
+    }
+}
+
+/// Shuts down, and waits until all files are closed.
+async fn close(meta: Meta) {
+    let dir = meta.inner.log.path().parent().expect("in a folder").to_owned();
+    meta.shutdown().await;
+    drop(meta);
+    let is_open = || {
+        let files = std::fs::read_dir("/proc/self/fd").expect("Linux").filter_map(Result::ok);
+        files
+            .filter_map(|file| std::fs::read_link(file.path()).ok())
+            .any(|target| target.starts_with(&dir))
+    };
+    while is_open() {
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+}
+
+/// Makes a snapshot of everything applied so far, and purges the log behind it.
+async fn snapshot(meta: &Meta) {
+    let mut metrics = meta.inner.raft.metrics();
+    let target = metrics.borrow().last_applied.map(|id| id.index);
+    while metrics.borrow_and_update().snapshot.map(|id| id.index) < target {
+        meta.inner.raft.trigger().snapshot().await.expect("running");
+        // a snapshot already in progress may be older than the target
+        let _ = tokio::time::timeout(Duration::from_secs(1), metrics.changed()).await;
+    }
+}
+
+fn metrics(meta: &Meta) -> leadership::Metrics {
+    meta.inner.leadership.metrics()
+}
+
+fn purged(meta: &Meta) -> Option<u64> {
+    metrics(meta).purged.map(|id| id.index)
+}
+
+fn applied(meta: &Meta) -> u64 {
+    *meta.watch_applied().borrow()
+}
+
+#[tokio::test]
+async fn commands_share_entries_only_after_the_upgrade_and_get_their_own_responses() {
+    for version in ["0.1.0".to_owned(), NodeSpec::own_version()] {
+        let dir = tempfile::tempdir().expect("a scratch folder");
+        let meta = open(dir.path()).await;
+        let node = meta.local().view().node(meta.node()).expect("readable").expect("registered");
+        propose_accepted(
+            &meta,
+            Command::NodeUpdate {
+                node: node.id,
+                spec: NodeSpec { version, ..node.spec },
+                dirs: vec![],
+            },
+        )
+        .await;
+        let is_upgraded = meta.propose(Command::Upgrade { version: 6 }).await.expect("answered")
+            == Response::Done;
+
+        let before = applied(&meta);
+        let responses =
+            futures::future::join_all((0..200).map(|n| propose_accepted(&meta, upload_begin(n))))
+                .await;
+        for (n, response) in (0..).zip(responses) {
+            assert!(
+                matches!(response, Response::Opened { upload, .. } if upload == upload_id(n)),
+                "{n}: {response:?}"
+            );
+        }
+        assert_eq!(applied(&meta) - before < 200, is_upgraded);
+
+        close(meta).await;
+    }
+}
+
+/// A second command for the same upload.
+fn received(n: u64) -> Command {
+    Command::UploadReceived {
+        upload: upload_id(n),
+        ballot: Ballot(1),
+        sha256: Hash::of(&n.to_le_bytes()),
+        bytes: n,
+    }
+}

@@ -1,0 +1,113 @@
+//! Group commit. openraft syncs its log for each entry, so commands that arrive during a commit
+//! share the next entry.
+//!
+//! Invariant: a command is answered only when its own entry is applied.
+
+use std::time::Duration;
+
+use openraft::error::{ClientWriteError, RaftError};
+use tokio::{
+    sync::{OwnedSemaphorePermit, mpsc, oneshot},
+    time::timeout,
+};
+use vsd_core_state::meta::{Command, CommandEntry, table::Response};
+
+use super::{
+    gather::gather,
+    state::StateStore,
+    types::{MetaError, Raft},
+};
+
+/// Longest batch, unless it is one command: heartbeats wait behind it.
+const BATCH_BYTES_MAX: usize = 64 << 10;
+/// How long the next entry waits for a slow commit, or for one that never ends.
+const COMMIT_WAIT: Duration = Duration::from_millis(20);
+
+/// The response to a proposal. It is `None` if this node is no longer the leader: the entry may be
+/// in the log, and another leader may commit it.
+pub(super) type Outcome = Result<Option<Response>, MetaError>;
+
+/// A command that waits to be written to the log.
+pub(super) struct Proposal {
+    pub(super) entry: CommandEntry,
+    pub(super) bytes: usize,
+    pub(super) reply: oneshot::Sender<Outcome>,
+    /// It counts as in flight until its entry ends, also when its caller has stopped waiting.
+    pub(super) permit: OwnedSemaphorePermit,
+}
+
+impl Proposal {
+    /// The state store acts on the entries of these commands, so they cannot be part of a batch.
+    fn needs_own_entry(&self) -> bool {
+        matches!(self.entry.command, Command::Mark | Command::Upgrade { .. })
+    }
+}
+
+/// Writes the queued proposals to the log, until the last sender is dropped. The permits bound the
+/// queue.
+pub(super) async fn write_batches(
+    raft: Raft,
+    state: StateStore,
+    mut queue: mpsc::UnboundedReceiver<Proposal>,
+) {
+    let mut waiting = Vec::new();
+    let mut has_batches = false;
+    while let callers @ 1.. = queue.recv_many(&mut waiting, usize::MAX).await {
+        // Each command gets its own entry until the cluster's command version has batches.
+        has_batches =
+            has_batches || state.read().view().upgrade().is_ok_and(|upgrade| upgrade.has_batches());
+
+        let mut proposals = waiting.drain(..).peekable();
+        let mut last_commit = None;
+        while let Some(first) = proposals.next() {
+            let mut room = if has_batches && !first.needs_own_entry() {
+                BATCH_BYTES_MAX.saturating_sub(first.bytes)
+            } else {
+                0
+            };
+            let mut batch = vec![first];
+            while let Some(next) =
+                proposals.next_if(|next| next.bytes <= room && !next.needs_own_entry())
+            {
+                room -= next.bytes;
+                batch.push(next);
+            }
+            last_commit = Some(tokio::spawn(commit(raft.clone(), batch)));
+        }
+
+        // Let the next batch fill while this one commits. The callers get the outcome from
+        // `commit`, so it is not needed here.
+        if let Some(commit) = last_commit.filter(|_| has_batches) {
+            let _ = timeout(COMMIT_WAIT, commit).await;
+            gather(callers, || queue.len()).await;
+        }
+    }
+}
+
+/// Writes a batch, which must not be empty, as one log entry and answers its callers.
+async fn commit(raft: Raft, batch: Vec<Proposal>) {
+    let (mut entries, callers): (Vec<CommandEntry>, Vec<_>) =
+        batch.into_iter().map(|one| (one.entry, (one.reply, one.permit))).unzip();
+    let entry = if entries.len() == 1 {
+        entries.remove(0)
+    } else {
+        let wall_ms = entries[0].wall_ms;
+        CommandEntry { wall_ms, client: None, command: Command::Batch { entries } }
+    };
+
+    let outcome = match raft.client_write(entry).await {
+        Ok(written) => Ok(Some(written.data)),
+        Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => Ok(None),
+        Err(error) => Err(MetaError::stopped(error)),
+    };
+
+    let outcomes = match outcome {
+        Ok(Some(Response::Batch(responses))) => responses.into_iter().map(Some).map(Ok).collect(),
+        outcome => vec![outcome; callers.len()],
+    };
+    for ((reply, permit), outcome) in callers.into_iter().zip(outcomes) {
+        drop(permit);
+        // a caller that has gone needs no answer
+        let _ = reply.send(outcome);
+    }
+}

@@ -1,0 +1,203 @@
+//! Opens the two RocksDB databases, and checks them against each other.
+
+use std::{
+    fs::File,
+    io::{self, ErrorKind},
+    path::{Path, PathBuf},
+};
+
+use rocksdb::{BlockBasedOptions, Cache, DB, DBCompressionType, DBRecoveryMode, LogLevel, Options};
+use vs_core::error::{ErrorCode, Failure};
+
+use super::types::LogId;
+
+/// Memory for writes that are not in a file yet, for each of up to two buffers of a database.
+const WRITE_BUFFER_BYTES: usize = 8 << 20;
+/// Blocks that a database keeps. They are not compressed, so the page cache is nearly as good.
+const BLOCK_CACHE_BYTES: usize = 8 << 20;
+const MEMTABLE_BLOOM_RATIO: f64 = 0.02;
+/// A file of the state is compacted if it has so many tombstones within so many entries.
+const TOMBSTONES_MAX: usize = 1_000;
+const TOMBSTONE_WINDOW: usize = 2_000;
+/// A memtable is flushed when one step of an iterator has skipped so many of its entries.
+const SKIPPED_MAX: usize = 4_000;
+const BLOOM_BITS_PER_KEY: f64 = 10.0;
+/// Files a database keeps open.
+const OPEN_FILES_MAX: i32 = 256;
+
+/// Why the metadata of a node cannot be opened.
+#[derive(Debug, thiserror::Error)]
+pub enum OpenError {
+    #[error("the metadata in {path} is damaged: {why}")]
+    Damaged { path: PathBuf, why: String },
+    /// Acknowledged entries are missing: the node may only come back as a new one.
+    #[error("the metadata in {path} has lost what it acknowledged: {why}")]
+    Lost { path: PathBuf, why: String },
+    #[error("this vsd has command version {has}, and the cluster needs {needed}")]
+    BuildTooOld { has: u32, needed: u32 },
+    #[error("there is no cluster in {path} yet")]
+    NotBootstrapped { path: PathBuf },
+    #[error("{path}: {source}")]
+    Io { path: PathBuf, source: io::Error },
+    #[error("the first command of the cluster failed: {0}")]
+    Bootstrap(String),
+}
+
+impl OpenError {
+    pub fn damaged(path: &Path, why: impl ToString) -> Self {
+        Self::Damaged { path: path.to_owned(), why: why.to_string() }
+    }
+
+    /// Returns a function for `map_err` that adds `path` to an I/O error.
+    pub fn io(path: &Path) -> impl FnOnce(io::Error) -> Self {
+        |source| Self::Io { path: path.to_owned(), source }
+    }
+}
+
+impl From<OpenError> for Failure {
+    fn from(error: OpenError) -> Self {
+        let code = match &error {
+            OpenError::Io { source, .. } if source.kind() == ErrorKind::StorageFull => {
+                ErrorCode::NoSpace
+            }
+            OpenError::BuildTooOld { .. } => ErrorCode::NotSupported,
+            _ => ErrorCode::DataDir,
+        };
+        let failure = Self::new(code, error.to_string());
+
+        match error {
+            OpenError::NotBootstrapped { .. }
+            | OpenError::Lost { .. }
+            | OpenError::Damaged { .. } => failure.hint(
+                "if the cluster has other nodes, `vsd rejoin` takes their metadata and keeps this \
+                 node's chunks",
+            ),
+            OpenError::BuildTooOld { .. } => failure.hint("install the newer release again"),
+            _ => failure,
+        }
+    }
+}
+
+/// Options under which damage is an error, and never skipped.
+pub(crate) fn options() -> Options {
+    let mut options = Options::default();
+    options.create_if_missing(true);
+    options.set_write_buffer_size(WRITE_BUFFER_BYTES);
+    options.set_max_write_buffer_number(2);
+    options.set_max_open_files(OPEN_FILES_MAX);
+    options.set_block_based_table_factory(&table_options());
+
+    // RocksDB's default is the best codec that it was compiled with. Our own build has none, so it
+    // could not open what a `vsd` that was linked with another build had written.
+    options.set_compression_type(DBCompressionType::None);
+
+    options.set_keep_log_file_num(2);
+    options.set_log_level(LogLevel::Warn);
+
+    // a crash may tear the last record; damage before it, or a missing file, is an error
+    options.set_wal_recovery_mode(DBRecoveryMode::TolerateCorruptedTailRecords);
+    options.set_track_and_verify_wals_in_manifest(true);
+    options.set_paranoid_checks(true);
+    options
+}
+
+fn table_options() -> BlockBasedOptions {
+    let mut tables = BlockBasedOptions::default();
+    tables.set_block_cache(&Cache::new_lru_cache(BLOCK_CACHE_BYTES));
+    tables
+}
+
+/// Options of the state, whose writes are not synced: a power cut may leave a hole anywhere in its
+/// write-ahead log. It opens as it was before the hole, and the Raft log has the rest.
+pub(crate) fn state_options() -> Options {
+    let mut options = options();
+    options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
+
+    // most lookups of settings and sessions find nothing
+    let mut tables = table_options();
+    tables.set_bloom_filter(BLOOM_BITS_PER_KEY, false);
+    options.set_block_based_table_factory(&tables);
+    options.set_memtable_whole_key_filtering(true);
+    options.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM_RATIO);
+
+    // Housekeeping takes entries off the front of queues, and each look at a queue steps over all
+    // their tombstones while commits wait. So a long run of them is flushed, and compacted away.
+    options.add_compact_on_deletion_collector_factory(TOMBSTONE_WINDOW, TOMBSTONES_MAX, 0.0);
+    options
+        .get_options_from_string(format!("memtable_op_scan_flush_trigger={SKIPPED_MAX}"))
+        .expect("the version of RocksDB is fixed, and has this option")
+}
+
+/// Opens a database. Unsynced writes of an earlier process are durable afterwards.
+pub(crate) fn open(path: &Path, options: &Options) -> Result<DB, OpenError> {
+    DB::open(options, path).map_err(|error| not_opened(path, error))
+}
+
+/// Opens a database for reading; no byte on the disk changes.
+pub(crate) fn open_read_only(path: &Path, mut options: Options) -> Result<DB, OpenError> {
+    options.create_if_missing(false);
+    DB::open_for_read_only(&options, path, false).map_err(|error| not_opened(path, error))
+}
+
+fn not_opened(path: &Path, error: rocksdb::Error) -> OpenError {
+    match error.kind() {
+        rocksdb::ErrorKind::IOError => OpenError::io(path)(io::Error::other(error)),
+        _ => OpenError::damaged(path, error),
+    }
+}
+
+/// Makes the names in a folder durable.
+pub(crate) fn sync_dir(path: &Path) -> io::Result<()> {
+    File::open(path)?.sync_all()
+}
+
+/// Refuses a log (last purged, last entry) and a state (last applied, last of the installed
+/// snapshot) if one of them has lost acknowledged entries.
+pub(crate) fn check_log_matches_state(
+    dir: &Path,
+    (purged, last): (Option<LogId>, Option<LogId>),
+    (applied, installed): (Option<LogId>, Option<LogId>),
+) -> Result<(), OpenError> {
+    let shown = |id: Option<LogId>| id.map_or("nothing".to_owned(), |id| id.to_string());
+    let lost = |why| Err(OpenError::Lost { path: dir.to_owned(), why });
+
+    if applied < purged {
+        return lost(format!(
+            "the state ends at {}, the log begins after {}",
+            shown(applied),
+            shown(purged)
+        ));
+    }
+
+    // after an interrupted install Raft purges a log that ends below the state
+    let just_installed = applied == installed && applied.is_some();
+    if last < applied && !just_installed {
+        return lost(format!("the log ends at {}, the state at {}", shown(last), shown(applied)));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn tables_are_not_compressed_whichever_rocksdb_is_linked() {
+        let value = vec![b'v'; 64 << 10];
+
+        for options in [options(), state_options()] {
+            let folder = tempfile::tempdir().expect("a folder");
+            let database = open(folder.path(), &options).expect("it opens");
+            database.put(b"key", &value).expect("it is written");
+            database.flush().expect("it is flushed");
+
+            let tables = database.live_files().expect("it lists its tables");
+            let [table] = &tables[..] else { panic!("one flush writes one table: {tables:?}") };
+            let bytes = fs::read(folder.path().join(table.name.trim_start_matches('/')))
+                .expect("it exists");
+            assert!(bytes.len() > value.len(), "{} bytes became {}", value.len(), bytes.len());
+        }
+    }
+}

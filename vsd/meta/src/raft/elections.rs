@@ -1,0 +1,288 @@
+//! Starts elections and sends heartbeats, instead of openraft.
+//!
+//! openraft draws one election timeout for the life of a process, so two nodes with the same
+//! timeout split the votes again and again; it has no pre-vote and no transfer of leadership. Here
+//! every timeout is drawn anew ([`vsd_core_state::raft::election`]), a node starts an election only after
+//! a majority would vote for it (Raft dissertation, 9.6), so that a node that was cut off deposes
+//! nobody, and a leader that stops transfers leadership.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use futures::future::join_all;
+use openraft::ServerState;
+use vs_core::id::NodeId;
+use vs_wire::v1;
+use vsd_base::poll::next_poll;
+use vsd_core_state::meta::table::LeaderTerm;
+
+use super::{
+    leadership::{CurrentLeader, Leadership},
+    log::RaftLog,
+    peers::Peers,
+    propose::Proposals,
+    types::{MetaError, Raft, RaftId, leader_term},
+};
+
+/// It does not grow with `metadata.election_timeout`, since a follower may have a shorter one.
+pub const RAFT_HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
+/// How often a cluster of one tries to elect itself.
+const SINGLE_VOTER_RETRY: Duration = Duration::from_millis(50);
+/// How many elections a node starts when it is asked to take over.
+const CAMPAIGN_ATTEMPTS: u32 = 5;
+/// How long a transfer of leadership may take: longer than the first campaign with the longest
+/// `metadata.election_timeout`.
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
+/// How often a wait for a campaign or a transfer checks whether it has ended.
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+
+/// Runs this node's elections and transfers of leadership. Clones share their state.
+#[derive(Clone)]
+pub(crate) struct Elections {
+    pub(crate) raft: Raft,
+    pub(crate) leadership: Leadership,
+    pub(crate) peers: Peers,
+    pub(crate) log: RaftLog,
+    /// How long each election of a node that is to take over may take: longer than other nodes
+    /// refuse to vote after hearing the old leader.
+    pub(crate) campaign_timeout: Duration,
+    pub(crate) heartbeat_interval: Duration,
+}
+
+impl Elections {
+    /// Sends heartbeats as the leader and starts elections otherwise, for ever.
+    pub(crate) async fn run(self) {
+        tokio::join!(self.send_heartbeats(), self.campaign_loop(), self.trace_leaders());
+    }
+
+    async fn send_heartbeats(&self) {
+        loop {
+            self.leadership.refresh();
+            let leads = self.leadership.metrics().state == ServerState::Leader;
+            if leads
+                && !self.leadership.is_resigning()
+                && self.raft.trigger().heartbeat().await.is_err()
+            {
+                return;
+            }
+            next_poll(self.heartbeat_interval).await;
+        }
+    }
+
+    async fn campaign_loop(&self) {
+        let mut campaigned_term = None;
+        loop {
+            if self.is_sole_voter() && self.can_campaign() {
+                tokio::time::sleep(SINGLE_VOTER_RETRY).await;
+            } else {
+                self.leadership.wait_for_election_timeout().await;
+            }
+
+            let metrics = self.leadership.metrics();
+            // The election that this node started last time has produced no leader.
+            if campaigned_term.take() == Some(metrics.current_term)
+                && metrics.current_leader.is_none()
+                && !self.is_sole_voter()
+            {
+                self.leadership.record_failed_election();
+            }
+
+            if self.can_campaign() && self.wins_pre_vote().await {
+                campaigned_term = Some(metrics.current_term + 1);
+                if self.raft.trigger().elect().await.is_err() {
+                    return;
+                }
+            }
+            self.leadership.reset_election_timer();
+        }
+    }
+
+    /// Logs every leader, and counts the elections.
+    async fn trace_leaders(&self) {
+        let mut metrics = self.leadership.watch();
+        let mut led = LeaderTerm::default();
+        loop {
+            let now = metrics.borrow_and_update().clone();
+            let term = LeaderTerm::new(now.current_term, self.leadership.node());
+            if now.state == ServerState::Leader && led != term {
+                led = term;
+                tracing::trace!(
+                    target: "vsd::raft_trace",
+                    term = term.term,
+                    leader = term.node.0,
+                    "lead"
+                );
+                tracing::info!(term = now.current_term, "this node leads");
+            }
+            self.leadership.count_election(now.current_leader.map(NodeId), now.current_term);
+            if metrics.changed().await.is_err() {
+                return;
+            }
+        }
+    }
+
+    /// The sets of voters. There are two while the voters change, and one otherwise.
+    fn voters(&self) -> Vec<BTreeSet<RaftId>> {
+        self.leadership.metrics().membership_config.membership().get_joint_config().clone()
+    }
+
+    fn is_sole_voter(&self) -> bool {
+        let me = BTreeSet::from([self.leadership.node().0]);
+        self.voters().iter().all(|voters| *voters == me) && !self.voters().is_empty()
+    }
+
+    fn can_campaign(&self) -> bool {
+        let metrics = self.leadership.metrics();
+        let votes = metrics
+            .membership_config
+            .membership()
+            .voter_ids()
+            .any(|voter| voter == self.leadership.node().0);
+        votes && metrics.state != ServerState::Leader && !self.leadership.is_resigning()
+    }
+
+    /// Whether a majority would vote for this node now.
+    async fn wins_pre_vote(&self) -> bool {
+        let Ok((last, last_index)) = self.last() else { return false };
+        let timeout = self.leadership.election_timeout() / 2;
+        let configs = self.voters();
+        let everybody: BTreeSet<_> = configs.iter().flatten().copied().collect();
+
+        let others = everybody.into_iter().filter(|voter| *voter != self.leadership.node().0);
+        let polls = others.map(async |voter| {
+            let poll =
+                v1::PollRequest { last_term: last.term, last_leader: last.node.0, last_index };
+            let asked =
+                self.peers.call(NodeId(voter), timeout, poll, |mut to, request| async move {
+                    to.poll(request).await
+                });
+            asked.await.is_ok_and(|answer| answer.granted).then_some(voter)
+        });
+        let mut granted: BTreeSet<_> = join_all(polls).await.into_iter().flatten().collect();
+        granted.insert(self.leadership.node().0);
+
+        configs.iter().all(|voters| voters.intersection(&granted).count() > voters.len() / 2)
+    }
+
+    /// Leader and index of the last entry of the log.
+    pub(crate) fn last(&self) -> Result<(LeaderTerm, u64), MetaError> {
+        let last = self.log.last().map_err(MetaError::stopped)?;
+        Ok(last.map_or((LeaderTerm::default(), 0), |id| (leader_term(&id), id.index)))
+    }
+
+    /// Whether this node would vote for a candidate whose last log entry is `theirs`.
+    pub(crate) fn grants_pre_vote(&self, theirs: (LeaderTerm, u64)) -> bool {
+        match self.last() {
+            Ok(mine) => self.leadership.grants_pre_vote(mine, theirs),
+            Err(_) => false,
+        }
+    }
+
+    /// Becomes the leader at the request of the old one. Returns whether it did.
+    pub(crate) async fn campaign_now(&self) -> Result<bool, MetaError> {
+        let before = self.leadership.metrics().current_leader;
+        for _ in 0..CAMPAIGN_ATTEMPTS {
+            if self.leadership.is_resigning() {
+                return Ok(false);
+            }
+
+            self.leadership.reset_election_timer();
+            self.raft.trigger().elect().await.map_err(MetaError::stopped)?;
+
+            let until = tokio::time::Instant::now() + self.campaign_timeout;
+            while tokio::time::Instant::now() < until {
+                match self.leadership.metrics().current_leader {
+                    Some(leader) if leader == self.leadership.node().0 => return Ok(true),
+                    Some(leader) if Some(leader) != before => return Ok(false),
+                    _ => tokio::time::sleep(POLL_INTERVAL).await,
+                }
+            }
+        }
+        Ok(false)
+    }
+
+    /// Transfers leadership to `to`, or to the voter whose log is furthest. Proposals wait
+    /// meanwhile. Continues when the caller stops waiting.
+    pub(crate) async fn transfer_leadership(
+        &self,
+        to: Option<NodeId>,
+        proposals: &Proposals,
+    ) -> Result<NodeId, MetaError> {
+        match self.leadership.current_leader() {
+            CurrentLeader::ThisNode => {}
+            CurrentLeader::Other(leader) => {
+                return Err(MetaError::NotLeader { leader: Some(leader) });
+            }
+            CurrentLeader::Unknown => return Err(MetaError::NotLeader { leader: None }),
+        }
+        let target = self.transfer_target(to).ok_or(MetaError::NoTransferTarget { wanted: to })?;
+        let resigning = self.leadership.resign().ok_or(MetaError::Busy)?;
+
+        // A task of its own finishes the transfer even if the caller's future is dropped.
+        let elections = self.clone();
+        let proposals = proposals.clone();
+        let transferred = tokio::spawn(async move {
+            let transfer = async {
+                proposals.wait_until_drained().await;
+                elections.transfer_to(target).await
+            };
+            let transferred = tokio::time::timeout(TRANSFER_TIMEOUT, transfer).await;
+            drop(resigning);
+            transferred.unwrap_or(Err(MetaError::OutcomeUnknown(TRANSFER_TIMEOUT)))
+        });
+        transferred.await.map_err(MetaError::stopped)?.map(|()| target)
+    }
+
+    async fn transfer_to(&self, target: NodeId) -> Result<(), MetaError> {
+        // A change of voters has a second entry, without which the target would lose the election.
+        let began = tokio::time::Instant::now();
+        while self.voters().len() > 1 && began.elapsed() < TRANSFER_TIMEOUT / 3 {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+
+        // The target needs the whole log to win.
+        let matched = || {
+            self.leadership
+                .metrics()
+                .replication
+                .and_then(|all| all.get(&target.0).copied().flatten())
+        };
+        let is_behind = || self.last().map(|(_, last)| matched().is_none_or(|id| id.index < last));
+        while is_behind()? {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+
+        // The target may answer late or never. The transfer is done when this node follows it.
+        let peers = self.peers.clone();
+        let asked = tokio::spawn(async move {
+            let elect = v1::ElectRequest {};
+            let asked = peers.call(target, TRANSFER_TIMEOUT, elect, |mut to, request| async move {
+                to.elect(request).await
+            });
+            asked.await
+        });
+        loop {
+            let has_answered = asked.is_finished();
+            match self.leadership.metrics().current_leader {
+                Some(leader) if leader == target.0 => return Ok(()),
+                // This node still leads, or a third has won the election.
+                Some(_) if has_answered => {
+                    return Err(MetaError::NoTransferTarget { wanted: Some(target) });
+                }
+                _ => tokio::time::sleep(POLL_INTERVAL).await,
+            }
+        }
+    }
+
+    /// The next leader: a voter that answers and has most of the log.
+    fn transfer_target(&self, to: Option<NodeId>) -> Option<NodeId> {
+        let metrics = self.leadership.metrics();
+        let matched = metrics.replication.clone().unwrap_or_default();
+        let voters = metrics.membership_config.membership().voter_ids().map(NodeId);
+        voters
+            .filter(|voter| *voter != self.leadership.node() && to.is_none_or(|to| to == *voter))
+            .filter(|voter| {
+                self.leadership.since_answer(*voter) < self.leadership.contact_timeout()
+            })
+            .max_by_key(|voter| matched.get(&voter.0).copied().flatten().map(|id| id.index))
+    }
+}

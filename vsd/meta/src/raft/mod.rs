@@ -1,0 +1,21 @@
+//! openraft and RocksDB: log, state, snapshots, transport, elections, leadership, proposals and
+//! linearizable reads.
+
+mod batch;
+pub(crate) mod database;
+pub mod elections;
+mod gather;
+pub(crate) mod generation;
+pub(crate) mod leadership;
+pub(crate) mod log;
+pub(crate) mod network;
+pub mod offline;
+pub mod peers;
+pub(crate) mod propose;
+pub mod quorum;
+pub(crate) mod read_index;
+pub mod rebuild;
+pub mod snapshot_file;
+pub(crate) mod snapshots;
+pub(crate) mod state;
+pub(crate) mod types;

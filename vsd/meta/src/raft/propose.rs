@@ -1,0 +1,262 @@
+//! Puts commands into the log, from any node.
+//!
+//! A proposal is sent to the leader, and again to the next one, until it is answered or there has
+//! been no leader for [`Leadership::leaderless_max`]. A leader that went silent may have applied
+//! it. So it is repeated only where that does no harm: commands of nodes are idempotent, and a
+//! client's carries session and number (CON-3).
+
+use std::{sync::Arc, time::Duration};
+
+use serde::{Deserialize, Serialize};
+use tokio::{
+    runtime::Handle,
+    sync::{Semaphore, mpsc, oneshot},
+    time::Instant,
+};
+use vs_client::span::Span;
+use vs_core::{codec, id::NodeId};
+use vs_wire::v1;
+use vsd_base::{call::CommandOrigin, system::wall_ms};
+use vsd_core_state::meta::{
+    Command, CommandEntry,
+    apply::blocked_by_old_node,
+    table::{ClientId, Response, upgrade::BASE_COMMAND_VERSION},
+};
+
+use super::{
+    batch::{Proposal, write_batches},
+    leadership::{CurrentLeader, Leadership},
+    peers::{PeerError, Peers},
+    quorum,
+    state::StateStore,
+    types::{MetaError, Raft},
+};
+
+/// How long a proposal may take before its outcome counts as unknown.
+pub(crate) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(10);
+/// Proposals under way at once.
+const PROPOSALS_MAX: u32 = 1_024;
+/// Longest entry, in bytes: a commit with many init segments.
+pub(crate) const ENTRY_BYTES_MAX: usize = 8 << 20;
+/// Wait before a proposal is repeated.
+const RETRY_DELAY: Duration = Duration::from_millis(20);
+
+/// A proposal on its way to the leader.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ForwardedCommand {
+    pub(crate) client: Option<(ClientId, u64)>,
+    pub(crate) command: Command,
+}
+
+/// The leader's answer to a [`ForwardedCommand`].
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum ProposeReply {
+    Applied(Box<Response>),
+    NotLeader,
+    Busy,
+    TooLong(usize),
+    Unknown,
+    Stopped(String),
+}
+
+impl From<Result<Response, MetaError>> for ProposeReply {
+    fn from(answer: Result<Response, MetaError>) -> Self {
+        match answer {
+            // The reason is sent as text, because the other node may be older and not know the
+            // code.
+            Ok(Response::Rejected(why)) => {
+                Self::Applied(Box::new(Response::Rejected(why.into_text())))
+            }
+            Ok(Response::UploadFailed(why)) => {
+                Self::Applied(Box::new(Response::UploadFailed(why.into_text())))
+            }
+            Ok(response) => Self::Applied(Box::new(response)),
+            Err(MetaError::NotLeader { .. } | MetaError::NoTransferTarget { .. }) => {
+                Self::NotLeader
+            }
+            Err(MetaError::Busy) => Self::Busy,
+            Err(MetaError::TooLong(bytes)) => Self::TooLong(bytes),
+            Err(
+                MetaError::OutcomeUnknown(_) | MetaError::NoQuorum(_) | MetaError::Removed { .. },
+            ) => Self::Unknown,
+            Err(error @ (MetaError::Stopped(_) | MetaError::Tables(_))) => {
+                Self::Stopped(error.to_string())
+            }
+        }
+    }
+}
+
+impl ProposeReply {
+    pub(crate) fn into_result(self) -> Result<Response, MetaError> {
+        match self {
+            Self::Applied(response) => Ok(*response),
+            Self::NotLeader => Err(MetaError::NotLeader { leader: None }),
+            Self::Busy => Err(MetaError::Busy),
+            Self::TooLong(bytes) => Err(MetaError::TooLong(bytes)),
+            Self::Unknown => Err(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT)),
+            Self::Stopped(why) => Err(MetaError::Stopped(why)),
+        }
+    }
+}
+
+/// Proposes commands; clones share the limit of those in flight.
+#[derive(Clone)]
+pub(crate) struct Proposals {
+    queue: mpsc::UnboundedSender<Proposal>,
+    leadership: Leadership,
+    peers: Peers,
+    state: StateStore,
+    in_flight: Arc<Semaphore>,
+}
+
+impl Proposals {
+    pub(crate) fn new(
+        raft: Raft,
+        leadership: Leadership,
+        peers: Peers,
+        state: StateStore,
+        threads: Handle,
+    ) -> Self {
+        let (queue, queued) = mpsc::unbounded_channel();
+        threads.spawn(write_batches(raft, state.clone(), queued));
+        Self {
+            queue,
+            leadership,
+            peers,
+            state,
+            in_flight: Arc::new(Semaphore::new(PROPOSALS_MAX as usize)),
+        }
+    }
+
+    /// Returns once no proposal is in flight here.
+    pub(crate) async fn wait_until_drained(&self) {
+        // Acquiring cannot fail, because the semaphore is never closed.
+        drop(self.in_flight.acquire_many(PROPOSALS_MAX).await);
+    }
+
+    /// Proposes a command through the leader, and returns the response once it is applied there.
+    pub(crate) async fn propose(
+        &self,
+        origin: CommandOrigin,
+        command: Command,
+    ) -> Result<Response, MetaError> {
+        if command.version() > BASE_COMMAND_VERSION
+            && let Some(rejection) = blocked_by_old_node(self.state.read().tables(), &command)?
+        {
+            return Ok(Response::Rejected(rejection));
+        }
+
+        let client = match origin {
+            CommandOrigin::Client(client, seq) => Some((client, seq)),
+            CommandOrigin::Node | CommandOrigin::Anonymous => None,
+        };
+        let forwarded = ForwardedCommand { client, command };
+
+        let until = Instant::now() + PROPOSE_TIMEOUT;
+        let leaderless_until = Instant::now() + self.leadership.leaderless_max();
+        let mut is_outcome_unknown = false;
+        loop {
+            let timeout = leaderless_until.saturating_duration_since(Instant::now());
+            let leads = self.leadership.wait_for_leader(timeout).await;
+            let attempt = match leads {
+                CurrentLeader::ThisNode => self.propose_as_leader(&forwarded).await,
+                CurrentLeader::Other(leader) => self.forward(leader, &forwarded, until).await,
+                CurrentLeader::Unknown => {
+                    return Err(quorum::no_quorum_error(
+                        &self.leadership,
+                        &self.peers,
+                        is_outcome_unknown,
+                    )
+                    .await);
+                }
+            };
+
+            // A command that may have been applied is repeated only if that does no harm.
+            match attempt {
+                Err(MetaError::NotLeader { .. }) if Instant::now() < until => {}
+                Err(MetaError::OutcomeUnknown(_))
+                    if Instant::now() < until && origin != CommandOrigin::Anonymous =>
+                {
+                    is_outcome_unknown = true
+                }
+                ended => return ended,
+            }
+            tokio::time::sleep(RETRY_DELAY).await;
+        }
+    }
+
+    /// Proposes as the leader, for this node or for another one.
+    pub(crate) async fn propose_as_leader(
+        &self,
+        forwarded: &ForwardedCommand,
+    ) -> Result<Response, MetaError> {
+        if self.leadership.current_leader() != CurrentLeader::ThisNode {
+            return Err(MetaError::NotLeader { leader: None });
+        }
+        let permit = self.in_flight.clone().try_acquire_owned().map_err(|_| MetaError::Busy)?;
+
+        let entry = CommandEntry {
+            wall_ms: wall_ms(),
+            client: forwarded.client,
+            command: forwarded.command.clone(),
+        };
+        let bytes = codec::encode(&entry).len();
+        if bytes > ENTRY_BYTES_MAX {
+            return Err(MetaError::TooLong(bytes));
+        }
+
+        let span = Span::child("commit");
+        span.set_number("vs.entry_bytes", bytes);
+
+        let (reply, written) = oneshot::channel();
+        self.queue
+            .send(Proposal { entry, bytes, reply, permit })
+            .map_err(|_| MetaError::stopped("it is shutting down"))?;
+        tokio::select! {
+            written = written => {
+                let response = written.map_err(MetaError::stopped)??;
+                response.ok_or(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT))
+            }
+            () = self.leadership.wait_until_deposed(CurrentLeader::ThisNode) => {
+                Err(MetaError::OutcomeUnknown(self.leadership.contact_timeout()))
+            }
+            () = tokio::time::sleep(PROPOSE_TIMEOUT) => {
+                Err(MetaError::OutcomeUnknown(PROPOSE_TIMEOUT))
+            }
+        }
+    }
+
+    /// Sends a proposal to the leader. A failure of a call that certainly had no effect becomes
+    /// `NotLeader`, so that it is repeated.
+    async fn forward(
+        &self,
+        leader: NodeId,
+        forwarded: &ForwardedCommand,
+        until: Instant,
+    ) -> Result<Response, MetaError> {
+        let request = v1::ProposeRequest { kept: codec::encode(forwarded) };
+        let within = until.saturating_duration_since(Instant::now());
+        let asked = self.peers.call(leader, within, request, |mut to, request| async move {
+            to.propose(request).await
+        });
+        let answer = tokio::select! {
+            answer = asked => answer,
+            () = self.leadership.wait_until_deposed(CurrentLeader::Other(leader)) => {
+                return Err(MetaError::OutcomeUnknown(self.leadership.leaderless_max()));
+            }
+        };
+
+        match answer {
+            Ok(answer) => codec::decode::<ProposeReply>(&answer.kept)
+                .map_err(MetaError::stopped)?
+                .into_result(),
+            Err(PeerError::NoAddress | PeerError::Refused(_) | PeerError::NotSent(_)) => {
+                Err(MetaError::NotLeader { leader: None })
+            }
+            Err(PeerError::Broken(_)) => {
+                Err(MetaError::OutcomeUnknown(self.leadership.leaderless_max()))
+            }
+            Err(PeerError::Timeout(within)) => Err(MetaError::OutcomeUnknown(within)),
+        }
+    }
+}

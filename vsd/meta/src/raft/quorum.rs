@@ -1,0 +1,124 @@
+//! Probes the voters when there is no quorum, to say in the error which of them answer.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use futures::future::join_all;
+use openraft::ServerState;
+use tokio::runtime::Handle;
+use vs_core::id::NodeId;
+use vs_wire::v1;
+
+use super::{
+    leadership::Leadership,
+    peers::{NewerIncarnation, PeerIdentity, Peers},
+    types::{MetaError, QuorumReport},
+};
+
+/// How long a voter may take to answer.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
+/// The same for `vsd recover`, where a person waits.
+const OFFLINE_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Probes the voters, and returns the error that says which of them answer, or that this node was
+/// removed. `is_outcome_unknown` means that a command was sent that may have been applied.
+pub(crate) async fn no_quorum_error(
+    leadership: &Leadership,
+    peers: &Peers,
+    is_outcome_unknown: bool,
+) -> MetaError {
+    let metrics = leadership.metrics();
+    if let Err(fatal) = metrics.running_state {
+        return MetaError::stopped(fatal);
+    }
+
+    let voters: Vec<_> = metrics.membership_config.membership().voter_ids().map(NodeId).collect();
+    let call = |voter: NodeId| async move {
+        if voter == leadership.node() {
+            let line = format!("{voter} {}  ok (this node)", peers.addr(voter).unwrap_or_default());
+            return NodeProbe { node: voter, answered: true, says_removed: false, line };
+        }
+        probe_node(peers, voter, PROBE_TIMEOUT).await
+    };
+    let probes = join_all(voters.iter().map(|voter| call(*voter))).await;
+
+    if let Some(probe) = probes.iter().find(|probe| probe.says_removed) {
+        peers.record_removal(probe.node);
+        return MetaError::Removed {
+            node: leadership.node(),
+            member: peers.addr(probe.node).unwrap_or_default(),
+        };
+    }
+
+    MetaError::NoQuorum(QuorumReport {
+        reachable: probes.iter().filter(|probe| probe.answered).count(),
+        voters: voters.len(),
+        lines: probes.into_iter().map(|probe| probe.line).collect(),
+        is_outcome_unknown,
+    })
+}
+
+/// Asks the voters whether this node was removed, unless that is known. [`Peers::removal_witness`]
+/// has the answer.
+pub(crate) async fn find_removal(leadership: Leadership, peers: Peers) {
+    if peers.removal_witness().is_none() {
+        no_quorum_error(&leadership, &peers, false).await;
+    }
+}
+
+/// Whether a node answered, as a line for people.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeProbe {
+    pub node: NodeId,
+    pub answered: bool,
+    /// It says that the asking node was removed from the cluster.
+    says_removed: bool,
+    pub line: String,
+}
+
+/// Probes every other node that a stopped node knows. Returns the results, and the later
+/// incarnation of the cluster if a node has one.
+pub async fn probe_nodes(
+    me: PeerIdentity,
+    addrs: &BTreeMap<NodeId, String>,
+) -> (Vec<NodeProbe>, Option<NewerIncarnation>) {
+    let peers = Peers::new(me, None, None, Handle::current());
+    for (node, addr) in addrs {
+        peers.set_addr(*node, addr);
+    }
+
+    let others = addrs.keys().copied().filter(|node| *node != me.node);
+    let probes = join_all(others.map(|node| probe_node(&peers, node, OFFLINE_PROBE_TIMEOUT))).await;
+    (probes, peers.newer_incarnation())
+}
+
+/// Asks a node for its Raft state, with a pre-vote that cannot be granted.
+pub async fn probe_node(peers: &Peers, node: NodeId, within: Duration) -> NodeProbe {
+    let addr = peers.addr(node).unwrap_or_default();
+    // asks with an empty log, for which nobody votes
+    let poll = v1::PollRequest::default();
+    let asked =
+        peers.call(node, within, poll, |mut to, request| async move { to.poll(request).await });
+    match asked.await {
+        Ok(answer) => {
+            let line = format!("{node} {addr}  ok ({}, term {})", answer.state, answer.term);
+            NodeProbe { node, answered: true, says_removed: answer.caller_removed, line }
+        }
+        Err(why) => NodeProbe {
+            node,
+            answered: false,
+            says_removed: false,
+            line: format!("{node} {addr}  {why}"),
+        },
+    }
+}
+
+/// The name of a state, as `cluster status` has it.
+pub(crate) fn raft_state_name(state: ServerState) -> &'static str {
+    match state {
+        ServerState::Leader => "leader",
+        ServerState::Follower => "follower",
+        ServerState::Candidate => "candidate",
+        ServerState::Learner => "learner",
+        ServerState::Shutdown => "stopped",
+    }
+}

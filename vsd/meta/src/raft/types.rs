@@ -1,0 +1,152 @@
+//! openraft's types as they are used here, and why a call on the metadata fails.
+
+use std::time::Duration;
+
+use openraft::{AnyError, BasicNode, ErrorSubject, ErrorVerb, StorageIOError};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::NodeId,
+};
+use vsd_core_state::meta::{
+    CommandEntry, TableError,
+    table::{LeaderTerm, Response},
+};
+
+/// A node's number within the consensus: that of its [`NodeId`](vs_core::id::NodeId).
+pub(crate) type RaftId = u64;
+
+openraft::declare_raft_types!(
+    /// Commands in, responses out, snapshots as files.
+    pub(crate) TypeConfig:
+        D = CommandEntry,
+        R = Response,
+        NodeId = RaftId,
+        Node = BasicNode,
+        SnapshotData = tokio::fs::File,
+);
+
+pub(crate) type LogEntry = openraft::Entry<TypeConfig>;
+pub(crate) type LogId = openraft::LogId<RaftId>;
+pub(crate) type Membership = openraft::StoredMembership<RaftId, BasicNode>;
+pub(crate) type SnapshotMeta = openraft::SnapshotMeta<RaftId, BasicNode>;
+pub(crate) type Snapshot = openraft::Snapshot<TypeConfig>;
+pub(crate) type StorageError = openraft::StorageError<RaftId>;
+pub(crate) type Raft = openraft::Raft<TypeConfig>;
+pub(crate) type Vote = openraft::Vote<RaftId>;
+
+/// The term and the leader of an entry.
+pub(crate) fn leader_term(id: &LogId) -> LeaderTerm {
+    LeaderTerm::new(id.leader_id.term, NodeId(id.leader_id.node_id))
+}
+
+/// An error that stops Raft on this node: its data can no longer be relied on.
+pub(crate) fn storage_error(
+    subject: ErrorSubject<RaftId>,
+    verb: ErrorVerb,
+    why: impl std::error::Error + 'static,
+) -> StorageError {
+    StorageIOError::new(subject, verb, AnyError::new(&why)).into()
+}
+
+/// Why a proposal or a read failed.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum MetaError {
+    #[error("this node does not lead the cluster")]
+    NotLeader { leader: Option<NodeId> },
+    #[error("{0}")]
+    NoQuorum(QuorumReport),
+    /// `member` is the address of a node that still belongs to the cluster.
+    #[error("{node} was removed from its cluster")]
+    Removed { node: NodeId, member: String },
+    /// No other voter can lead.
+    #[error(
+        "cannot transfer leadership{}: no voter answers",
+        .wanted.map(|node| format!(" to {node}")).unwrap_or_default()
+    )]
+    NoTransferTarget { wanted: Option<NodeId> },
+    /// The command may have been applied, or may be later.
+    #[error("no answer within {0:?}: the command may have been applied")]
+    OutcomeUnknown(Duration),
+    #[error("too many commands are in flight")]
+    Busy,
+    #[error("the command is too long: {0} bytes")]
+    TooLong(usize),
+    /// The process must be restarted.
+    #[error("the metadata of this node has stopped: {0}")]
+    Stopped(String),
+    #[error(transparent)]
+    Tables(#[from] TableError),
+}
+
+impl MetaError {
+    pub fn stopped(why: impl ToString) -> Self {
+        Self::Stopped(why.to_string())
+    }
+}
+
+impl From<MetaError> for Failure {
+    fn from(error: MetaError) -> Self {
+        let code = match &error {
+            MetaError::NotLeader { .. } => ErrorCode::NotLeader,
+            // clients then ask another node
+            MetaError::NoQuorum(_) | MetaError::Removed { .. } => ErrorCode::NoQuorum,
+            MetaError::OutcomeUnknown(_) => ErrorCode::Timeout,
+            MetaError::Busy => ErrorCode::Busy,
+            MetaError::NoTransferTarget { .. } => ErrorCode::Conflict,
+            MetaError::TooLong(_) => ErrorCode::Invalid,
+            MetaError::Stopped(_) | MetaError::Tables(_) => ErrorCode::Internal,
+        };
+
+        let failure = Self::new(code, error.to_string());
+        match error {
+            MetaError::NotLeader { leader: Some(leader) } => {
+                failure.because(format!("{leader} leads"))
+            }
+            MetaError::Removed { member, .. } => {
+                failure.because(format!("the cluster goes on at {member}")).hint(format!(
+                    "to take it back with its chunks under a new id, stop it and run `vsd rejoin \
+                     {member}` there, with the --config or --data-dir of its `vsd serve`. With \
+                     TLS, add --token-file with a token of `vsctl node token`"
+                ))
+            }
+            MetaError::NoQuorum(call) => {
+                let failure = call.lines.into_iter().fold(failure, Failure::because);
+                let unknown = "the change may have been made before the quorum was lost";
+                let failure =
+                    if call.is_outcome_unknown { failure.because(unknown) } else { failure };
+                failure.hint("reads still work with --stale; see `vsctl help consistency`")
+            }
+            _ => failure,
+        }
+    }
+}
+
+/// What each voter answered when none of them led.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct QuorumReport {
+    pub(crate) reachable: usize,
+    pub voters: usize,
+    /// One for each voter.
+    pub lines: Vec<String>,
+    /// The command may have been applied.
+    pub(crate) is_outcome_unknown: bool,
+}
+
+impl std::fmt::Display for QuorumReport {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let need = self.voters / 2 + 1;
+        if self.reachable < need {
+            write!(
+                f,
+                "no quorum: {} of {} voters reachable (need {need})",
+                self.reachable, self.voters
+            )
+        } else {
+            write!(
+                f,
+                "no quorum: {} of {} voters reachable, and none leads yet",
+                self.reachable, self.voters
+            )
+        }
+    }
+}

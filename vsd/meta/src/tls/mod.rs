@@ -1,0 +1,6 @@
+//! The certificates of a node (`security.md#certificates`).
+
+pub(crate) mod authority;
+pub mod browser;
+pub mod node;
+pub(crate) mod public;

@@ -1,0 +1,379 @@
+//! One search: takes the steps of its query until the page is full, and then finds the moments.
+
+use std::{
+    collections::HashSet,
+    ops::Range,
+    sync::atomic::Ordering::Relaxed,
+    time::{Duration, Instant},
+};
+
+use prost::Message;
+use tokio::task::block_in_place;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::VideoId,
+    sync::lock,
+};
+use vs_json::filter::{Filter, Sort};
+use vs_wire::v1::{self, entry::Item};
+use vsd_base::{boxed, rpc::check_limit};
+use vsd_core_cluster::{
+    catalog::{
+        SeriesSummary,
+        listings::{Entry, History, Listings},
+    },
+    search::{
+        moments::MomentFinder,
+        query::{Clause, Field, Query, Step},
+    },
+};
+use vsd_core_state::access::caller::Caller;
+use vsd_library::library::{browse::series_to_wire, list::PAGE_BYTES_MAX};
+
+use crate::{
+    engine::{Engine, no_index},
+    service::SearchService,
+};
+
+/// The rest of a longer text is ignored.
+const TEXT_BYTES_MAX: usize = 2_000;
+/// Videos whose records, or whose passages, are in memory at a time.
+const RECORDS_AT_ONCE: usize = 100;
+const PASSAGES_AT_ONCE: usize = 20;
+/// An engine that is away is left alone for so long, so that not every key waits for it.
+const ENGINE_PAUSE: Duration = Duration::from_secs(3);
+
+/// Why a search goes without the index.
+#[derive(Clone, Copy, Debug, thiserror::Error)]
+enum NoIndex {
+    #[error("this node keeps no search index")]
+    NotOnThisNode,
+    #[error("the upgrade of the library is not finished")]
+    AwaitsUpgrade,
+    #[error("the search index is not built yet")]
+    Building,
+    #[error("the search engine is unavailable")]
+    Away,
+}
+
+struct Search<'a> {
+    service: &'a SearchService,
+    caller: &'a Caller,
+    text: &'a str,
+    query: Query,
+    filter: Option<Filter>,
+    engine: Result<&'a dyn Engine, NoIndex>,
+    /// It stops once it has this many matches.
+    count: usize,
+
+    series: Vec<SeriesSummary>,
+    /// The matches so far, the best first.
+    videos: Vec<VideoId>,
+    /// Those of them that were found by a chapter or a cue.
+    found_at_moment: HashSet<VideoId>,
+    seen: HashSet<VideoId>,
+    /// The number of all matches by name, which is known without listing them.
+    named: usize,
+}
+
+impl SearchService {
+    /// A page of the matches that the caller may see.
+    #[boxed]
+    pub async fn find(
+        &self,
+        caller: &Caller,
+        request: v1::FindRequest,
+    ) -> Result<v1::BrowseResponse, Failure> {
+        let began = Instant::now();
+        let start = usize::try_from(request.offset).unwrap_or(usize::MAX);
+        let wanted = start..start.saturating_add(check_limit(request.limit)?);
+        let filter = Filter::parse(&request.filter)?.in_folder(&request.folder);
+        let sort = (!request.sort.is_empty()).then(|| Sort::parse(&request.sort)).transpose()?;
+        let is_filtered = !request.filter.is_empty() || !request.folder.is_empty();
+
+        let (_, age_ms) = self.meta.read_with(request.consistency()).await?;
+        let _slot = self.slots.acquire().await;
+        let text = &request.text[..request.text.floor_char_boundary(TEXT_BYTES_MAX)];
+        let mut search = Search {
+            service: self,
+            caller,
+            text,
+            query: Query::parse(text),
+            filter: is_filtered.then_some(filter),
+            engine: self.usable_engine()?,
+            // One match more than is listed tells that there is another page.
+            count: if sort.is_some() { usize::MAX } else { wanted.end.saturating_add(1) },
+            series: Vec::new(),
+            videos: Vec::new(),
+            found_at_moment: HashSet::new(),
+            seen: HashSet::new(),
+            named: 0,
+        };
+
+        search.take_steps(request.with_series && !is_filtered && sort.is_none()).await?;
+        let is_sorted = search.sort_in_catalog(&request.sort).await?;
+        let entries = search.page(wanted, sort.as_ref().filter(|_| !is_sorted)).await?;
+
+        lock(&self.durations).add(began.elapsed());
+        self.fallbacks.fetch_add(search.engine.is_err().into(), Relaxed);
+        Ok(v1::BrowseResponse {
+            entries,
+            total: search.found().max(search.named) as u64,
+            is_total_open: search.is_full(),
+            notice: search.notice(),
+            age_ms,
+            ..Default::default()
+        })
+    }
+
+    fn usable_engine(&self) -> Result<Result<&dyn Engine, NoIndex>, Failure> {
+        let is_away = lock(&self.engine_failed_at).is_some_and(|at| at.elapsed() < ENGINE_PAUSE);
+        Ok(match &self.indexer {
+            None => Err(NoIndex::NotOnThisNode),
+            Some(_) if !self.meta.local().view().upgrade()?.has_event_stream() => {
+                Err(NoIndex::AwaitsUpgrade)
+            }
+            Some(_) if is_away => Err(NoIndex::Away),
+            Some(indexer) => Ok(&*indexer.engine),
+        })
+    }
+}
+
+impl Search<'_> {
+    fn found(&self) -> usize {
+        self.series.len() + self.videos.len()
+    }
+
+    fn is_full(&self) -> bool {
+        self.found() >= self.count
+    }
+
+    async fn take_steps(&mut self, with_series: bool) -> Result<(), Failure> {
+        for step in self.query.steps() {
+            match step {
+                _ if self.is_full() => break,
+                Step::Names => self.add_named(with_series).await?,
+                Step::Index(clause) => self.add_indexed(&clause).await?,
+                Step::Phrase { whole, unfinished } => {
+                    let found_before = self.found();
+                    self.add_indexed(&whole).await?;
+                    if self.found() == found_before {
+                        self.add_indexed(&unfinished).await?;
+                    }
+                }
+                Step::Substrings => {
+                    let count = self.candidates_needed();
+                    let ids = self
+                        .in_catalog(|listings| {
+                            listings.with_substrings(self.text, &self.query, count)
+                        })
+                        .await?;
+                    self.add(&ids).await?;
+                }
+                // Words that are the name of something were not mistyped.
+                Step::Typos if self.named > 0 => {}
+                Step::Typos => {
+                    let ids = self.in_catalog(|listings| listings.misspelt(&self.query)).await?;
+                    self.add(&ids).await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// So many videos of the catalog fill the page, unless they may fail a filter.
+    fn candidates_needed(&self) -> usize {
+        if self.filter.is_some() { usize::MAX } else { self.count }
+    }
+
+    async fn add_named(&mut self, with_series: bool) -> Result<(), Failure> {
+        let library = &self.service.library;
+        let history = match self.caller.viewer().filter(|_| with_series) {
+            Some(viewer) => block_in_place(|| library.positions.history(viewer))?,
+            None => History::new(),
+        };
+
+        let count = self.candidates_needed();
+        let rank = |listings: Listings<'_>| Ok(listings.named(&self.query, count, with_series));
+        let (_, page) = library.with_listings(self.caller, &history, rank).await?;
+
+        let mut ids = Vec::new();
+        for entry in page.entries {
+            match entry {
+                Entry::Series(series) => self.series.push(series),
+                Entry::Video(id) => ids.push(id),
+                Entry::Folder(_) => {}
+            }
+        }
+        self.add(&ids).await?;
+        self.named = if self.filter.is_some() { self.found() } else { page.total };
+        Ok(())
+    }
+
+    /// Reads on until the page is full, so videos that the caller may not see crowd out no others.
+    async fn add_indexed(&mut self, clause: &Clause) -> Result<(), Failure> {
+        let first_new = self.videos.len();
+        let mut cursor = None;
+        while let Ok(engine) = self.engine {
+            let found = engine.find(clause, cursor).await;
+            let Some(candidates) = self.unless_failed(found) else { break };
+            self.add(&candidates.ids).await?;
+
+            cursor = candidates.next_cursor;
+            if cursor.is_none() || self.is_full() {
+                break;
+            }
+        }
+
+        if clause.field != Field::Details {
+            self.found_at_moment.extend(&self.videos[first_new..]);
+        }
+        Ok(())
+    }
+
+    /// Adds those of these videos that are new, that the caller may see, and that pass the filter.
+    async fn add(&mut self, candidates: &[VideoId]) -> Result<(), Failure> {
+        let texts = self.filter.as_ref().map(Filter::words).unwrap_or_default();
+        for group in candidates.chunks(RECORDS_AT_ONCE) {
+            if self.is_full() {
+                break;
+            }
+
+            let mut ids: Vec<_> =
+                group.iter().copied().filter(|id| self.seen.insert(*id)).collect();
+            if ids.is_empty() {
+                continue;
+            }
+            self.in_catalog(|listings| listings.retain_shown(&mut ids, &texts)).await?;
+            if let Some(filter) = &self.filter {
+                let described = self.describe(&ids)?;
+                ids = described.iter().filter(|video| filter.matches(video)).map(id_of).collect();
+            }
+            self.videos.extend(ids);
+        }
+        Ok(())
+    }
+
+    /// The two most common orders need no records. Returns whether this is one of them.
+    async fn sort_in_catalog(&mut self, order: &str) -> Result<bool, Failure> {
+        let mut ids = self.videos.clone();
+        match order {
+            "-created_at" => {
+                self.in_catalog(|listings| listings.sort_newest_first(&mut ids)).await?
+            }
+            "-views" => {
+                self.in_catalog(|listings| listings.sort_most_viewed_first(&mut ids)).await?
+            }
+            _ => return Ok(false),
+        }
+        self.videos = ids;
+        Ok(true)
+    }
+
+    async fn page(
+        &mut self,
+        wanted: Range<usize>,
+        sort: Option<&Sort>,
+    ) -> Result<Vec<v1::Entry>, Failure> {
+        let end = wanted.end.saturating_sub(self.series.len()).min(self.videos.len());
+        let start = wanted.start.saturating_sub(self.series.len()).min(end);
+        let mut videos = match sort {
+            Some(sort) => self.first_by(sort, end)?.into_iter().skip(start).collect(),
+            None => self.describe(&self.videos[start..end])?,
+        };
+        for group in videos.chunks_mut(PASSAGES_AT_ONCE) {
+            self.add_moments(group).await;
+        }
+
+        let series = self.series.iter().take(wanted.end).skip(wanted.start).cloned();
+        let items =
+            series.map(series_to_wire).map(Item::Series).chain(videos.into_iter().map(Item::Video));
+        let mut bytes = 0;
+        let fits = |entry: &v1::Entry| {
+            bytes += entry.encoded_len();
+            bytes <= PAGE_BYTES_MAX
+        };
+        Ok(items.map(|item| v1::Entry { item: Some(item) }).take_while(fits).collect())
+    }
+
+    /// Memory follows the page that is asked for, not the number of matches.
+    fn first_by(&self, sort: &Sort, count: usize) -> Result<Vec<v1::Video>, Failure> {
+        let mut first = Vec::new();
+        for group in self.videos.chunks(count.max(RECORDS_AT_ONCE)) {
+            first.extend(self.describe(group)?);
+            block_in_place(|| sort.apply(&mut first));
+            first.truncate(count);
+        }
+        Ok(first)
+    }
+
+    async fn add_moments(&mut self, videos: &mut [v1::Video]) {
+        let Ok(engine) = self.engine else { return };
+        let read = engine.passages(&Vec::from_iter(videos.iter().map(id_of))).await;
+        let Some(all_passages) = self.unless_failed(read) else { return };
+
+        let finder = MomentFinder::new(&self.query);
+        block_in_place(|| {
+            for (video, passages) in videos.iter_mut().zip(&all_passages) {
+                let is_found_at_moment = self.found_at_moment.contains(&id_of(video));
+                let names = is_found_at_moment
+                    .then(|| format!("{} {} {}", video.title, video.series, video.folder()));
+                let mut moments =
+                    finder.find(passages, names.as_deref()).into_iter().map(|passage| v1::Moment {
+                        start_ms: passage.start_ms,
+                        excerpt: finder.excerpt(passage.text),
+                        track: passage.track.to_owned(),
+                    });
+
+                if is_found_at_moment {
+                    video.best_moment = moments.next().map(Box::new);
+                }
+                video.further_moments = moments.collect();
+            }
+        });
+    }
+
+    /// After a failure of the engine, the search goes on without it.
+    fn unless_failed<T>(&mut self, result: Result<T, Failure>) -> Option<T> {
+        match &result {
+            Ok(_) => {}
+            Err(failure) if *failure == no_index() => self.engine = Err(NoIndex::Building),
+            Err(failure) => {
+                tracing::warn!(%failure, "a search goes without the index");
+                if failure.code == ErrorCode::OtherServer {
+                    *lock(&self.service.engine_failed_at) = Some(Instant::now());
+                }
+                self.engine = Err(NoIndex::Away);
+            }
+        }
+        result.ok()
+    }
+
+    fn notice(&self) -> String {
+        let is_behind =
+            self.service.indexer.as_ref().is_some_and(|indexer| lock(&indexer.failure).is_some());
+        match self.engine {
+            Err(why) => format!("Only titles, tags and descriptions were searched, because {why}."),
+            Ok(_) if is_behind => {
+                "The search index cannot be updated, so new subtitles may be missing.".to_owned()
+            }
+            Ok(_) => String::new(),
+        }
+    }
+
+    async fn in_catalog<T>(&self, read: impl FnOnce(Listings<'_>) -> T) -> Result<T, Failure> {
+        let library = &self.service.library;
+        Ok(library
+            .with_listings(self.caller, &History::new(), |listings| Ok(read(listings)))
+            .await?
+            .1)
+    }
+
+    fn describe(&self, ids: &[VideoId]) -> Result<Vec<v1::Video>, Failure> {
+        block_in_place(|| self.service.library.describe_shown(self.caller, ids))
+    }
+}
+
+fn id_of(video: &v1::Video) -> VideoId {
+    video.id.parse().expect("this node has written the id")
+}

@@ -1,0 +1,15 @@
+//! Ranked search. `vsd_core_cluster::search` says what matches; here are the engines, their feeding, and
+//! the service.
+//!
+//! Invariants:
+//! - An index is derived data, and knows nothing of permissions. Each video that it names is checked
+//!   against the metadata before it is listed, counted or quoted.
+//! - Titles are found without an index.
+
+mod engine;
+mod find;
+pub mod grpc;
+mod indexer;
+mod opensearch;
+pub mod service;
+mod sqlite;

@@ -1,0 +1,123 @@
+//! Puts the services of a node together.
+
+use std::sync::Arc;
+
+use tokio::sync::watch;
+use vs_client::connect::chunk::ChunkClient;
+use vs_core::error::Failure;
+use vsd_admin::{backup::nightly::BackupScheduler, node::Node, service::AdminService};
+use vsd_base::{config::Config, system::wall_ms};
+use vsd_cluster::{
+    DaemonHost,
+    repair::{executor::RepairerHandle, service::RepairService},
+    tier::{reader::TierReader, service::TierService},
+};
+use vsd_core_engine::storage::cipher::StorageKey;
+use vsd_events::service::EventService;
+use vsd_gateway::state::{chunk_cache_bytes, small_cache_bytes};
+use vsd_library::{
+    Library,
+    encode::{EncodeTasks, encoder_host::NodeEncoderHost, original::WorkerTools},
+    library::{reader::NodeReader, unstored_chunks::UnstoredChunks},
+    thumbnails::{files::ThumbnailFiles, pictures::Pictures, service::Thumbnails},
+    upload::sessions::Uploader,
+};
+use vsd_live::{presence::Presence, service::LiveService};
+use vsd_meta::Meta;
+use vsd_search::service::SearchService;
+use vsd_store::{maintenance::service::MaintenanceService, storage::store::ChunkStore};
+
+/// What runs below the services of a node, and is stopped after them.
+pub(super) struct Parts {
+    pub(super) meta: Meta,
+    pub(super) store: Arc<ChunkStore>,
+    pub(super) maintenance: MaintenanceService,
+    pub(super) host: Arc<DaemonHost>,
+    /// Reads chunks from other nodes.
+    pub(super) chunks: ChunkClient,
+    /// Encrypts the caches on this node's disk, if it encrypts at rest.
+    pub(super) key: Option<StorageKey>,
+    pub(super) repairer: RepairerHandle,
+    pub(super) uploader: Uploader,
+    pub(super) presence: Arc<Presence>,
+    /// True once the daemon stops.
+    pub(super) shutdown: watch::Receiver<bool>,
+}
+
+/// Returns the services, and the tasks that encode, which need an orderly stop.
+pub(super) fn start_services(
+    config: &Config,
+    parts: Parts,
+) -> Result<(Node, EncodeTasks), Failure> {
+    let Parts {
+        meta,
+        store,
+        maintenance,
+        host,
+        chunks,
+        key,
+        repairer,
+        uploader,
+        presence,
+        shutdown,
+    } = parts;
+    let id = meta.node();
+
+    let library = Library::start(meta.clone(), host.clone());
+    let tiers = TierReader::new(config, host.clone(), key.clone());
+    let reader = Arc::new(NodeReader::new(store.clone(), tiers, chunks, chunk_cache_bytes(config)));
+
+    let worker_tools = WorkerTools {
+        host: host.clone(),
+        ffmpeg: Arc::new(uploader.ffmpeg()),
+        library: library.clone(),
+        reader: reader.clone(),
+    };
+    let thumbnails = thumbnails(config, &meta, &worker_tools, key);
+    let encoder_host =
+        Arc::new(NodeEncoderHost::new(config, meta.clone(), worker_tools.ffmpeg.clone()));
+    let encoding = EncodeTasks::start(worker_tools, encoder_host.clone(), config);
+
+    let admin = AdminService {
+        node: id,
+        started_ms: wall_ms(),
+        shutdown: shutdown.clone(),
+        meta: meta.clone(),
+        store: store.clone(),
+        maintenance,
+        repair: RepairService { meta: meta.clone(), node: id, repairer },
+        library: library.clone(),
+        unstored_chunks: UnstoredChunks::new(library.clone(), reader.clone()),
+    };
+
+    let tiers = TierService { meta: meta.clone(), host: host.clone() };
+    let node = Node {
+        id,
+        shutdown,
+        meta: meta.clone(),
+        store,
+        admin,
+        backups: BackupScheduler::new(tiers.clone()),
+        events: EventService { meta: meta.clone() },
+        live: LiveService::new(config, meta.clone(), host, presence),
+        search: Arc::new(SearchService::new(config, &meta, &library, &reader)?),
+        thumbnails: Arc::new(thumbnails),
+        uploader,
+        library,
+        reader,
+        tiers,
+        encoder_host,
+    };
+    Ok((node, encoding))
+}
+
+fn thumbnails(
+    config: &Config,
+    meta: &Meta,
+    tools: &WorkerTools,
+    key: Option<StorageKey>,
+) -> Thumbnails {
+    let files = ThumbnailFiles::open(&config.node.data_dir, key);
+    let pictures = Pictures::new(tools.ffmpeg.clone(), small_cache_bytes(config));
+    Thumbnails::new(meta.clone(), tools.library.clone(), tools.reader.clone(), pictures, files)
+}

@@ -1,0 +1,34 @@
+//! Lets tests shorten the long waits of a node.
+
+use std::{env, time::Duration};
+
+use vs_core::error::{ErrorCode, Failure};
+use vsd_core_state::timing::Timing;
+use vsd_meta::raft::elections::RAFT_HEARTBEAT_INTERVAL;
+
+/// This is a variable and no key of the configuration, so that the nodes of `vsd dev` inherit it
+/// and earlier builds in a mixed cluster ignore it.
+const VARIABLE: &str = "VS_TEST_TIMING";
+
+pub(crate) fn timing_from_environment() -> Result<Timing, Failure> {
+    let Some(value) = env::var_os(VARIABLE) else { return Ok(Timing::STANDARD) };
+
+    match value.to_str() {
+        Some("standard") => Ok(Timing::STANDARD),
+        Some("short") => {
+            tracing::info!(
+                "{VARIABLE} has shortened the waits of this node, which is meant for tests only"
+            );
+            Ok(Timing::SHORT)
+        }
+        _ => Err(Failure::new(ErrorCode::Config, format!("{VARIABLE} is {value:?}"))
+            .because("it can be `standard` or `short`, and only tests need it")
+            .hint(format!("unset {VARIABLE}"))),
+    }
+}
+
+/// Heartbeats are most of what an idle cluster costs. All nodes of a test have the same election
+/// timeout, so a longer one can do with fewer of them.
+pub(crate) fn heartbeat_interval(timing: Timing, election_timeout: Duration) -> Duration {
+    if timing == Timing::SHORT { election_timeout / 4 } else { RAFT_HEARTBEAT_INTERVAL }
+}

@@ -1,9 +1,0 @@
-//! Administration as JSON. Each handler calls the service that `vsctl` reaches over gRPC.
-//!
-//! Invariant: `guard` refuses all of these routes to other web sites, and at `gateway.http_listen`.
-
-mod accounts;
-mod jobs;
-mod nodes;
-pub(super) mod routes;
-mod storage;

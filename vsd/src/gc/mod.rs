@@ -1,3 +1,0 @@
-//! Deletes this node's replicas that the cluster does not need.
-
-pub(crate) mod collector;

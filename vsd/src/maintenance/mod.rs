@@ -1,5 +1,0 @@
-//! A thread for each chunk directory that scrubs and compacts it, and the answers to `vsctl scrub`
-//! and `vsctl compact`.
-
-pub(crate) mod service;
-pub(crate) mod worker;

@@ -1,0 +1,5 @@
+//! A thread for each chunk directory that scrubs and compacts it, and the answers to `vsctl scrub`
+//! and `vsctl compact`.
+
+pub mod service;
+pub mod worker;

@@ -1,0 +1,667 @@
+//! One open chunk directory: a thread of its own writes, and reads run on threads that may block.
+//!
+//! Invariants:
+//! - One thread writes. A change is answered only after the fsync that covers it (DUR-1).
+//! - A slow disk delays only its own reads and writes: reads are bounded, and slowness, fullness
+//!   and content are known without a call on the disk.
+//! - When its writer ends, also by a panic, it takes no more writes; reads continue.
+//! - A replica is deleted only if the decision still holds when the writer begins the delete, and
+//!   others can wait for the delete ([`super::gc_fence`]). The index of a PUT is recorded before
+//!   the PUT is queued: if it is queued before the delete, a newer index voids the decision; if
+//!   behind it, the chunk is written again.
+
+use std::{
+    fs, io,
+    os::unix::fs::MetadataExt,
+    path::{Path, PathBuf},
+    sync::{
+        Arc, Mutex, MutexGuard,
+        atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
+    },
+    thread::{self, JoinHandle},
+    time::{Duration, Instant},
+};
+
+use bytes::Bytes;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
+use vs_core::{id::DirId, sync::lock, text::counted};
+use vsd_base::boxed;
+use vsd_core_engine::storage::{
+    ChunkKey, ChunkReadError, Compaction, DirHealth, Disk, DiskSpace, Engine, EngineConfig,
+    EngineReader, OpenError, ReadOnlyReason, RetireError, Stats, WriteError, WriteOp, WriteOutcome,
+    directories::WritePreference,
+};
+
+use super::{
+    disk::RealDisk,
+    disk_health::{InFlightCall, InFlightCalls, LossDetector},
+    queue::{DeleteOutcome, QueueClosed, UnneededChunk, WriteQueue, WriteRequest, WriterJob},
+};
+
+/// A disk that takes longer than this for a call is slow: new chunks go to other directories.
+const SLOW_AFTER: Duration = Duration::from_secs(2);
+/// A disk that takes longer than this for a call counts as lost: its chunks are repaired elsewhere.
+const LOST_AFTER: Duration = Duration::from_secs(60);
+/// Reads at a time on one disk: enough to keep it busy, and its share of the threads that may
+/// block.
+const READS_MAX: usize = 32;
+/// How often a caller that waits for a disk checks whether it is slow.
+const STALL_POLL: Duration = Duration::from_millis(100);
+/// How often, and for how long at most, a background read checks whether the disk is busy.
+const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(20);
+const IDLE_WAIT_MAX: Duration = Duration::from_secs(1);
+/// How far below the warning level a disk has to fall before the next warning, in percent.
+const WARN_HYSTERESIS: u64 = 2;
+
+/// How a directory is used, whatever is in it.
+#[derive(Clone, Copy, Debug)]
+pub struct DirLimits {
+    pub(crate) slow_after: Duration,
+    pub(crate) lost_after: Duration,
+    pub(crate) reads_max: usize,
+    /// How full its disk is when that is logged, in percent.
+    pub warn_percent: u8,
+}
+
+impl DirLimits {
+    pub fn new(warn_percent: u8) -> Self {
+        Self { slow_after: SLOW_AFTER, lost_after: LOST_AFTER, reads_max: READS_MAX, warn_percent }
+    }
+}
+
+/// Counts of a directory's calls and their results since the process started.
+#[derive(Debug, Default)]
+pub struct Counters {
+    pub(crate) puts_created: AtomicU64,
+    pub(crate) puts_known: AtomicU64,
+    pub(crate) puts_failed: AtomicU64,
+    /// Puts that went elsewhere because the disk was slow.
+    pub(crate) puts_given_up: AtomicU64,
+    pub gets: AtomicU64,
+    pub(crate) gets_failed: AtomicU64,
+    pub(crate) get_bytes: AtomicU64,
+    /// Groups of changes that shared an fsync, and changes in them.
+    pub groups: AtomicU64,
+    pub(crate) grouped: AtomicU64,
+    pub(crate) stalls: AtomicU64,
+    /// Superblocks that were removed from outside: those that were written again, and the others.
+    files_rescued: AtomicU64,
+    files_lost: AtomicU64,
+    pub(crate) put_latency: Histogram,
+}
+
+/// Upper bounds of the histogram's buckets, in milliseconds.
+pub(crate) const LATENCY_BOUNDS_MS: [u64; 12] =
+    [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000];
+
+/// A histogram of latencies, by powers of about two.
+#[derive(Debug, Default)]
+pub(crate) struct Histogram {
+    /// The last one has everything above the bounds.
+    pub(crate) buckets: [AtomicU64; LATENCY_BOUNDS_MS.len() + 1],
+    pub(crate) total_us: AtomicU64,
+}
+
+impl Histogram {
+    fn add(&self, took: Duration) {
+        let us = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
+        let bucket = LATENCY_BOUNDS_MS.partition_point(|bound| bound * 1_000 < us);
+        self.buckets[bucket].fetch_add(1, Relaxed);
+        self.total_us.fetch_add(us, Relaxed);
+    }
+}
+
+/// A chunk directory. Dropping it waits for its writer, so that nobody opens it again before.
+#[derive(Debug)]
+pub struct Directory<D: Disk = RealDisk> {
+    id: DirId,
+    path: PathBuf,
+    device: Option<u64>,
+    reader: EngineReader<D>,
+    queue: Arc<WriteQueue<D>>,
+    writer: Mutex<Option<JoinHandle<()>>>,
+    calls: Arc<InFlightCalls>,
+    loss_detector: LossDetector,
+    read_slots: Arc<Semaphore>,
+    reads_max: usize,
+    full_percent: u8,
+    warn_percent: u8,
+    /// As of the last [`refresh`](Self::refresh).
+    stats: Mutex<Stats>,
+    was_slow: AtomicBool,
+    was_lost: AtomicBool,
+    is_above_warning: AtomicBool,
+    pub counters: Arc<Counters>,
+}
+
+/// Permission to read from a disk; their number is limited.
+#[derive(Debug)]
+pub struct ReadPermit {
+    _permit: OwnedSemaphorePermit,
+}
+
+impl<D: Disk + 'static> Directory<D> {
+    /// Recovers the directory, logs what was found, and starts its writer.
+    pub fn open(
+        disk: D,
+        path: &Path,
+        config: EngineConfig,
+        limits: DirLimits,
+    ) -> Result<Self, OpenError> {
+        let id = config.dir;
+        let full_percent = config.full_percent;
+        let (engine, recovery) = Engine::open(disk, config)?;
+        for finding in recovery.findings {
+            if finding.is_loss() {
+                tracing::warn!(dir = %id, "{finding}");
+            } else {
+                tracing::info!(dir = %id, "{finding}");
+            }
+        }
+        if let Some(why) = engine.read_only_reason() {
+            tracing::warn!(
+                dir = %id,
+                path = %path.display(),
+                %why,
+                "the chunk directory takes no writes"
+            );
+        }
+
+        let reader = engine.reader();
+        let queue = WriteQueue::new();
+        let counters = Arc::new(Counters::default());
+        let calls = InFlightCalls::new(limits.slow_after);
+        let writer = Writer {
+            id,
+            queue: Arc::clone(&queue),
+            calls: Arc::clone(&calls),
+            counters: Arc::clone(&counters),
+        };
+        let io = |source| OpenError::Io { file: path.display().to_string(), source };
+        let writer = thread::Builder::new()
+            .name(format!("chunks-{id}"))
+            .spawn(|| writer.run(engine))
+            .map_err(io)?;
+
+        Ok(Self {
+            id,
+            path: path.to_owned(),
+            device: fs::metadata(path).ok().map(|metadata| metadata.dev()),
+            stats: Mutex::new(reader.stats()),
+            reader,
+            queue,
+            writer: Mutex::new(Some(writer)),
+            calls,
+            loss_detector: LossDetector::new(limits.lost_after),
+            read_slots: Arc::new(Semaphore::new(limits.reads_max)),
+            reads_max: limits.reads_max,
+            full_percent,
+            warn_percent: limits.warn_percent,
+            was_slow: AtomicBool::new(false),
+            was_lost: AtomicBool::new(false),
+            is_above_warning: AtomicBool::new(false),
+            counters,
+        })
+    }
+
+    pub fn id(&self) -> DirId {
+        self.id
+    }
+
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// The device of its file system; unknown for a simulated disk.
+    pub fn device(&self) -> Option<u64> {
+        self.device
+    }
+
+    /// For callers that read much on threads of their own, each call under a
+    /// [`begin_call`](Self::begin_call).
+    pub fn reader(&self) -> &EngineReader<D> {
+        &self.reader
+    }
+
+    /// Marks a call on the disk until it is dropped.
+    pub(crate) fn begin_call(&self) -> InFlightCall {
+        self.calls.begin()
+    }
+
+    /// Makes a change; durable when this returns.
+    #[boxed]
+    pub async fn write(&self, op: WriteOp) -> Result<WriteOutcome, WriteError> {
+        let began = Instant::now();
+        let is_put = matches!(op, WriteOp::Put(_));
+        let (answer, answered) = oneshot::channel();
+        let outcome = match self.queue.push(WriteRequest::Write(op, answer)).await {
+            Ok(()) => answered.await.unwrap_or(Err(WriteError::ReadOnly(ReadOnlyReason::Stopped))),
+            Err(QueueClosed) => Err(WriteError::ReadOnly(ReadOnlyReason::Stopped)),
+        };
+
+        if is_put {
+            let counter = match outcome {
+                Ok(WriteOutcome::AlreadyDurable) => &self.counters.puts_known,
+                Ok(_) => &self.counters.puts_created,
+                Err(_) => &self.counters.puts_failed,
+            };
+            counter.fetch_add(1, Relaxed);
+            self.counters.put_latency.add(began.elapsed());
+        }
+        outcome
+    }
+
+    /// Deletes a replica if the decision to do so still holds.
+    #[boxed]
+    pub async fn delete_unneeded(
+        &self,
+        unneeded: UnneededChunk,
+    ) -> Result<DeleteOutcome, WriteError> {
+        let stopped = || WriteError::ReadOnly(ReadOnlyReason::Stopped);
+        let (answer, answered) = oneshot::channel();
+        self.queue
+            .push(WriteRequest::DeleteUnneeded(unneeded, answer))
+            .await
+            .map_err(|QueueClosed| stopped())?;
+        answered.await.unwrap_or_else(|_| Err(stopped()))
+    }
+
+    /// Removes a superblock that compaction has emptied, and returns the bytes freed.
+    pub(crate) async fn retire(&self, emptied: Compaction<D>) -> Result<u64, RetireError> {
+        let stopped = || RetireError::from(WriteError::ReadOnly(ReadOnlyReason::Stopped));
+        let (answer, answered) = oneshot::channel();
+        self.queue
+            .push(WriteRequest::Retire(emptied, answer))
+            .await
+            .map_err(|QueueClosed| stopped())?;
+        answered.await.unwrap_or_else(|_| Err(stopped()))
+    }
+
+    /// Waits, for a limited time, until half of the read permits are free.
+    pub(crate) async fn wait_until_idle(&self) {
+        let quiet = async {
+            while self.read_slots.available_permits() < self.reads_max / 2 {
+                tokio::time::sleep(IDLE_POLL_INTERVAL).await;
+            }
+        };
+        // After the timeout the caller reads anyway.
+        let _ = tokio::time::timeout(IDLE_WAIT_MAX, quiet).await;
+    }
+
+    /// Waits for permission to read. Returns `None` if no permit is free and the disk is slow.
+    pub(crate) async fn acquire_read(&self) -> Option<ReadPermit> {
+        let slots = Arc::clone(&self.read_slots);
+        if let Ok(slot) = Arc::clone(&slots).try_acquire_owned() {
+            return Some(ReadPermit { _permit: slot });
+        }
+        tokio::select! {
+            slot = slots.acquire_owned() => slot.ok().map(|slot| ReadPermit { _permit: slot }),
+            () = self.wait_for_stall() => None,
+        }
+    }
+
+    /// The bytes of a chunk as they were written. The caller checks their hash (INT-1).
+    #[boxed]
+    pub async fn get(&self, slot: ReadPermit, key: ChunkKey) -> Result<Bytes, ChunkReadError> {
+        let outcome = self.read(slot, move |reader| reader.get(&key)).await;
+        match &outcome {
+            Ok(bytes) => {
+                self.counters.gets.fetch_add(1, Relaxed);
+                self.counters.get_bytes.fetch_add(bytes.len() as u64, Relaxed);
+            }
+            Err(ChunkReadError::NotFound) => {}
+            Err(_) => {
+                self.counters.gets_failed.fetch_add(1, Relaxed);
+            }
+        }
+        outcome
+    }
+
+    /// Reads a chunk from the device and checks everything; its length in bytes.
+    #[boxed]
+    pub async fn check(&self, slot: ReadPermit, key: ChunkKey) -> Result<u32, ChunkReadError> {
+        self.read(slot, move |reader| reader.check(&key)).await
+    }
+
+    /// Holds the permit until the disk has answered, even if the caller has gone.
+    async fn read<T: Send + 'static>(
+        &self,
+        slot: ReadPermit,
+        read: impl FnOnce(&EngineReader<D>) -> Result<T, ChunkReadError> + Send + 'static,
+    ) -> Result<T, ChunkReadError> {
+        let reader = self.reader.clone();
+        let calls = Arc::clone(&self.calls);
+        let done = tokio::task::spawn_blocking(move || {
+            let _call = calls.begin();
+            let done = read(&reader);
+            drop(slot);
+            done
+        });
+        done.await.unwrap_or_else(|ended| Err(ChunkReadError::Io(io::Error::other(ended))))
+    }
+
+    /// Whether the disk does not answer in time.
+    pub(crate) fn is_slow(&self) -> bool {
+        self.calls.is_slow()
+    }
+
+    /// Whether its chunks count as lost.
+    pub fn is_lost(&self) -> bool {
+        self.loss_detector.loss_reason(&self.calls).is_some()
+    }
+
+    /// Returns once the disk is slow.
+    pub(crate) async fn wait_for_stall(&self) {
+        while !self.is_slow() {
+            tokio::time::sleep(STALL_POLL).await;
+        }
+    }
+
+    /// The number of requests that wait for the writer.
+    pub(crate) fn queued(&self) -> usize {
+        self.queue.len()
+    }
+
+    /// Current figures, with the disk space of the last refresh. Does not call the disk.
+    pub fn stats(&self) -> Stats {
+        let space = self.last_stats().space;
+        self.add_refusals(self.reader.stats_with_space(space))
+    }
+
+    /// Marks `stats` as read-only if the writer has ended or the directory is lost.
+    fn add_refusals(&self, mut stats: Stats) -> Stats {
+        if lock(&self.writer).as_ref().is_none_or(JoinHandle::is_finished) {
+            stats.read_only_reason.get_or_insert(ReadOnlyReason::Stopped);
+        }
+        if let Some(why) = self.loss_detector.loss_reason(&self.calls) {
+            stats.read_only_reason.get_or_insert(ReadOnlyReason::Lost(why));
+        }
+        stats
+    }
+
+    fn last_stats(&self) -> MutexGuard<'_, Stats> {
+        lock(&self.stats)
+    }
+
+    /// How suitable the directory is for a new chunk, and the size of its disk. Does not call the
+    /// disk.
+    pub(crate) fn write_preference(&self) -> (WritePreference, u64) {
+        let health = self.health_from(&self.last_stats());
+        (health.write_preference(self.full_percent), health.space.map_or(0, |space| space.total))
+    }
+
+    /// Whether the directory is slow or read-only, and its disk space. Does not call the disk.
+    pub fn health(&self) -> DirHealth {
+        self.health_from(&self.stats())
+    }
+
+    fn health_from(&self, stats: &Stats) -> DirHealth {
+        DirHealth {
+            is_slow: self.is_slow(),
+            is_read_only: stats.read_only_reason.is_some(),
+            space: stats.space,
+        }
+    }
+
+    /// How many more bytes of chunks it takes, if its disk space is known. Does not call the disk.
+    pub fn room_bytes(&self) -> Option<u64> {
+        self.health().available_bytes(self.full_percent)
+    }
+
+    /// Logs when the directory becomes slow or lost, and when it recovers.
+    pub(crate) fn log_stall_changes(&self) {
+        self.log_loss_changes();
+        let is_slow = self.is_slow();
+        if self.was_slow.swap(is_slow, Relaxed) == is_slow {
+            return;
+        }
+
+        let path = self.path.display();
+        if is_slow {
+            self.counters.stalls.fetch_add(1, Relaxed);
+            tracing::warn!(
+                dir = %self.id,
+                %path,
+                "disk is slow; new chunks go to other directories"
+            );
+        } else {
+            tracing::warn!(dir = %self.id, %path, "the disk is no longer slow");
+        }
+    }
+
+    fn log_loss_changes(&self) {
+        let lost = self.loss_detector.loss_reason(&self.calls);
+        if self.was_lost.swap(lost.is_some(), Relaxed) == lost.is_some() {
+            return;
+        }
+
+        let path = self.path.display();
+        match lost {
+            Some(why) => {
+                tracing::error!(
+                    dir = %self.id,
+                    %path,
+                    why,
+                    "chunk directory lost; its chunks will be repaired elsewhere"
+                )
+            }
+            None => tracing::warn!(dir = %self.id, %path, "chunk directory is available again"),
+        }
+    }
+
+    /// Reads the disk space and logs when the disk fills up. After a read error it samples how much
+    /// is unreadable.
+    pub fn refresh(&self) {
+        let _call = self.begin_call();
+        if self.reader.removed_file().is_some() {
+            self.queue.request_rescue();
+        }
+
+        let stats = self.reader.stats();
+        self.loss_detector.sample_if_needed(&self.reader, &stats);
+        let stats = self.add_refusals(stats);
+        let percent = stats.space.map_or(0, used_percent);
+        *self.last_stats() = stats;
+
+        let warn_percent = u64::from(self.warn_percent);
+        let path = self.path.display();
+        if percent >= warn_percent && !self.is_above_warning.swap(true, Relaxed) {
+            tracing::warn!(dir = %self.id, %path, percent, "the disk is filling up");
+        } else if percent + WARN_HYSTERESIS <= warn_percent
+            && self.is_above_warning.swap(false, Relaxed)
+        {
+            tracing::info!(dir = %self.id, %path, percent, "the disk has room again");
+        }
+    }
+
+    /// How full its disk is, while that is above the mark for a warning.
+    pub fn filling_percent(&self) -> Option<u64> {
+        // The flag is not set before the first refresh, and stays set until well below the mark.
+        let percent = self.stats().space.map_or(0, used_percent);
+        (percent >= u64::from(self.warn_percent) || self.is_above_warning.load(Relaxed))
+            .then_some(percent)
+    }
+
+    /// Warnings for an operator.
+    pub fn warnings(&self) -> Vec<String> {
+        let id = self.id;
+        let path = self.path.display();
+        let stats = self.stats();
+
+        let mut notes = Vec::new();
+        if self.is_slow() {
+            notes.push(format!("{id} ({path}) does not answer in time"));
+        }
+        if let Some(percent) = self.filling_percent() {
+            notes.push(format!("the disk of {id} ({path}) is {percent} % full"));
+        }
+
+        let removed = [
+            (&self.counters.files_rescued, "were written again"),
+            (&self.counters.files_lost, "count as damaged"),
+        ];
+        for (files, outcome) in removed.into_iter().filter(|(files, _)| files.load(Relaxed) > 0) {
+            let files = counted(files.load(Relaxed), "chunk file");
+            notes.push(format!(
+                "something removed {files} from {id} ({path}); the chunks {outcome}"
+            ));
+        }
+        if stats.damaged > 0 {
+            notes.push(format!("{id} ({path}) holds {} damaged chunks", stats.damaged));
+        }
+        notes
+    }
+
+    /// What keeps the directory from working, as lines for an operator.
+    pub fn faults(&self) -> Vec<String> {
+        let id = self.id;
+        let path = self.path.display();
+
+        let mut faults = Vec::new();
+        if let Some(why) = &self.stats().read_only_reason {
+            faults.push(format!("{id} ({path}) takes no more writes: {why}"));
+        }
+        if self.is_lost() {
+            faults.push(format!("{id} ({path}) does not answer"));
+        }
+        faults
+    }
+}
+
+impl<D: Disk> Directory<D> {
+    /// Takes no more changes, finishes those queued, and seals the current superblock. Blocks until
+    /// then.
+    pub fn shutdown(&self) {
+        self.queue.close();
+        let writer = lock(&self.writer).take();
+        if writer.is_some_and(|writer| writer.join().is_err()) {
+            tracing::error!(dir = %self.id, "the writer thread of the directory panicked");
+        }
+    }
+}
+
+impl<D: Disk> Drop for Directory<D> {
+    fn drop(&mut self) {
+        self.shutdown();
+    }
+}
+
+fn used_percent(space: DiskSpace) -> u64 {
+    let used = u128::from(space.total.saturating_sub(space.free));
+    u64::try_from(used * 100 / u128::from(space.total.max(1))).unwrap_or(100)
+}
+
+/// What the writer thread shares with the directory.
+struct Writer<D: Disk> {
+    id: DirId,
+    queue: Arc<WriteQueue<D>>,
+    calls: Arc<InFlightCalls>,
+    counters: Arc<Counters>,
+}
+
+/// However the writer ends, callers get an answer.
+impl<D: Disk> Drop for Writer<D> {
+    fn drop(&mut self) {
+        self.queue.abandon();
+    }
+}
+
+impl<D: Disk> Writer<D> {
+    /// Ends when nothing more can be queued.
+    fn run(self, mut engine: Engine<D>) {
+        while let Some(work) = self.queue.next_job() {
+            let was_writing = engine.read_only_reason().is_none();
+            match work {
+                WriterJob::Group(ops, answers) => {
+                    self.counters.groups.fetch_add(1, Relaxed);
+                    self.counters.grouped.fetch_add(ops.len() as u64, Relaxed);
+                    let call = self.calls.begin();
+                    let outcomes = engine.write_batch(&ops);
+                    drop(call);
+                    for (answer, outcome) in answers.into_iter().zip(outcomes) {
+                        // a caller that has gone needs no answer
+                        let _ = answer.send(outcome);
+                    }
+                }
+                WriterJob::Deletes(deletes, answers) => {
+                    let outcomes = self.delete_unneeded(&mut engine, &deletes);
+                    for (answer, outcome) in answers.into_iter().zip(outcomes) {
+                        let _ = answer.send(outcome);
+                    }
+                }
+                WriterJob::Rescue => self.rescue_removed_files(&mut engine),
+                WriterJob::Retire(emptied, answer) => {
+                    let call = self.calls.begin();
+                    let freed = engine.retire(&emptied);
+
+                    // The space is free only once the file is closed. On a full disk, a compaction
+                    // that went on before that would find no room for the next superblock.
+                    drop(emptied);
+                    drop(call);
+                    let _ = answer.send(freed);
+                }
+            }
+
+            if was_writing && let Some(why) = engine.read_only_reason() {
+                tracing::error!(dir = %self.id, %why, "the chunk directory takes no more writes");
+            }
+        }
+
+        // the last chance: a removed file is gone once it is closed
+        self.rescue_removed_files(&mut engine);
+        engine.close();
+    }
+
+    fn rescue_removed_files(&self, engine: &mut Engine<D>) {
+        let _call = self.calls.begin();
+        while let Some((superblock, is_saved)) = engine.rescue_removed_file() {
+            let counter =
+                if is_saved { &self.counters.files_rescued } else { &self.counters.files_lost };
+            counter.fetch_add(1, Relaxed);
+            tracing::error!(
+                dir = %self.id,
+                superblock,
+                is_saved,
+                "a chunk file was removed under the running node"
+            );
+        }
+    }
+
+    /// Deletes the replicas whose decision still holds. Returns an outcome for each of `deletes`.
+    fn delete_unneeded(
+        &self,
+        engine: &mut Engine<D>,
+        deletes: &[UnneededChunk],
+    ) -> Vec<Result<DeleteOutcome, WriteError>> {
+        let Some(first) = deletes.first() else { return Vec::new() };
+        let decisions: Vec<_> = deletes.iter().map(UnneededChunk::decision).collect();
+        let (in_flight, is_valid) = first.guard.begin_deletes(&decisions);
+
+        let ops: Vec<_> = deletes
+            .iter()
+            .zip(&is_valid)
+            .filter(|(_, is_valid)| **is_valid)
+            .map(|(delete, _)| WriteOp::Delete(delete.key))
+            .collect();
+        let call = self.calls.begin();
+        let mut outcomes = engine.write_batch(&ops).into_iter();
+        drop(call);
+        drop(in_flight);
+
+        let deleted = |outcome| {
+            if outcome == WriteOutcome::Absent {
+                DeleteOutcome::Absent
+            } else {
+                DeleteOutcome::Dropped
+            }
+        };
+        let answer = |is_valid| {
+            if is_valid {
+                outcomes.next().map(|made| made.map(deleted))
+            } else {
+                Some(Ok(DeleteOutcome::Outdated))
+            }
+        };
+        is_valid.into_iter().filter_map(answer).collect()
+    }
+}

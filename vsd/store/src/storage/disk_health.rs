@@ -1,0 +1,176 @@
+//! Detects slow disks, and directories whose chunks can no longer be read.
+//!
+//! A slow disk blocks its callers, so slowness is measured by the clock, without a call.
+//!
+//! One unreadable chunk says nothing of the others, and on a dead disk they would be found one by
+//! one. So a read error makes the directory read a sample of its chunks. When the whole sample is
+//! bad, or the disk has not answered for long, all chunks of the directory count as lost and are
+//! repaired elsewhere. An unreadable directory is sampled again after as long as it has been
+//! unreadable: after a short failure soon, and a dead disk rarely.
+
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Arc, Mutex, MutexGuard,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
+    time::{Duration, Instant},
+};
+
+use vs_core::sync::lock;
+use vsd_core_engine::storage::{ChunkKey, Disk, EngineReader, Stats};
+
+/// Chunks in a sample.
+pub(crate) const SAMPLE_CHUNKS: usize = 16;
+
+/// Least time between two samples of an unreadable directory.
+const SAMPLE_INTERVAL_MIN: Duration = Duration::from_secs(1);
+
+/// Why a directory is lost.
+const UNREADABLE: &str = "its chunks cannot be read";
+const SILENT: &str = "its disk has not answered for a long time";
+
+/// Decides whether the chunks of a directory count as lost.
+#[derive(Debug)]
+pub(crate) struct LossDetector {
+    /// How long a disk may take for a call, and the longest time between two samples of an
+    /// unreadable directory.
+    silence_max: Duration,
+    is_unreadable: AtomicBool,
+    sampling: Mutex<SampleState>,
+}
+
+#[derive(Debug)]
+struct SampleState {
+    /// Read errors, and a failed write, as of the last sample.
+    failures: u64,
+    /// Since when the directory is readable or unreadable, as it is now.
+    since: Instant,
+    sampled_at: Instant,
+    /// The last chunk of the last sample.
+    sampled: Option<ChunkKey>,
+}
+
+impl LossDetector {
+    pub(crate) fn new(silence_max: Duration) -> Self {
+        let now = Instant::now();
+        let sampling = SampleState { failures: 0, since: now, sampled_at: now, sampled: None };
+        Self { silence_max, is_unreadable: AtomicBool::new(false), sampling: Mutex::new(sampling) }
+    }
+
+    /// Why the directory counts as lost, if it does. Does not call the disk.
+    pub(crate) fn loss_reason(&self, calls: &InFlightCalls) -> Option<&'static str> {
+        if self.is_unreadable.load(Relaxed) {
+            Some(UNREADABLE)
+        } else if calls.has_call_older_than(self.silence_max) {
+            Some(SILENT)
+        } else {
+            None
+        }
+    }
+
+    /// Reads a sample after a new failure, or when the next one is due. May block; for one thread
+    /// only.
+    pub(crate) fn sample_if_needed<D: Disk>(&self, reader: &EngineReader<D>, stats: &Stats) {
+        let mut sampling = lock(&self.sampling);
+        let is_unreadable = self.is_unreadable.load(Relaxed);
+        let is_due = if is_unreadable {
+            sampling.sampled_at.elapsed() >= self.sample_interval(&sampling)
+        } else {
+            failures(stats) != sampling.failures
+        };
+        if !is_due {
+            return;
+        }
+
+        let (differs, last) = reader.probe_sample(is_unreadable, sampling.sampled, SAMPLE_CHUNKS);
+        let now = Instant::now();
+        if differs {
+            self.is_unreadable.store(!is_unreadable, Relaxed);
+            sampling.since = now;
+        }
+
+        // the sample's own errors must not cause another one
+        let failures = failures(&reader.stats_with_space(stats.space));
+        *sampling = SampleState { failures, since: sampling.since, sampled_at: now, sampled: last };
+    }
+
+    /// How long after a sample an unreadable directory is sampled again.
+    fn sample_interval(&self, sampling: &SampleState) -> Duration {
+        sampling
+            .sampled_at
+            .duration_since(sampling.since)
+            .max(SAMPLE_INTERVAL_MIN)
+            .min(self.silence_max)
+    }
+}
+
+fn failures(stats: &Stats) -> u64 {
+    stats.corrupt_reads + u64::from(stats.read_only_reason.is_some())
+}
+
+/// The calls in flight on one disk.
+#[derive(Debug)]
+pub(crate) struct InFlightCalls {
+    slow_after: Duration,
+    calls: Mutex<Calls>,
+}
+
+#[derive(Debug, Default)]
+struct Calls {
+    next: u64,
+    /// When each began, oldest first.
+    began: BTreeMap<u64, Instant>,
+    /// After a slow call the disk counts as slow for a while: the next call may take as long.
+    slow_until: Option<Instant>,
+}
+
+/// A call in flight, until it is dropped.
+#[derive(Debug)]
+pub(crate) struct InFlightCall {
+    of: Arc<InFlightCalls>,
+    number: u64,
+}
+
+impl InFlightCalls {
+    pub(crate) fn new(slow_after: Duration) -> Arc<Self> {
+        Arc::new(Self { slow_after, calls: Mutex::default() })
+    }
+
+    /// Records a call as in flight until the result is dropped.
+    pub(crate) fn begin(self: &Arc<Self>) -> InFlightCall {
+        let mut calls = self.calls();
+        let number = calls.next;
+        calls.next += 1;
+        calls.began.insert(number, Instant::now());
+        InFlightCall { of: Arc::clone(self), number }
+    }
+
+    /// Whether a call is slow, or was a moment ago.
+    pub(crate) fn is_slow(&self) -> bool {
+        let calls = self.calls();
+        let oldest = calls.began.first_key_value();
+        oldest.is_some_and(|(_, began)| began.elapsed() > self.slow_after)
+            || calls.slow_until.is_some_and(|until| until > Instant::now())
+    }
+
+    /// Whether a call has been in flight for longer than this.
+    pub(crate) fn has_call_older_than(&self, long: Duration) -> bool {
+        self.calls().began.first_key_value().is_some_and(|(_, began)| began.elapsed() > long)
+    }
+
+    fn calls(&self) -> MutexGuard<'_, Calls> {
+        lock(&self.calls)
+    }
+}
+
+impl Drop for InFlightCall {
+    fn drop(&mut self) {
+        let slow_after = self.of.slow_after;
+        let mut calls = self.of.calls();
+        let began = calls.began.remove(&self.number);
+        if began.is_some_and(|began| began.elapsed() > slow_after) {
+            calls.slow_until = Some(Instant::now() + slow_after);
+        }
+    }
+}

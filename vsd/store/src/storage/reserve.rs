@@ -1,0 +1,199 @@
+//! Disk space kept for the metadata, and released when something else has filled the disk: without
+//! it the node could not even take a command to delete.
+//!
+//! The reserve is a preallocated file, `reserve` in the metadata folder. It is removed only when
+//! the disk is full: if it were released earlier, whatever fills the disk would take that space
+//! too.
+
+use std::{
+    fs::{self, File},
+    io::{self, Write},
+    os::unix::fs::MetadataExt,
+    path::{Path, PathBuf},
+    sync::atomic::{AtomicU64, Ordering::Relaxed},
+};
+
+use nix::{
+    errno::Errno,
+    fcntl::{FallocateFlags, fallocate},
+    sys::statvfs::statvfs,
+};
+use vsd_base::{
+    boxed,
+    metrics::Metrics,
+    poll::{BEAT, next_poll},
+};
+
+use super::{disk::STAT_BLOCK_BYTES, file_system::Quirks};
+
+/// Enough for thousands of commands and a snapshot of a small library.
+const RESERVE_BYTES: u64 = 64 << 20;
+/// A file system smaller than this many times the reserve has none: chunks would take what is
+/// released.
+const DISK_TO_RESERVE_MIN: u64 = 25;
+/// The disk counts as full below this.
+const RELEASE_BELOW_BYTES: u64 = 8 << 20;
+/// The reserve is allocated again once this much is free.
+const ALLOCATE_ABOVE_BYTES: u64 = 4 * RESERVE_BYTES;
+const POLLS_PER_MEASUREMENT: u32 = 20;
+
+/// The reserve file of a metadata folder.
+#[derive(Debug)]
+pub struct MetaReserve {
+    path: PathBuf,
+    held_bytes: AtomicU64,
+    metadata_bytes: AtomicU64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ReserveAction {
+    Release,
+    Allocate,
+    Nothing,
+}
+
+/// What to do on a file system of `total` bytes of which `free` are free.
+fn next_action(total: u64, free: u64, is_held: bool) -> ReserveAction {
+    let is_large_enough = total >= DISK_TO_RESERVE_MIN * RESERVE_BYTES;
+    if is_held && free < RELEASE_BELOW_BYTES {
+        ReserveAction::Release
+    } else if !is_held && free >= ALLOCATE_ABOVE_BYTES && is_large_enough {
+        ReserveAction::Allocate
+    } else {
+        ReserveAction::Nothing
+    }
+}
+
+impl MetaReserve {
+    /// The reserve of a metadata folder. If the disk is full it is released at once, so that the
+    /// metadata can be opened.
+    pub fn open(meta: &Path) -> Self {
+        let path = meta.join("reserve");
+        let held_bytes = disk_bytes(&path);
+        let reserve = Self {
+            path,
+            held_bytes: AtomicU64::new(held_bytes),
+            metadata_bytes: AtomicU64::new(0),
+        };
+        reserve.adjust();
+        reserve
+    }
+
+    /// Checks the disk periodically, for ever.
+    #[boxed]
+    pub async fn run(&self) {
+        for poll in (0..POLLS_PER_MEASUREMENT).cycle() {
+            if poll == 0 {
+                let all = self.path.parent().map_or(0, disk_bytes);
+                self.metadata_bytes.store(all.saturating_sub(self.held_bytes()), Relaxed);
+            }
+            next_poll(BEAT).await;
+            self.adjust();
+        }
+    }
+
+    /// The disk space that the reserve holds; 0 while it is released.
+    pub fn held_bytes(&self) -> u64 {
+        self.held_bytes.load(Relaxed)
+    }
+
+    /// Disk space of the metadata without the reserve, as of a few seconds ago.
+    pub fn metadata_bytes(&self) -> u64 {
+        self.metadata_bytes.load(Relaxed)
+    }
+
+    pub fn metrics(&self, to: &mut Metrics) {
+        to.total(
+            "meta_reserve_bytes",
+            "Disk kept for the metadata; 0 while it is in use or the disk is full.",
+            self.held_bytes(),
+        );
+    }
+
+    /// Releases or allocates the reserve, as the free disk space requires.
+    fn adjust(&self) {
+        let Some(folder) = self.path.parent() else { return };
+        let Ok(stat) = statvfs(folder) else { return };
+        let total = stat.blocks() * stat.fragment_size();
+        let free = stat.blocks_available() * stat.fragment_size();
+
+        match next_action(total, free, self.held_bytes() > 0) {
+            ReserveAction::Nothing => {}
+            ReserveAction::Release => match fs::remove_file(&self.path) {
+                Ok(()) => {
+                    let bytes = self.held_bytes.swap(0, Relaxed);
+                    tracing::error!(
+                        bytes,
+                        "disk full: the metadata now uses its reserve; free some space"
+                    );
+                }
+                Err(error) => {
+                    tracing::error!(%error, "the disk is full, and the reserve cannot be released")
+                }
+            },
+            ReserveAction::Allocate => match allocate(&self.path) {
+                Ok(()) => {
+                    self.held_bytes.store(RESERVE_BYTES, Relaxed);
+                    tracing::info!(bytes = RESERVE_BYTES, "reserved disk space for the metadata");
+                }
+                // retried at the next check; the metric shows it
+                Err(error) => tracing::debug!(%error, "cannot reserve disk space for the metadata"),
+            },
+        }
+    }
+}
+
+fn allocate(path: &Path) -> io::Result<()> {
+    let length = i64::try_from(RESERVE_BYTES).map_err(io::Error::other)?;
+    let file = File::create(path)?;
+    let allocated = match fallocate(&file, FallocateFlags::empty(), 0, length) {
+        Ok(()) if Quirks::of(path).fakes_allocation => fill(&file),
+        Err(Errno::EOPNOTSUPP) => fill(&file),
+        allocated => allocated.map_err(io::Error::from),
+    };
+    allocated.and_then(|()| file.sync_all()).inspect_err(|_| {
+        // A partial reserve is of no use. The first error is the one to report.
+        let _ = fs::remove_file(path);
+    })
+}
+
+/// Takes the space by writing to it, with random bytes because the file system may compress.
+fn fill(mut file: &File) -> io::Result<()> {
+    let mut buffer = vec![0; 1 << 20];
+    for _ in 0..RESERVE_BYTES >> 20 {
+        rand::fill(&mut buffer[..]);
+        file.write_all(&buffer)?;
+    }
+    Ok(())
+}
+
+/// Disk space of a file, or of everything in a folder.
+fn disk_bytes(path: &Path) -> u64 {
+    match fs::read_dir(path) {
+        Ok(entries) => entries.flatten().map(|entry| disk_bytes(&entry.path())).sum(),
+        Err(_) => fs::metadata(path).map_or(0, |file| file.blocks() * STAT_BLOCK_BYTES),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reserve_is_released_when_the_disk_is_full_and_allocated_again_later() {
+        let large = 100 * RESERVE_BYTES;
+        assert_eq!(next_action(large, RELEASE_BELOW_BYTES - 1, true), ReserveAction::Release);
+        assert_eq!(next_action(large, RELEASE_BELOW_BYTES, true), ReserveAction::Nothing);
+        assert_eq!(next_action(large, 0, false), ReserveAction::Nothing, "released already");
+        assert_eq!(
+            next_action(large, RELEASE_BELOW_BYTES + RESERVE_BYTES, false),
+            ReserveAction::Nothing,
+            "what it gave is not taken at once"
+        );
+        assert_eq!(next_action(large, ALLOCATE_ABOVE_BYTES, false), ReserveAction::Allocate);
+        assert_eq!(
+            next_action(DISK_TO_RESERVE_MIN * RESERVE_BYTES - 1, ALLOCATE_ABOVE_BYTES, false),
+            ReserveAction::Nothing
+        );
+    }
+}

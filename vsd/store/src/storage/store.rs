@@ -1,0 +1,568 @@
+//! The node's chunks: its chunk directories as one.
+//!
+//! A chunk is in one directory. If that directory fails, another one may get the chunk too: reads
+//! take any good copy, and deletes remove all.
+//!
+//! Invariants:
+//! - A directory that is full, read-only, failed or slow does not affect the others.
+//! - An acknowledged put is durable in one of them; a refused one was refused by all.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs, io,
+    ops::RangeInclusive,
+    os::unix::fs::MetadataExt,
+    path::{Path, PathBuf},
+    sync::{
+        Arc, Mutex, OnceLock,
+        atomic::{AtomicU64, Ordering::Relaxed},
+        mpsc::{self, RecvTimeoutError},
+    },
+    thread::{self, JoinHandle},
+    time::Duration,
+};
+
+use bytes::Bytes;
+use futures::future::join_all;
+use tokio::{sync::Semaphore, time::timeout};
+use vs_core::{
+    hash::{ChunkHash, Hash},
+    id::{AssetId, DirId},
+    state::ReplicaState,
+    sync::lock,
+};
+use vsd_base::boxed;
+use vsd_core_engine::storage::{
+    ChunkKey, ChunkReadError, Disk, Put, ReadOnlyReason, Stats, WriteError, WriteOp, WriteOutcome,
+    directories::{DirCandidate, WritePreference, rank_dirs},
+    heat::Heat,
+    replica_state,
+};
+
+use super::{
+    directory::{Directory, ReadPermit},
+    disk::RealDisk,
+    gc_fence::{AssetWatch, SharedGcFence},
+    queue::{DeleteOutcome, UnneededChunk},
+};
+
+/// How often a directory is checked for slowness, and after how many checks its disk space is read.
+const WATCH_INTERVAL: Duration = Duration::from_millis(250);
+const REFRESH_EVERY: u32 = 4;
+/// How long a read waits for a busy disk before it fails.
+const READ_WAIT: Duration = Duration::from_secs(5);
+/// Chunks that are verified at a time.
+const CHECKS_MAX: usize = 4;
+
+/// A directory of this node that is not in use.
+#[derive(Clone, Debug)]
+pub struct UnusableDir {
+    pub path: PathBuf,
+    pub why: String,
+}
+
+/// The node's chunk directories, at least one.
+#[derive(Debug)]
+pub struct ChunkStore<D: Disk = RealDisk> {
+    dirs: Arc<[Directory<D>]>,
+    unusable: Vec<UnusableDir>,
+    gc_fence: Arc<SharedGcFence>,
+    checks: Semaphore,
+    pub(crate) gets_absent: AtomicU64,
+    /// Set if the node has fast and slow disks.
+    pub(super) heat: OnceLock<Mutex<Heat>>,
+    pub(super) sorted_chunks: AtomicU64,
+    /// Held by garbage collection, and while a copy is deleted because another directory has one.
+    /// Together they could delete both copies of a chunk that is needed again.
+    pub(super) deleting: tokio::sync::RwLock<()>,
+    /// Each ends when its sender is dropped.
+    monitors: Mutex<Vec<(mpsc::Sender<()>, JoinHandle<()>)>>,
+}
+
+/// Results of deleting unneeded replicas.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct GcStats {
+    pub dropped: u64,
+    pub dropped_bytes: u64,
+    /// Kept, because the decision no longer held.
+    pub outdated: u64,
+    /// Kept, because their directory is read-only or slow.
+    pub failed: u64,
+}
+
+/// A chunk that is about to be read, with the permission to do so.
+#[derive(Debug)]
+pub(crate) struct PendingRead<'a, D: Disk> {
+    key: ChunkKey,
+    bytes: u32,
+    dir: &'a Directory<D>,
+    slot: ReadPermit,
+    /// Other directories that have it.
+    others: Vec<&'a Directory<D>>,
+}
+
+impl<D: Disk + 'static> ChunkStore<D> {
+    /// Serves from these directories. [`Self::warnings`] names the unusable ones.
+    pub fn new(dirs: Vec<Directory<D>>, unusable: Vec<UnusableDir>) -> io::Result<Self> {
+        let dirs: Arc<[_]> = dirs.into();
+
+        let mut monitors = Vec::new();
+        for at in 0..dirs.len() {
+            let watched = Arc::clone(&dirs);
+            let (stop, stopped) = mpsc::channel();
+            let monitor = thread::Builder::new()
+                .name(format!("watch-{}", watched[at].id()))
+                .spawn(move || monitor_dir(&watched[at], &stopped))?;
+            monitors.push((stop, monitor));
+        }
+
+        Ok(Self {
+            dirs,
+            unusable,
+            gc_fence: Arc::default(),
+            checks: Semaphore::new(CHECKS_MAX),
+            gets_absent: AtomicU64::new(0),
+            heat: OnceLock::new(),
+            sorted_chunks: AtomicU64::new(0),
+            deleting: tokio::sync::RwLock::default(),
+            monitors: Mutex::new(monitors),
+        })
+    }
+
+    pub fn dirs(&self) -> &[Directory<D>] {
+        &self.dirs
+    }
+
+    /// The directories, for a thread that keeps a reference of its own.
+    pub fn dirs_shared(&self) -> &Arc<[Directory<D>]> {
+        &self.dirs
+    }
+
+    pub fn unusable_dirs(&self) -> &[UnusableDir] {
+        &self.unusable
+    }
+
+    /// Stores a chunk; durable when this returns.
+    #[boxed]
+    pub async fn put(&self, put: Put) -> Result<WriteOutcome, WriteError> {
+        let mut order = self.put_candidates(&put.key());
+        order.retain(|dir| !dir.is_lost());
+
+        // A write that stalls is left running while the next directory is tried.
+        let mut failure = None;
+        let mut slow = Vec::new();
+        for (nth, dir) in order.iter().enumerate() {
+            let mut writing = Box::pin(dir.write(WriteOp::from(put.clone())));
+            let elsewhere = order[nth + 1..].iter().any(|other| !other.is_slow());
+            tokio::select! {
+                outcome = &mut writing => match outcome {
+                    Ok(outcome) => return Ok(outcome),
+                    Err(error) => failure = Some(more_specific(failure, error)),
+                },
+                () = dir.wait_for_stall(), if elsewhere => {
+                    dir.counters.puts_given_up.fetch_add(1, Relaxed);
+                    slow.push(writing);
+                }
+            }
+        }
+
+        // All other directories have refused the chunk, but a slow disk may still store it.
+        for writing in slow {
+            match writing.await {
+                Ok(outcome) => return Ok(outcome),
+                Err(error) => failure = Some(more_specific(failure, error)),
+            }
+        }
+
+        let refusal = || {
+            self.stats()
+                .into_iter()
+                .find_map(|(_, stats)| stats.read_only_reason)
+                .unwrap_or(ReadOnlyReason::Stopped)
+        };
+        Err(failure.unwrap_or_else(|| WriteError::ReadOnly(refusal())))
+    }
+
+    /// The directories in the order in which they are tried for a new chunk.
+    fn put_candidates(&self, key: &ChunkKey) -> Vec<&Directory<D>> {
+        let candidate = |dir: &Directory<D>| {
+            let (preference, capacity_bytes) = dir.write_preference();
+            let holds =
+                preference != WritePreference::Slow && dir.reader().chunk_bytes(key).is_some();
+            DirCandidate {
+                dir: dir.id(),
+                preference: if holds { WritePreference::HasChunk } else { preference },
+                capacity_bytes,
+            }
+        };
+        let candidates: Vec<_> = self.dirs.iter().map(candidate).collect();
+        rank_dirs(key, &candidates).into_iter().map(|at| &self.dirs[at]).collect()
+    }
+
+    /// For garbage collection: from now on indexes of the assets added to it are recorded.
+    pub fn watch_assets(&self) -> AssetWatch {
+        self.gc_fence.watch()
+    }
+
+    /// Records that a node with the state at this index stores or checks chunks of the asset. To be
+    /// called before the PUT is queued; before a check, [`Self::wait_for_deletes`] follows.
+    pub fn record_sender_index(&self, asset: AssetId, index: u64) {
+        self.gc_fence.record_sender_index(asset, index);
+    }
+
+    /// Waits for the deletes of the asset that are in flight now; false when a disk takes too long.
+    #[boxed]
+    pub async fn wait_for_deletes(&self, asset: AssetId) -> bool {
+        timeout(READ_WAIT, self.gc_fence.wait_for_deletes(asset)).await.is_ok()
+    }
+
+    /// Deletes chunks that are not needed by the state at `decided_at`, unless a newer index of
+    /// their asset was recorded. Durable when this returns. Failures are counted.
+    #[boxed]
+    pub async fn delete_unneeded(&self, keys: &[ChunkKey], decided_at: u64) -> GcStats {
+        let _deleting = self.deleting.read().await;
+        let copies =
+            keys.iter().flat_map(|key| self.dirs_with(key).into_iter().map(move |dir| (dir, *key)));
+        let answers = join_all(copies.map(|(dir, key)| async move {
+            let bytes = dir.reader().chunk_bytes(&key).unwrap_or(0);
+            let unneeded = UnneededChunk { key, decided_at, guard: Arc::clone(&self.gc_fence) };
+            tokio::select! {
+                deleted = dir.delete_unneeded(unneeded) => (deleted.ok(), bytes),
+                // a delete that waits for a slow disk is given up; one in flight continues
+                () = dir.wait_for_stall() => (None, bytes),
+            }
+        }));
+
+        let mut sum = GcStats::default();
+        for (deleted, bytes) in answers.await {
+            match deleted {
+                Some(DeleteOutcome::Dropped) => {
+                    sum.dropped += 1;
+                    sum.dropped_bytes += u64::from(bytes);
+                }
+                Some(DeleteOutcome::Outdated) => sum.outdated += 1,
+                Some(DeleteOutcome::Absent) => {}
+                None => sum.failed += 1,
+            }
+        }
+        sum
+    }
+
+    /// The directories that have a chunk: those with a good copy and a fast disk first.
+    pub fn dirs_with(&self, key: &ChunkKey) -> Vec<&Directory<D>> {
+        let mut holders: Vec<_> =
+            self.dirs.iter().filter(|dir| dir.reader().chunk_bytes(key).is_some()).collect();
+        if holders.len() > 1 {
+            holders.sort_by_key(|dir| {
+                (dir.is_lost(), dir.reader().is_known_damaged(key), dir.is_slow())
+            });
+        }
+        holders
+    }
+
+    /// Waits for permission to read a chunk. [`ChunkReadError::Io`] when its disk is too busy or
+    /// slow.
+    pub(crate) async fn begin_read(
+        &self,
+        asset: AssetId,
+        hash: ChunkHash,
+    ) -> Result<PendingRead<'_, D>, ChunkReadError> {
+        let key = ChunkKey { hash, asset };
+        let mut holders = self.dirs_with(&key).into_iter();
+        let mut found = false;
+        while let Some(dir) = holders.next() {
+            let Some(bytes) = dir.reader().chunk_bytes(&key) else { continue };
+            found = true;
+            if let Ok(Some(slot)) = timeout(READ_WAIT, dir.acquire_read()).await {
+                if let Some(heat) = self.heat.get() {
+                    lock(heat).record_read(key);
+                }
+                return Ok(PendingRead { key, bytes, dir, slot, others: holders.collect() });
+            }
+        }
+
+        if found {
+            return Err(ChunkReadError::Io(io::Error::new(
+                io::ErrorKind::TimedOut,
+                "the disk is busy with other reads",
+            )));
+        }
+        self.gets_absent.fetch_add(1, Relaxed);
+        Err(ChunkReadError::NotFound)
+    }
+
+    /// A chunk for this node's own use, checked by its CRC-32C (INT-1). `None` if it has no intact
+    /// copy, or if the disk is slow, so that another node would answer sooner.
+    #[boxed]
+    pub async fn read_own_copy(&self, asset: AssetId, hash: ChunkHash) -> Option<Bytes> {
+        let key = ChunkKey { hash, asset };
+        let dir = *self.dirs_with(&key).first()?;
+        if dir.is_slow() || dir.reader().is_known_damaged(&key) {
+            return None;
+        }
+
+        tokio::select! {
+            read = self.get(asset, hash) => {
+                read.inspect_err(|error| tracing::warn!(%asset, %hash, "{error}")).ok()
+            }
+            () = dir.wait_for_stall() => None,
+        }
+    }
+
+    /// The bytes of a chunk as they were written.
+    #[boxed]
+    pub async fn get(&self, asset: AssetId, hash: ChunkHash) -> Result<Bytes, ChunkReadError> {
+        self.begin_read(asset, hash).await?.read().await
+    }
+
+    /// Reads every copy of a chunk from the device and checks it; returns the length in bytes.
+    #[boxed]
+    pub async fn check_all_copies(
+        &self,
+        asset: AssetId,
+        hash: ChunkHash,
+    ) -> Result<u32, ChunkReadError> {
+        let key = ChunkKey { hash, asset };
+        let mut outcome = Err(ChunkReadError::NotFound);
+        for dir in self.dirs_with(&key) {
+            let Ok(Some(slot)) = timeout(READ_WAIT, dir.acquire_read()).await else {
+                return Err(ChunkReadError::Io(io::ErrorKind::TimedOut.into()));
+            };
+            outcome = Ok(dir.check(slot, key).await?);
+        }
+        outcome
+    }
+
+    /// The status of a chunk as far as it is known without reading it.
+    pub fn known_status(&self, key: &ChunkKey) -> ReplicaState {
+        let holders = self.dirs_with(key);
+        let is_bad =
+            |dir: &Directory<D>| dir.reader().is_known_damaged(key) || dir.reader().is_suspect(key);
+        let is_good = |dir: &&Directory<D>| !dir.is_lost() && !is_bad(dir);
+        if holders.iter().any(is_good) {
+            ReplicaState::Stored
+        } else if holders.is_empty() {
+            ReplicaState::Missing
+        } else {
+            ReplicaState::Damaged
+        }
+    }
+
+    /// The status of a chunk by reading it from the device: one good copy is enough. Requests of
+    /// players go first.
+    #[boxed]
+    pub async fn check_any_copy(&self, key: &ChunkKey) -> ReplicaState {
+        let mut found = ReplicaState::default();
+        for dir in self.dirs_with(key) {
+            if dir.is_lost() {
+                found = found.merge(ReplicaState::Damaged);
+                continue;
+            }
+
+            let Ok(_turn) = self.checks.acquire().await else { return ReplicaState::Unknown };
+            dir.wait_until_idle().await;
+            let slot = timeout(READ_WAIT, dir.acquire_read()).await.ok().flatten();
+            let Some(slot) = slot else {
+                found = found.merge(ReplicaState::Unknown);
+                continue;
+            };
+
+            let checked = dir.check(slot, *key).await;
+            found = found.merge(replica_state(&checked, dir.reader().is_suspect(key)));
+            if found == ReplicaState::Stored {
+                break;
+            }
+        }
+        found
+    }
+
+    /// Length of a chunk in bytes, if it is here.
+    pub fn chunk_bytes(&self, asset: AssetId, hash: ChunkHash) -> Option<u32> {
+        let key = ChunkKey { hash, asset };
+        self.dirs.iter().find_map(|dir| dir.reader().chunk_bytes(&key))
+    }
+
+    /// Up to `max` keys after `after` whose hash begins with a number in `leading`, in order, each
+    /// once.
+    pub fn list(
+        &self,
+        leading: &RangeInclusive<u64>,
+        after: Option<ChunkKey>,
+        max: usize,
+    ) -> Vec<ChunkKey> {
+        let all: BTreeSet<_> =
+            self.dirs.iter().flat_map(|dir| dir.reader().list(leading, after, max)).collect();
+        all.into_iter().take(max).collect()
+    }
+
+    /// Up to `max` keys after `after` of chunks that were found damaged and not repaired since, in
+    /// order, each once.
+    pub fn damaged(&self, after: Option<ChunkKey>, max: usize) -> Vec<ChunkKey> {
+        let all: BTreeSet<_> =
+            self.dirs.iter().flat_map(|dir| dir.reader().damaged(after, max)).collect();
+        all.into_iter().take(max).collect()
+    }
+
+    /// Figures of every directory.
+    pub fn stats(&self) -> Vec<(DirId, Stats)> {
+        self.dirs.iter().map(|dir| (dir.id(), dir.stats())).collect()
+    }
+
+    /// Changes whenever a directory is added, removed, lost, read-only, or found damaged at its
+    /// opening.
+    pub fn dirs_fingerprint(&self) -> u64 {
+        let mut input = Vec::new();
+        for (dir, stats) in self.stats() {
+            input.extend(dir.0.to_be_bytes());
+            input.extend(stats.quarantined_bytes.to_be_bytes());
+            input.push(stats.read_only_reason.is_some().into());
+        }
+        Hash::of(&input).leading_u64()
+    }
+
+    /// Total and free bytes of all disks. Directories on the same disk count once; a read-only one
+    /// has nothing free.
+    pub fn space(&self) -> (u64, u64) {
+        let mut disks = BTreeSet::new();
+        let own =
+            self.dirs.iter().filter(|dir| dir.device().is_none_or(|device| disks.insert(device)));
+        let usable = own.filter_map(|dir| dir.health().usable_space());
+        usable.fold((0, 0), |(total, free), usable| (total + usable.total, free + usable.free))
+    }
+
+    /// How many more bytes of chunks fit, if all disk spaces are known. Directories on the same
+    /// disk count once.
+    pub fn room_bytes(&self) -> Option<u64> {
+        let mut disks = BTreeMap::new();
+        for dir in self.dirs.iter() {
+            // A directory whose device is not known counts as a disk of its own.
+            let disk = disks.entry(dir.device().ok_or(dir.id())).or_insert(0);
+            *disk = dir.room_bytes()?.max(*disk);
+        }
+        Some(disks.values().sum())
+    }
+
+    /// Whether a directory is on the file system of `path`; true if that cannot be told.
+    pub fn shares_disk(&self, path: &Path) -> bool {
+        let device = fs::metadata(path).ok().map(|metadata| metadata.dev());
+        self.dirs
+            .iter()
+            .any(|dir| device.is_none() || dir.device().is_none() || dir.device() == device)
+    }
+
+    /// Directories whose fsync failed, and why.
+    pub fn failed_fsyncs(&self) -> Vec<(DirId, String)> {
+        let failed = |(dir, stats): (DirId, Stats)| match stats.read_only_reason {
+            Some(ReadOnlyReason::FailedFsync(why)) => Some((dir, why)),
+            _ => None,
+        };
+        self.stats().into_iter().filter_map(failed).collect()
+    }
+
+    /// Ok if chunks can be stored; with warnings in any case.
+    pub fn ready(&self) -> Result<Vec<String>, Vec<String>> {
+        let notes = [self.faults(), self.warnings()].concat();
+        if self.stats().iter().any(|(_, stats)| stats.read_only_reason.is_none()) {
+            Ok(notes)
+        } else {
+            Err(notes)
+        }
+    }
+
+    /// Warnings for an operator.
+    pub fn warnings(&self) -> Vec<String> {
+        let mut warnings: Vec<_> = self.dirs.iter().flat_map(Directory::warnings).collect();
+        let corrupt_reads: u64 = self.stats().iter().map(|(_, stats)| stats.corrupt_reads).sum();
+        if corrupt_reads > 0 {
+            warnings.push(format!("read {corrupt_reads} bad chunks since it started"));
+        }
+        warnings
+    }
+
+    /// How full the fullest disk is, while that is above the mark for a warning.
+    pub fn filling_percent(&self) -> Option<u64> {
+        self.dirs.iter().filter_map(Directory::filling_percent).max()
+    }
+
+    /// What keeps directories from working.
+    pub fn faults(&self) -> Vec<String> {
+        let unusable = self
+            .unusable
+            .iter()
+            .map(|unusable| format!("{} is not in use: {}", unusable.path.display(), unusable.why));
+        unusable.chain(self.dirs.iter().flat_map(Directory::faults)).collect()
+    }
+}
+
+impl<D: Disk> ChunkStore<D> {
+    /// Takes no more changes, finishes those queued, and seals the current superblocks. Blocks
+    /// until then.
+    pub fn shutdown(&self) {
+        thread::scope(|scope| {
+            for dir in self.dirs.iter() {
+                scope.spawn(|| dir.shutdown());
+            }
+        });
+
+        let monitors = std::mem::take(&mut *lock(&self.monitors));
+        let (stops, monitors): (Vec<_>, Vec<_>) = monitors.into_iter().unzip();
+        drop(stops);
+        for monitor in monitors {
+            // A panic was already reported where it happened.
+            drop(monitor.join());
+        }
+    }
+}
+
+/// Nobody may open the directories again before their writers have ended.
+impl<D: Disk> Drop for ChunkStore<D> {
+    fn drop(&mut self) {
+        self.shutdown();
+    }
+}
+
+impl<D: Disk + 'static> PendingRead<'_, D> {
+    /// The length of the chunk.
+    pub(crate) fn bytes(&self) -> u32 {
+        self.bytes
+    }
+
+    /// The bytes, from the first directory that can read them.
+    pub(crate) async fn read(self) -> Result<Bytes, ChunkReadError> {
+        let mut outcome = self.dir.get(self.slot, self.key).await;
+        for dir in self.others {
+            if outcome.is_ok() {
+                break;
+            }
+            if let Ok(Some(slot)) = timeout(READ_WAIT, dir.acquire_read()).await {
+                outcome = dir.get(slot, self.key).await;
+            }
+        }
+        outcome
+    }
+}
+
+/// Of two errors of a put, the one that tells the caller more.
+fn more_specific(former: Option<WriteError>, latter: WriteError) -> WriteError {
+    let rank = |error: &WriteError| match error {
+        WriteError::Full => 2,
+        WriteError::Io(_) => 1,
+        WriteError::ReadOnly(_) => 0,
+    };
+    match former {
+        Some(former) if rank(&former) >= rank(&latter) => former,
+        _ => latter,
+    }
+}
+
+/// Checks a directory periodically until it is stopped. Does not call a slow disk.
+fn monitor_dir<D: Disk + 'static>(dir: &Directory<D>, stopped: &mpsc::Receiver<()>) {
+    let mut checks: u32 = 0;
+    while stopped.recv_timeout(WATCH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+        checks = checks.wrapping_add(1);
+        dir.log_stall_changes();
+        if checks.is_multiple_of(REFRESH_EVERY) && !dir.is_slow() {
+            dir.refresh();
+        }
+    }
+}
