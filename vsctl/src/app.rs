@@ -13,7 +13,7 @@ use tracing::{debug, info};
 use vs_client::{
     cli::{self, ClientConfig, Origin, OutputFormat, ProgressWhen, Setting, flags::GLOBAL_HEADING},
     connect::{
-        Client, ClientSession, FailoverClient,
+        Client, ClientSession, Connector, FailoverClient,
         channel::call,
         failover::{CallOptions, CallResponse},
         rpc::{AnyResponse, Message, PreparedCall, Rpc},
@@ -113,7 +113,7 @@ impl App {
     /// The same options for work in the background: with connections of its own to these nodes,
     /// without a deadline, and quiet.
     pub(crate) fn for_background(&self, endpoints: &[String]) -> Self {
-        let cluster = FailoverClient::new(endpoints.to_vec());
+        let cluster = FailoverClient::new(self.connector(), endpoints.to_vec());
         let mut connection = self.connection.clone();
         connection.endpoints.value = endpoints.to_vec();
         Self {
@@ -144,6 +144,11 @@ impl App {
             .map_or(CALL_TIMEOUT, |deadline| deadline.saturating_duration_since(Instant::now()))
     }
 
+    /// What every connection of this command is made with.
+    pub(crate) fn connector(&self) -> &Connector {
+        &self.connection.connector
+    }
+
     /// The client that moves on to another node when one does not answer.
     pub(crate) fn cluster(&self) -> &FailoverClient {
         &self.cluster
@@ -163,7 +168,7 @@ impl App {
     /// A new connection to the first of these nodes that answers.
     pub(crate) async fn connect_to(&self, endpoints: &[String]) -> Result<Client, Failure> {
         let started = Instant::now();
-        let client = Client::connect(endpoints, self.call_timeout()).await?;
+        let client = Client::connect(self.connector(), endpoints, self.call_timeout()).await?;
         info!(addr = client.addr(), took_ms = millis(started.elapsed()), "connected");
         Ok(client)
     }

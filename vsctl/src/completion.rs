@@ -146,9 +146,11 @@ fn candidates(
 /// Connects and asks. `None` if anything fails, or takes longer than [`BUDGET`].
 fn query_with_timeout<T>(ask: impl AsyncFnOnce(Client) -> Option<T>) -> Option<T> {
     let connection = connection()?;
+    connection.bind_to_cluster();
+
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
     let answer = async {
-        let client = Client::connect(&connection.endpoints.value, BUDGET).await.ok()?;
+        let client = Client::connect(&connection.connector, &connection.endpoints.value, BUDGET).await.ok()?;
         ask(client).await
     };
 

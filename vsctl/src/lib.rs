@@ -64,7 +64,7 @@ pub fn main() -> ExitCode {
 
     // These two commands must be able to reach a cluster other than the one that the context names.
     if !matches!(cli.command, Commands::Context(_) | Commands::Login(_)) {
-        connection.bind_process();
+        connection.bind_to_cluster();
     }
     let app = match App::new(connection, &cli.global, cli.command.is_long_running(), &matches) {
         Ok(app) => app,

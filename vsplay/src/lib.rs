@@ -75,7 +75,7 @@ fn run_command(
     *color = args.common.color.unwrap_or_default();
     let connection = args.common.resolve(matches, Program::Vsplay)?;
     *color = connection.color.value;
-    connection.bind_process();
+    connection.bind_to_cluster();
 
     let options = args.into_options(connection.timeout.value)?;
     if options.headless {

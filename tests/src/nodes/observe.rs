@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use vs_client::connect::Client;
+use vs_client::connect::{Client, Connector};
 use vs_json::cluster::{ClusterRow, NodeRow};
 use vs_wire::v1;
 
@@ -47,7 +47,7 @@ pub fn ask<T>(
     call: impl AsyncFnOnce(Client) -> Result<tonic::Response<T>, tonic::Status>,
 ) -> Option<T> {
     let answer = async {
-        let client = Client::connect(&[tools.endpoint().to_owned()], limit).await.ok()?;
+        let client = Client::connect(&Connector::default(), &[tools.endpoint().to_owned()], limit).await.ok()?;
         call(client).await.ok().map(tonic::Response::into_inner)
     };
 

@@ -450,6 +450,20 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
 }
 
 #[test]
+fn completion_asks_with_the_token_of_the_context() {
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    let video = admin.upload(&Clip::Short.path(), &[]);
+
+    // A completion gives up on a server that is slow.
+    wait_for("a completion", || {
+        let mut command = admin.command("vsctl");
+        command.env("COMPLETE", "fish").args(["--", "vsctl", "show", &video.id[..2]]);
+        vs_tests::program::run(&mut command).out().contains(&video.id[..8]).then_some(())
+    });
+}
+
+#[test]
 fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
     let library = Library::start(&[]);
     let other = Library::start(&[]);

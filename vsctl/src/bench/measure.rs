@@ -170,7 +170,7 @@ impl Bench<'_> {
         ];
         self.record("api", api_ms.into_iter().fold(0.0, f64::max));
 
-        let http = &ChunkClient::new();
+        let http = &ChunkClient::new(self.app.connector());
         let pings = self.endpoints.iter().map(|addr| {
             percentile_ms(95, async move |_| {
                 http.ping(addr, CALL_TIMEOUT).await.map_err(|why| no_answer(addr, why))
@@ -208,7 +208,7 @@ impl Bench<'_> {
             .find_map(held_by)
             .ok_or_else(lost)?;
 
-        let http = ChunkClient::new();
+        let http = ChunkClient::new(self.app.connector());
         let asset = manifest.asset;
         // Each request is a task of its own, so that hashing uses more than one core.
         let get = async |nth: usize| {

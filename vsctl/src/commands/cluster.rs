@@ -10,7 +10,7 @@ use std::{
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
 use vs_client::{
-    connect::{follow::watch_cluster, tls::Credentials},
+    connect::follow::watch_cluster,
     rpc,
 };
 use vs_core::{
@@ -354,7 +354,7 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
         );
         return Err(failure
             .because(format!("compared at index {index}"))
-            .hint(replace_node_hint())
+            .hint(replace_node_hint(app))
             .into());
     }
     if !unknown.is_empty() {
@@ -370,9 +370,8 @@ async fn verify(app: &App) -> anyhow::Result<Exit> {
 }
 
 /// How to replace a node whose metadata differs from the leader's.
-fn replace_node_hint() -> String {
-    let has_tls = Credentials::current().is_some();
-    let join = if has_tls {
+fn replace_node_hint(app: &App) -> String {
+    let join = if app.connector().uses_tls() {
         "as an admin run `vsctl node token > join.token`, then there `vsd serve --join HOST:PORT \
          --token-file join.token`"
     } else {

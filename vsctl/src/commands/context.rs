@@ -300,7 +300,7 @@ async fn with_answering_authority(
 
     // A dry run does not send the token to the new authority's nodes.
     let token = app.connection.token().filter(|_| !app.dry_run);
-    Credentials::of_client(authority, token.as_ref()).install();
+    app.connector().set_credentials(Credentials::of_client(authority, token.as_ref()));
     match identity(app).await {
         Ok(identity) => file.set(Some(context), "cluster", &identity.cluster_id)?,
         Err(failure) if failure.code == ErrorCode::Unauthenticated => {

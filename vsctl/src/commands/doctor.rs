@@ -89,7 +89,7 @@ pub(crate) async fn run(DoctorArgs { fix }: DoctorArgs, app: &App) -> anyhow::Re
     // This connection is only a fallback for a node whose advertised address cannot be reached.
     let answering = NodeConnection::open(&NodeArgs { node: None }, app).await.ok();
     let each = nodes.iter().filter(|node| !node.is_removed()).map(async |node| {
-        let checks = check_node(node, answering.as_ref(), request)
+        let checks = check_node(node, answering.as_ref(), request, app)
             .await
             .unwrap_or_else(|failure| vec![not_checked(node, &failure)]);
         checks.into_iter().map(|check| CheckRow::new(check, Some(node.id)))
@@ -123,8 +123,9 @@ fn finding(name: &str, status: CheckStatus, detail: String, remedy: &str) -> v1:
 async fn connect(
     node: &v1::NodeInfo,
     answering: Option<&NodeConnection>,
+    app: &App,
 ) -> Result<(Client, v1::Check), Failure> {
-    let connected = Client::connect(std::slice::from_ref(&node.addr), PING_TIMEOUT).await;
+    let connected = Client::connect(app.connector(), std::slice::from_ref(&node.addr), PING_TIMEOUT).await;
     match (connected, answering.filter(|answering| answering.node.0 == node.id)) {
         (Ok(client), _) => Ok((
             client,
@@ -148,8 +149,9 @@ async fn check_node(
     node: &v1::NodeInfo,
     answering: Option<&NodeConnection>,
     request: v1::CheckRequest,
+    app: &App,
 ) -> Result<Vec<v1::Check>, Failure> {
-    let (client, reachable) = connect(node, answering).await?;
+    let (client, reachable) = connect(node, answering, app).await?;
     let answer = call(NODE_TIMEOUT, client.operations().check_node(request)).await?;
 
     let off_ms = now_ms().abs_diff(answer.now_ms);

@@ -130,10 +130,10 @@ struct Source {
 }
 
 impl Source {
-    fn log_of(node: &v1::NodeInfo, after: Option<u64>) -> Self {
+    fn log_of(node: &v1::NodeInfo, after: Option<u64>, app: &App) -> Self {
         Self {
             node: Some(node.id),
-            client: FailoverClient::new(vec![node.addr.clone()]),
+            client: FailoverClient::new(app.connector(), vec![node.addr.clone()]),
             after,
             is_silent: false,
         }
@@ -154,16 +154,16 @@ impl Source {
 
 /// Follows nodes that have joined, moved or left. A node that is not listed is kept, because the
 /// list may be older than the previous one.
-fn update_members(sources: &mut Vec<Source>, nodes: &[v1::NodeInfo]) {
+fn update_members(sources: &mut Vec<Source>, nodes: &[v1::NodeInfo], app: &App) {
     for node in nodes {
         match sources.iter().position(|source| source.node == Some(node.id)) {
             Some(at) if node.is_removed() => {
                 sources.remove(at);
             }
             Some(at) if !sources[at].client.endpoints().contains(&node.addr) => {
-                sources[at] = Source::log_of(node, sources[at].after)
+                sources[at] = Source::log_of(node, sources[at].after, app)
             }
-            None if !node.is_removed() => sources.push(Source::log_of(node, Some(0))),
+            None if !node.is_removed() => sources.push(Source::log_of(node, Some(0), app)),
             _ => {}
         }
     }
@@ -193,7 +193,7 @@ pub(crate) async fn logs(args: LogsArgs, app: &App) -> anyhow::Result<Exit> {
         Some(nodes)
     });
 
-    let sources = nodes.into_iter().map(|node| Source::log_of(node, None)).collect();
+    let sources = nodes.into_iter().map(|node| Source::log_of(node, None, app)).collect();
     tail(sources, members, &args.tail, PING_TIMEOUT, app).await
 }
 
@@ -260,7 +260,7 @@ async fn tail(
         is_first = false;
         // This is also the pause between two polls.
         if let Ok(Some(nodes)) = tokio::time::timeout(POLL_INTERVAL, members.next()).await {
-            update_members(&mut sources, &nodes);
+            update_members(&mut sources, &nodes, app);
         }
     }
 }

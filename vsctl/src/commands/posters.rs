@@ -30,7 +30,7 @@ pub(super) async fn draw(videos: &[v1::Video], app: &App) -> anyhow::Result<()> 
                 .hint("see their roles: `vsctl node ls`")
         })?;
 
-    let http = ChunkClient::new();
+    let http = ChunkClient::new(app.connector());
     let fetch = async |video: &v1::Video| {
         let path = format!("/videos/{}/thumbnail.ppm", video.id);
         // A video whose picture cannot be fetched is listed without one.

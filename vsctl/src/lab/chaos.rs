@@ -415,7 +415,7 @@ impl ChaosRun<'_> {
             tokio::time::sleep(detected_at.saturating_sub(self.load.now())).await;
             let video = self.load.first_video();
             let probes =
-                targets.iter().map(|at| probe_minority(&self.cluster.members[*at], &video));
+                targets.iter().map(|at| probe_minority(self.cluster.connector(), &self.cluster.members[*at], &video));
             outcome.minority = join_all(probes).await;
         }
         tokio::time::sleep(until.saturating_sub(self.load.now())).await;

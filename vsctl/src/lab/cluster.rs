@@ -8,10 +8,7 @@ use std::{
 };
 
 use futures::future::{join_all, try_join_all};
-use vs_client::{
-    connect::{Client, FailoverClient, channel::call},
-    rpc,
-};
+use vs_client::{connect::{Client, FailoverClient, channel::call, Connector, chunk::ChunkClient}, rpc};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -71,7 +68,7 @@ impl Cluster {
     pub(crate) async fn find(app: &App, allow_any: bool) -> Result<Self, Failure> {
         let nodes = fetch_nodes(app).await?;
         let present = nodes.iter().filter(|node| !node.is_removed());
-        let members = try_join_all(present.map(member)).await?;
+        let members = try_join_all(present.map(|node| member(app.connector(), node))).await?;
 
         let refusing: Vec<_> =
             members.iter().filter(|member| member.supervisor.is_none()).collect();
@@ -87,8 +84,12 @@ impl Cluster {
         }
 
         let client =
-            FailoverClient::new(members.iter().map(|member| member.addr.clone()).collect());
+            FailoverClient::new(app.connector(), members.iter().map(|member| member.addr.clone()).collect());
         Ok(Self { members, client })
+    }
+
+    pub(crate) fn connector(&self) -> &Connector {
+        self.client.connector()
     }
 
     pub(crate) fn endpoints(&self) -> Vec<String> {
@@ -155,7 +156,7 @@ impl Cluster {
     ) -> Result<(), Failure> {
         let member = &self.members[at];
         let Some(supervisor) = &member.supervisor else { return Ok(()) };
-        let client = Client::connect(std::slice::from_ref(supervisor), CALL_TIMEOUT).await?;
+        let client = Client::connect(self.connector(), std::slice::from_ref(supervisor), CALL_TIMEOUT).await?;
         let request = v1::StrikeRequest {
             addr: member.addr.clone(),
             blow: fault.into(),
@@ -229,7 +230,7 @@ impl Cluster {
 
     /// A connection to one node.
     pub(crate) async fn client(&self, at: usize) -> Result<Client, Failure> {
-        Client::connect(std::slice::from_ref(&self.members[at].addr), CALL_TIMEOUT).await
+        Client::connect(self.connector(), std::slice::from_ref(&self.members[at].addr), CALL_TIMEOUT).await
     }
 
     /// Flips bits of stored chunks, and starts a scrub of the node.
@@ -309,7 +310,7 @@ impl Cluster {
         let supervisors: BTreeSet<_> =
             self.members.iter().filter_map(|member| member.supervisor.clone()).collect();
         let list = async |addr: String| {
-            let client = Client::connect(&[addr], CALL_TIMEOUT).await?;
+            let client = Client::connect(self.connector(), &[addr], CALL_TIMEOUT).await?;
             call(CALL_TIMEOUT, client.supervisor().list_processes(v1::ListProcessesRequest {}))
                 .await
         };
@@ -426,7 +427,7 @@ impl Cluster {
             && nodes.iter().all(is_up)
             && cluster.leader.is_some()
             && cluster.members.iter().all(is_in_sync)
-            && join_all(self.endpoints().iter().map(|addr| answers(addr)))
+            && join_all(self.endpoints().iter().map(|addr| answers(self.connector(), addr)))
                 .await
                 .into_iter()
                 .all(|answers| answers)
@@ -470,13 +471,13 @@ impl Cluster {
     }
 }
 
-async fn answers(addr: &str) -> bool {
-    vs_client::connect::chunk::ChunkClient::new().ping(addr, CALL_TIMEOUT).await.is_ok()
+async fn answers(connector: &Connector, addr: &str) -> bool {
+    ChunkClient::new(connector).ping(addr, CALL_TIMEOUT).await.is_ok()
 }
 
 /// Asks a node whether it allows faults, and which `vsd dev` runs it.
-async fn member(node: &v1::NodeInfo) -> Result<Member, Failure> {
-    let client = Client::connect(std::slice::from_ref(&node.addr), CALL_TIMEOUT).await?;
+async fn member(connector: &Connector, node: &v1::NodeInfo) -> Result<Member, Failure> {
+    let client = Client::connect(connector, std::slice::from_ref(&node.addr), CALL_TIMEOUT).await?;
     let described =
         call(CALL_TIMEOUT, client.fault().describe_faults(v1::DescribeFaultsRequest {})).await;
     let supervisor = match described {

@@ -146,8 +146,8 @@ async fn fail_over(cluster: &Cluster, fault: LeaderFault) -> Result<Failover, Fa
         .ok_or_else(|| Failure::new(ErrorCode::NotLeader, "there is no leader"))?;
 
     // Use both clients once, so that they are already connected when the leader goes down.
-    let writer = FailoverClient::new(cluster.endpoints());
-    let reader = FailoverClient::new(cluster.endpoints());
+    let writer = FailoverClient::new(cluster.connector(), cluster.endpoints());
+    let reader = FailoverClient::new(cluster.connector(), cluster.endpoints());
     tokio::try_join!(first_write(&writer), first_read(&reader))?;
 
     cluster.inject_process_fault(leader, fault.into(), LEADER_DOWNTIME).await?;

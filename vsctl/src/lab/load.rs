@@ -56,7 +56,7 @@ pub(crate) struct LoadGenerator {
 
 impl LoadGenerator {
     pub(crate) fn new(clips: TestVideos, endpoints: &[String], app: &App) -> Self {
-        let cluster = FailoverClient::new(endpoints.to_vec());
+        let cluster = FailoverClient::new(app.connector(), endpoints.to_vec());
         Self {
             name: Uuid::new_v4().simple().to_string(),
             oracle: RefCell::default(),
@@ -64,9 +64,9 @@ impl LoadGenerator {
             is_over: Cell::new(false),
             clips: RefCell::new(clips),
             uploader: app.for_background(endpoints),
-            session: ClientSession::new(FailoverClient::new(endpoints.to_vec())),
+            session: ClientSession::new(FailoverClient::new(app.connector(), endpoints.to_vec())),
             cluster,
-            chunks: ChunkClient::new(),
+            chunks: ChunkClient::new(app.connector()),
         }
     }
 

@@ -56,7 +56,7 @@ impl TempNode {
         });
 
         let buckets = Arc::new(Buckets::new(meta.clone()));
-        let chunks = ChunkClient::with_local_address(None);
+        let chunks = ChunkClient::new(meta.connector());
         let host = Arc::new(DaemonHost::new(meta.clone(), store.clone(), buckets, chunks));
         Self { host, store, config, _server: AbortOnDropHandle::new(server), meta }
     }

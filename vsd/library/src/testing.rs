@@ -41,7 +41,7 @@ impl TempLibrary {
         let library = Library::start(node.meta.clone(), node.host.clone());
 
         let tiers = TierReader::new(&node.config, node.host.clone(), None);
-        let chunks = ChunkClient::with_local_address(None);
+        let chunks = ChunkClient::new(node.meta.connector());
         let reader = Arc::new(NodeReader::new(node.store.clone(), tiers, chunks, CACHE_BYTES));
         Self { library, reader, videos_added: AtomicU8::new(0), node }
     }

@@ -162,7 +162,7 @@ impl Hub {
             .view()
             .node(node)?
             .ok_or_else(|| failure_of(Reason::NoNode { node }))?;
-        Client::connect(&[record.spec.addr], CONNECT_TIMEOUT).await
+        Client::connect(self.meta.connector(), &[record.spec.addr], CONNECT_TIMEOUT).await
     }
 
     pub fn is_up(&self, node: NodeId) -> bool {

@@ -8,6 +8,7 @@ use vs_core::{
 };
 use vs_wire::v1::ProposeRequest;
 use vsd_core_state::meta::{Command, table::Response};
+use vs_client::connect::Connector;
 
 use crate::raft::{
     peers::{PeerIdentity, Peers},
@@ -27,6 +28,7 @@ impl LogClient {
     ) -> Self {
         let peers = Peers::new(
             PeerIdentity { cluster, incarnation: 0, node: NodeId(0) },
+            Connector::default(),
             None,
             None,
             threads,

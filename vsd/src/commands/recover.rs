@@ -68,13 +68,13 @@ pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
     let config = args.place.config()?;
     let _owner = (!args.dry_run).then(|| FileOwner::of_data_dir(&config));
     let root = &config.node.data_dir;
-    // the other nodes answer only to its certificate
-    NodeTls::load(&config, data_dir::load_member_identity(root)?.node)?;
+    // The other nodes answer only to this node's certificate.
+    let tls = NodeTls::load(&config, data_dir::load_member_identity(root)?.node)?;
 
     if args.dry_run {
         let identity = data_dir::load_member_identity(root)?;
         let _lock = data_dir::lock_read_only(root)?;
-        return print(&RecoveryPlan::build(&config, &identity)?.to_string());
+        return print(&RecoveryPlan::build(&config, &identity, &tls)?.to_string());
     }
 
     let mut data =
@@ -87,7 +87,7 @@ pub(crate) fn main(args: &RecoverArgs) -> Result<(), Failure> {
         return finish(&mut data, incarnation);
     }
 
-    let plan = RecoveryPlan::build(&config, &data.identity)?;
+    let plan = RecoveryPlan::build(&config, &data.identity, &tls)?;
     let _ = write!(io::stderr(), "{plan}");
     confirm(args.yes, &data.identity)?;
     let incarnation = offline::force_new_cluster(&data.meta(), data.identity.node, wall_ms())?;
@@ -142,7 +142,7 @@ struct RecoveryPlan {
 
 impl RecoveryPlan {
     /// Probes the other nodes, and refuses if there is a quorum.
-    fn build(config: &Config, identity: &NodeIdentity) -> Result<Self, Failure> {
+    fn build(config: &Config, identity: &NodeIdentity, tls: &NodeTls) -> Result<Self, Failure> {
         let meta = config.node.data_dir.join("meta");
         let summary = offline::summarize_offline(&meta, identity.node)?;
         let me = PeerIdentity {
@@ -155,7 +155,8 @@ impl RecoveryPlan {
         let runtime = runtime.map_err(|error| {
             Failure::new(ErrorCode::Internal, "cannot start threads").because(error)
         })?;
-        let (probes, newer) = runtime.block_on(quorum::probe_nodes(me, &summary.addrs));
+        let probing = quorum::probe_nodes(me, tls.connector.clone(), &summary.addrs);
+        let (probes, newer) = runtime.block_on(probing);
         if let Some(newer) = newer {
             return Err(already_recovered(&newer, identity, &config.node.data_dir));
         }

@@ -11,7 +11,7 @@ use tokio::{
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 use vs_client::{
     cli::file_system::file_system_of,
-    connect::{chunk::ChunkClient, connection::reach_self_at},
+    connect::chunk::ChunkClient,
     trace::{Traces, collector_url},
 };
 use vs_core::error::{ErrorCode, Exit, Failure};
@@ -147,7 +147,6 @@ async fn run_node(
     let mut data = open_data_dir(config, mode, marker.as_ref()).await?;
 
     let listener = bind(config.node.listen, "--listen 127.0.0.1:7410").await?;
-    reach_self_at(config.node.advertised_addr(), config.node.local_addr());
     let web_listener = bind_web_port(config).await?;
 
     let seeds = tokio::select! {
@@ -289,7 +288,7 @@ impl RunningNode {
         meta.set_node_info_source(local_node_info(&store, reserve, presence.clone(), config));
 
         let buckets = Arc::new(Buckets::new(meta.clone()));
-        let new_client = || ChunkClient::with_local_address(source_ip(config));
+        let new_client = || ChunkClient::with_local_address(meta.connector(), source_ip(config));
         let new_host =
             |chunks| DaemonHost::new(meta.clone(), store.clone(), buckets.clone(), chunks);
         let host = Arc::new(new_host(new_client()));

@@ -23,6 +23,7 @@ use vsd_base::system::{exit_for_signal, print, stop_signal};
 
 use node::{DevNode, Signals, stop_all};
 use supervisor::supervise;
+use vs_client::connect::Connector;
 
 const NODES_MAX: i64 = 16;
 /// How long the cluster may take to have its voters.
@@ -180,7 +181,7 @@ fn wait_for_voters(nodes: &[DevNode], signals: &Signals) -> Result<Option<Signal
 
         let state = runtime.block_on(async {
             let client =
-                vs_client::connect::Client::connect(&[nodes[0].addr.clone()], READY_TIMEOUT)
+                vs_client::connect::Client::connect(&Connector::default(), &[nodes[0].addr.clone()], READY_TIMEOUT)
                     .await?;
             let request = v1::StatusRequest::default();
             vs_client::connect::channel::call(READY_TIMEOUT, client.admin().status(request)).await

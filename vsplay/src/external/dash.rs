@@ -86,7 +86,7 @@ impl DashServer {
             buffered: engine.buffered.clone(),
             window: window.subscribe(),
             reader: engine.reader.clone(),
-            chunks: ChunkClient::new(),
+            chunks: ChunkClient::new(engine.cluster.connector()),
         };
         let routes =
             Router::new().route("/video.mpd", get(manifest)).route("/{track}/{file}", get(file));

@@ -164,11 +164,11 @@ impl Engine {
             manifest,
             reader,
             tracks: tracks.into(),
+            chunks: ChunkClient::new(cluster.connector()),
             cluster,
             outbox,
             outputs,
             log: VecDeque::new(),
-            chunks: ChunkClient::new(),
             began,
             queue,
             events,
@@ -282,7 +282,7 @@ impl Engine {
                 tracing::debug!(%error, "transfer failed");
 
                 if let ChunkError::Corrupt { addr, hash } = &error {
-                    report_corrupt(addr.clone(), self.player.asset(), *hash);
+                    report_corrupt(self.chunks.connector(), addr.clone(), self.player.asset(), *hash);
                 }
 
                 if let Some((at, _)) = self.transfers.remove(&fetch) {

@@ -26,7 +26,7 @@ use super::{
     flags::{CommonArgs, Program},
     hints::HintTarget,
 };
-use crate::connect::{channel::expect_cluster, failover::FailoverClient, tls::Credentials};
+use crate::connect::{connector::Connector, failover::FailoverClient, tls::Credentials};
 
 /// The name of the last upload.
 pub const LAST_VIDEO: &str = "@last";
@@ -99,6 +99,8 @@ pub struct ClientConfig {
     pub verbose: u8,
     /// The file of `--token-file`, and its token.
     pub given_token: Option<(PathBuf, Token)>,
+    /// Makes plain connections to any cluster until [`Self::bind_to_cluster`] is called.
+    pub connector: Connector,
 }
 
 /// Where the argument with this id was given: on the command line, in the environment, or not at
@@ -156,6 +158,7 @@ impl CommonArgs {
             color: config.resolve(color, name, |s| s.color, ColorWhen::Auto),
             verbose: self.verbose,
             given_token,
+            connector: Connector::default(),
             context,
             config,
         })
@@ -175,6 +178,7 @@ impl ClientConfig {
             color: Setting { value: common.color.unwrap_or_default(), origin: Origin::Default },
             verbose: common.verbose,
             given_token: None,
+            connector: Connector::default(),
         }
     }
 
@@ -226,14 +230,14 @@ impl ClientConfig {
         context.and_then(|context| context.authority).or(token.map(|token| token.authority))
     }
 
-    /// Binds this process to the cluster: its calls go to no other one, and neither do the commands
-    /// in its hints.
-    pub fn bind_process(&self) {
+    /// Gives the connector the token and the authority of the cluster. From then on its calls go to
+    /// no other cluster, and neither do the commands in the hints of this process.
+    pub fn bind_to_cluster(&self) {
         if let Some(cluster) = self.pinned_cluster() {
-            expect_cluster(cluster);
+            self.connector.expect_cluster(cluster);
         }
         if let Some(authority) = self.authority() {
-            Credentials::of_client(authority, self.token().as_ref()).install();
+            self.connector.set_credentials(Credentials::of_client(authority, self.token().as_ref()));
         }
 
         let endpoints = self.endpoints.value.clone();
@@ -261,7 +265,7 @@ impl ClientConfig {
     /// A client for the resolved endpoints. It connects on its first call.
     #[must_use]
     pub fn failover_client(&self) -> FailoverClient {
-        FailoverClient::new(self.endpoints.value.clone())
+        FailoverClient::new(&self.connector, self.endpoints.value.clone())
     }
 }
 

@@ -1,20 +1,16 @@
 //! gRPC channels to a cluster: of several endpoints the first to answer is used.
 
-use std::{sync::OnceLock, time::Duration};
+use std::time::Duration;
 
 use futures::{StreamExt, future::BoxFuture, stream::FuturesUnordered};
 use hyper_util::client::legacy::connect::HttpConnector;
 use tokio::{sync::watch, time::timeout};
 use tonic::{
     Request, Response, Status,
-    metadata::AsciiMetadataValue,
     service::{Interceptor, interceptor::InterceptedService},
     transport::{Channel, Endpoint},
 };
-use vs_core::{
-    error::{ErrorCode, Failure},
-    id::ClusterId,
-};
+use vs_core::error::{ErrorCode, Failure};
 use vs_wire::{
     CLUSTER_KEY, CallId, MESSAGE_BYTES_MAX, failure_from_status,
     v1::{
@@ -29,8 +25,9 @@ use vs_wire::{
 
 use super::{
     chunk::ChunkClient,
-    connection::{Connector, root_cause},
-    tls::{Credentials, distrust_in},
+    connection::{Dialer, root_cause},
+    connector::Connector,
+    tls::distrust_in,
 };
 use crate::span::add_traceparent;
 
@@ -46,29 +43,21 @@ const CONNECTION_WINDOW_BYTES: u32 = 64 << 20;
 pub(crate) const UNREACHABLE_HINT: &str =
     "start one with `vsd dev`, or name another with `--endpoint HOST:PORT`";
 
-static EXPECTED_CLUSTER: OnceLock<AsciiMetadataValue> = OnceLock::new();
-
-/// From now on nodes of other clusters refuse all calls of this process. The first id counts.
-pub fn expect_cluster(cluster: ClusterId) {
-    if let Ok(id) = cluster.to_string().parse() {
-        let _ = EXPECTED_CLUSTER.set(id);
-    }
-}
-
 /// A connection to one node of a cluster, cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Client {
     channel: Channel,
     addr: String,
-    call_id: CallIdInterceptor,
+    interceptor: CallIdInterceptor,
 }
 
 /// A channel that adds the id of a client session's call to its requests.
 pub type SessionChannel = InterceptedService<Channel, CallIdInterceptor>;
 
 /// Adds the expected cluster, the token and the id of a client session's call to the request.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct CallIdInterceptor {
+    connector: Connector,
     call_id: Option<CallId>,
     /// A token is never sent over a plain connection.
     uses_tls: bool,
@@ -76,10 +65,10 @@ pub struct CallIdInterceptor {
 
 impl Interceptor for CallIdInterceptor {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
-        if let Some(cluster) = EXPECTED_CLUSTER.get() {
+        if let Some(cluster) = self.connector.expected_cluster() {
             request.metadata_mut().insert(CLUSTER_KEY, cluster.clone());
         }
-        if let Some(token) = Credentials::current()
+        if let Some(token) = self.connector.credentials()
             .filter(|_| self.uses_tls)
             .and_then(|tls| tls.authorization.clone())
         {
@@ -99,7 +88,7 @@ macro_rules! service_clients {
         $(#[$doc])*
         #[must_use]
         pub fn $service(&self) -> $client<SessionChannel> {
-            $client::with_interceptor(self.channel.clone(), self.call_id)
+            $client::with_interceptor(self.channel.clone(), self.interceptor.clone())
                 .max_decoding_message_size(MESSAGE_BYTES_MAX)
         }
     )*};
@@ -111,14 +100,15 @@ impl Client {
     /// # Errors
     /// `Unreachable`, with a line for each endpoint, when none does.
     #[inline(never)]
-    pub fn connect(
-        endpoints: &[String],
+    pub fn connect<'a>(
+        connector: &'a Connector,
+        endpoints: &'a [String],
         deadline: Duration,
-    ) -> BoxFuture<'_, Result<Self, Failure>> {
+    ) -> BoxFuture<'a, Result<Self, Failure>> {
         Box::pin(async move {
             // A frozen node accepts connections too, so where there is a choice, each node is
             // pinged first. The ping only holds a frozen node back: `connect_one` reports errors.
-            let pings = (endpoints.len() > 1).then(ChunkClient::new);
+            let pings = (endpoints.len() > 1).then(|| ChunkClient::new(connector));
             let failed_count = watch::Sender::new(0);
             let attempt = |(at, addr): (u32, String)| {
                 let pings = pings.clone();
@@ -130,7 +120,7 @@ impl Client {
                     if let Some(pings) = pings {
                         let _ = pings.ping(&addr, CONNECT_TIMEOUT).await;
                     }
-                    let connected = Self::connect_one(&addr).await;
+                    let connected = Self::connect_one(connector, &addr).await;
                     (addr, connected)
                 }
             };
@@ -175,7 +165,7 @@ impl Client {
         })
     }
 
-    async fn connect_one(addr: &str) -> Result<Self, Failure> {
+    async fn connect_one(connector: &Connector, addr: &str) -> Result<Self, Failure> {
         let unreachable = |why| Failure::new(ErrorCode::Unreachable, why);
         let endpoint = Endpoint::from_shared(format!("http://{addr}"))
             .map_err(|_| unreachable("not a HOST:PORT".to_owned()))?
@@ -184,19 +174,26 @@ impl Client {
             .http2_keep_alive_interval(Duration::from_secs(10))
             .keep_alive_timeout(Duration::from_secs(10));
 
-        let call_id =
-            CallIdInterceptor { call_id: None, uses_tls: Credentials::current().is_some() };
-        let connector = Connector::new(HttpConnector::new(), CONNECT_TIMEOUT);
-        let channel = endpoint.connect_with_connector(connector).await.map_err(|error| {
+        let interceptor = CallIdInterceptor { connector: connector.clone(), call_id: None, uses_tls: connector.uses_tls() };
+        let dialer = Dialer::new(connector.clone(), HttpConnector::new(), CONNECT_TIMEOUT);
+        let channel = endpoint.connect_with_connector(dialer).await.map_err(|error| {
             distrust_in(&error).unwrap_or_else(|| unreachable(root_cause(&error)))
         })?;
-        Ok(Self { channel, addr: addr.to_owned(), call_id })
+        Ok(Self { channel, addr: addr.to_owned(), interceptor })
     }
 
     /// The same connection for one call of a client session.
     #[must_use]
     pub(crate) fn with_call_id(&self, call_id: Option<CallId>) -> Self {
-        Self { call_id: CallIdInterceptor { call_id, ..self.call_id }, ..self.clone() }
+        let mut client = self.clone();
+        client.interceptor.call_id = call_id;
+        client
+    }
+
+    /// What this connection was made with, for others to the same cluster.
+    #[must_use]
+    pub fn connector(&self) -> &Connector {
+        &self.interceptor.connector
     }
 
     /// The endpoint that answered.
@@ -261,7 +258,8 @@ mod tests {
         let addr = socket.local_addr().expect("it is bound");
         let endpoints: Vec<_> = (0..ENDPOINTS).map(|_| addr.to_string()).collect();
 
-        let connected = Client::connect(&endpoints, STAGGER * ENDPOINTS / 2).await;
+        let connector = Connector::default();
+        let connected = Client::connect(&connector, &endpoints, STAGGER * ENDPOINTS / 2).await;
 
         let failure = connected.expect_err("nothing listens");
         assert_eq!(failure.why.len(), endpoints.len(), "each was tried in time");

@@ -22,8 +22,8 @@ use vs_core::{
 };
 
 use super::{
-    connection::{Connector, root_cause},
-    tls::Credentials,
+    connection::{Dialer, root_cause},
+    connector::Connector,
 };
 use crate::span::add_traceparent;
 
@@ -94,31 +94,26 @@ pub enum PutStatus {
 /// Gets and puts chunks; cheap to clone, connections are shared.
 #[derive(Clone, Debug)]
 pub struct ChunkClient {
-    http: HttpClient<Connector, Body>,
+    connector: Connector,
+    http: HttpClient<Dialer, Body>,
     /// How long a node may keep a reader of groups waiting before another one is asked.
     pub(crate) stall_timeout: Duration,
 }
 
-impl Default for ChunkClient {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 impl ChunkClient {
     #[must_use]
-    pub fn new() -> Self {
-        Self::with_local_address(None)
+    pub fn new(connector: &Connector) -> Self {
+        Self::with_local_address(connector, None)
     }
 
     /// Connects from this address of the machine, if one is given.
     #[must_use]
-    pub fn with_local_address(ip: Option<IpAddr>) -> Self {
-        let mut connector = HttpConnector::new();
+    pub fn with_local_address(connector: &Connector, ip: Option<IpAddr>) -> Self {
+        let mut tcp = HttpConnector::new();
         // With a single local address, only that family of a name's addresses would be tried.
         match ip {
-            Some(IpAddr::V4(ip)) => connector.set_local_addresses(ip, Ipv6Addr::UNSPECIFIED),
-            Some(IpAddr::V6(ip)) => connector.set_local_addresses(Ipv4Addr::UNSPECIFIED, ip),
+            Some(IpAddr::V4(ip)) => tcp.set_local_addresses(ip, Ipv6Addr::UNSPECIFIED),
+            Some(IpAddr::V6(ip)) => tcp.set_local_addresses(Ipv4Addr::UNSPECIFIED, ip),
             None => {}
         }
 
@@ -126,8 +121,13 @@ impl ChunkClient {
             .pool_timer(TokioTimer::new())
             .pool_idle_timeout(IDLE_TIMEOUT)
             .pool_max_idle_per_host(IDLE_CONNECTIONS_MAX)
-            .build(Connector::new(connector, CONNECT_TIMEOUT));
-        Self { http, stall_timeout: STALL_TIMEOUT }
+            .build(Dialer::new(connector.clone(), tcp, CONNECT_TIMEOUT));
+        Self { connector: connector.clone(), http, stall_timeout: STALL_TIMEOUT }
+    }
+
+    #[must_use]
+    pub fn connector(&self) -> &Connector {
+        &self.connector
     }
 
     /// The same client for a reader that gives up on a node after this long.
@@ -278,7 +278,7 @@ impl ChunkClient {
         body: Body,
         deadline: Duration,
     ) -> Result<Response<Incoming>, ChunkError> {
-        let tls = Credentials::current();
+        let tls = self.connector.credentials();
         // Connections are pooled by scheme, so plain ones are not reused after a move to TLS.
         let scheme = if tls.is_some() { "https" } else { "http" };
         let mut request = Request::builder().method(method).uri(format!("{scheme}://{addr}{path}"));

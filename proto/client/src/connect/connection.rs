@@ -22,7 +22,7 @@ use tokio::{
 };
 use tonic::{codegen::Service, transport::Uri};
 
-use super::tls::Credentials;
+use super::{connector::Connector, tls::Credentials};
 
 /// Stands between this process and the nodes that it connects to.
 pub trait LinkProxy: fmt::Debug + Send + Sync {
@@ -38,27 +38,6 @@ static LINK_PROXY: OnceLock<Arc<dyn LinkProxy>> = OnceLock::new();
 /// Sends every later connection of this process through this proxy. Only the first call counts.
 pub fn inject_link_faults(proxy: Arc<dyn LinkProxy>) {
     let _ = LINK_PROXY.set(proxy);
-}
-
-/// The address that this process advertises, and the one at which it reaches itself.
-static OWN_ADDRS: OnceLock<(String, Uri)> = OnceLock::new();
-
-/// For a node: its later connections to `advertised` go to `local`. Behind a router without hairpin
-/// NAT it cannot reach itself at the address that others use. Only the first call counts.
-pub fn reach_self_at(advertised: String, local: SocketAddr) {
-    if let Ok(local) = format!("http://{local}").parse() {
-        let _ = OWN_ADDRS.set((advertised, local));
-    }
-}
-
-/// The address to connect to: `uri`, unless that is this node's own advertised address.
-fn dialed_uri(uri: Uri) -> Uri {
-    let is_own =
-        |advertised: &str| uri.authority().is_some_and(|authority| authority == advertised);
-    match OWN_ADDRS.get() {
-        Some((advertised, local)) if is_own(advertised) => local.clone(),
-        _ => uri,
-    }
 }
 
 /// A byte stream to a node: TCP or TLS, direct or through the [`LinkProxy`].
@@ -151,23 +130,24 @@ impl hyper::rt::Write for Pooled {
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
 type Connecting = Pin<Box<dyn Future<Output = Result<Pooled, BoxError>> + Send>>;
 
-/// Makes connections for HTTP.
+/// Opens the connections of hyper and tonic, with the settings of a [`Connector`].
 #[derive(Clone, Debug)]
-pub(crate) struct Connector {
+pub(crate) struct Dialer {
+    connector: Connector,
     http: HttpConnector,
     timeout: Duration,
 }
 
-impl Connector {
-    pub(crate) fn new(mut http: HttpConnector, timeout: Duration) -> Self {
+impl Dialer {
+    pub(crate) fn new(connector: Connector, mut http: HttpConnector, timeout: Duration) -> Self {
         http.set_nodelay(true);
         http.enforce_http(false);
         http.set_connect_timeout(Some(timeout));
-        Self { http, timeout }
+        Self { connector, http, timeout }
     }
 }
 
-impl Service<Uri> for Connector {
+impl Service<Uri> for Dialer {
     type Response = Pooled;
     type Error = BoxError;
     type Future = Connecting;
@@ -177,10 +157,11 @@ impl Service<Uri> for Connector {
     }
 
     fn call(&mut self, uri: Uri) -> Connecting {
-        let uri = dialed_uri(uri);
+        let uri = self.connector.dialed_uri(uri);
         let peer = uri.authority().and_then(|authority| authority.as_str().parse().ok());
         let connecting = self.http.call(uri);
         let limit = self.timeout;
+        let connector = self.connector.clone();
 
         Box::pin(async move {
             if let Some(peer) = peer {
@@ -189,7 +170,7 @@ impl Service<Uri> for Connector {
             }
 
             let stream = connecting.await?.into_inner();
-            let tls = Credentials::current();
+            let tls = connector.credentials();
             let opened =
                 tokio::time::timeout(limit, open_stream(stream, &[], tls.as_deref())).await;
             let stream = opened.map_err(io::Error::from)??;

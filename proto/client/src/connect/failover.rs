@@ -19,6 +19,7 @@ use vs_wire::{CallId, failure_from_status, is_from_node, leader_from_status};
 
 use super::{
     channel::Client,
+    connector::Connector,
     retry::{CallError, RetryAction, RetryState},
     rpc::{AnyResponse, Message, PreparedCall, Rpc},
 };
@@ -32,6 +33,7 @@ const RECONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Calls a cluster. Cheap to clone; all clones share the connection.
 #[derive(Clone, Debug)]
 pub struct FailoverClient {
+    connector: Connector,
     inner: Arc<Mutex<Inner>>,
 }
 
@@ -96,15 +98,22 @@ impl CallOptions {
 
 impl FailoverClient {
     #[must_use]
-    pub fn new(endpoints: Vec<String>) -> Self {
-        Self { inner: Arc::new(Mutex::new(Inner { endpoints, client: None })) }
+    pub fn new(connector: &Connector, endpoints: Vec<String>) -> Self {
+        let inner = Inner { endpoints, client: None };
+        Self { connector: connector.clone(), inner: Arc::new(Mutex::new(inner)) }
     }
 
     /// A client that asks this node only.
     #[must_use]
     pub fn single_node(client: Client) -> Self {
-        let endpoints = vec![client.addr().to_owned()];
-        Self { inner: Arc::new(Mutex::new(Inner { endpoints, client: Some(client) })) }
+        let connector = client.connector().clone();
+        let inner = Inner { endpoints: vec![client.addr().to_owned()], client: Some(client) };
+        Self { connector, inner: Arc::new(Mutex::new(inner)) }
+    }
+
+    #[must_use]
+    pub fn connector(&self) -> &Connector {
+        &self.connector
     }
 
     /// All known addresses of the cluster, those that were given first.
@@ -149,7 +158,7 @@ impl FailoverClient {
             if let Some(client) = self.lock(|inner| inner.client.clone()) {
                 return Ok(client);
             }
-            let client = Client::connect(&self.endpoints(), limit).await?;
+            let client = Client::connect(&self.connector, &self.endpoints(), limit).await?;
             debug!(addr = client.addr(), "connected");
             self.remember_client(&client);
             Ok(client)
@@ -229,7 +238,7 @@ impl FailoverClient {
                 sleep(wait).await;
 
                 let Some(addrs) = addrs else { break client };
-                match Client::connect(&addrs, options.left().min(RECONNECT_TIMEOUT)).await {
+                match Client::connect(&self.connector, &addrs, options.left().min(RECONNECT_TIMEOUT)).await {
                     Ok(other) => break other,
                     Err(failure) => {
                         failures.unreachable(failure);

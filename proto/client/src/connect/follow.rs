@@ -28,7 +28,7 @@ pub async fn watch_cluster(
     let mut last: Option<String> = None;
     loop {
         let endpoints = rotate_past(cluster.endpoints(), last.as_deref());
-        let ended = match Client::connect(&endpoints, CONNECT_TIMEOUT).await {
+        let ended = match Client::connect(cluster.connector(), &endpoints, CONNECT_TIMEOUT).await {
             Ok(client) => {
                 last = Some(client.addr().to_owned());
                 stream(&client, &mut on_state).await

@@ -3,6 +3,7 @@
 pub mod channel;
 pub mod chunk;
 pub mod connection;
+pub mod connector;
 pub mod failover;
 pub mod follow;
 pub mod retry;
@@ -11,5 +12,6 @@ pub mod session;
 pub mod tls;
 
 pub use channel::Client;
+pub use connector::Connector;
 pub use failover::FailoverClient;
 pub use session::ClientSession;

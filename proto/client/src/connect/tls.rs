@@ -1,12 +1,12 @@
-//! The TLS credentials of this process: the authority that it trusts, and its token or certificate.
-//! A process talks to one cluster, so all its connections share them.
+//! The TLS credentials of a client or a node: the authority that it trusts, and its token or
+//! certificate.
 //!
 //! A node sends its certificate and that of the cluster's authority, which clients know by its
 //! SHA-256. Names and addresses of machines play no part, so they can change.
 
 use std::{
     io,
-    sync::{Arc, LazyLock, OnceLock, RwLock},
+    sync::{Arc, LazyLock, OnceLock},
     time::Duration,
 };
 
@@ -31,7 +31,6 @@ use tokio_rustls::{TlsConnector, client::TlsStream};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    sync::{read_lock, write_lock},
     token::Token,
     unit::human_duration,
 };
@@ -44,8 +43,6 @@ pub const CLUSTER_NAME: &str = "cluster.v-stack.invalid";
 #[allow(deprecated, reason = "ring has no post-quantum key exchange; `security.md` says so")]
 pub static PROVIDER: LazyLock<Arc<CryptoProvider>> =
     LazyLock::new(|| Arc::new(rustls::crypto::ring::default_provider()));
-
-static CREDENTIALS: RwLock<Option<Arc<Credentials>>> = RwLock::new(None);
 
 /// What is needed to open a TLS connection to a node and to authenticate there.
 #[derive(Debug)]
@@ -92,17 +89,6 @@ impl Credentials {
         // All nodes have the same name, and none can resume the sessions of another.
         config.resumption = Resumption::disabled();
         Self { config: Arc::new(config), authorization: None }
-    }
-
-    /// All later connections of this process use them.
-    pub fn install(self) {
-        *write_lock(&CREDENTIALS) = Some(Arc::new(self));
-    }
-
-    /// None while connections are plain.
-    #[must_use]
-    pub fn current() -> Option<Arc<Self>> {
-        read_lock(&CREDENTIALS).clone()
     }
 
     /// Makes the TLS handshake over `stream`.

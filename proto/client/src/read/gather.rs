@@ -19,6 +19,7 @@ use vs_wire::v1;
 use crate::connect::{
     channel::Client,
     chunk::{ChunkClient, ChunkError},
+    connector::Connector,
 };
 
 /// Most reports of corrupt copies at a time. Scrubbing or later readers find the others.
@@ -57,7 +58,7 @@ impl<A: Fn(NodeId) -> Option<String> + Send + Sync> ChunkSource for NetworkSourc
 
     fn report_corrupt(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) {
         if let Some(addr) = (self.addr_of)(node) {
-            report_corrupt(addr, asset, chunk);
+            report_corrupt(self.chunks.connector(), addr, asset, chunk);
         }
     }
 
@@ -94,14 +95,15 @@ pub async fn fetch_chunk(
 
 /// Makes a node verify its copy of a chunk in the background, so that it lists a corrupt one as
 /// damaged. This may fail.
-pub fn report_corrupt(addr: String, asset: AssetId, hash: ChunkHash) {
+pub fn report_corrupt(connector: &Connector, addr: String, asset: AssetId, hash: ChunkHash) {
     static REPORTS: Semaphore = Semaphore::const_new(REPORTS_MAX);
     let Ok(permit) = REPORTS.try_acquire() else { return };
 
+    let connector = connector.clone();
     tokio::spawn(async move {
         let _permit = permit;
         let verify = async {
-            let client = Client::connect(std::slice::from_ref(&addr), REPORT_TIMEOUT).await.ok()?;
+            let client = Client::connect(&connector, std::slice::from_ref(&addr), REPORT_TIMEOUT).await.ok()?;
             let chunk = v1::ChunkName { asset: asset.0, hash: hash.0.to_vec() };
             let request = v1::VerifyChunksRequest { chunks: vec![chunk] };
             let mut verified = client.admin().verify_chunks(request).await.ok()?.into_inner();

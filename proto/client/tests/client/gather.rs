@@ -14,7 +14,7 @@ use axum::{
     routing::{get, post},
 };
 use tokio::{net::TcpListener, sync::Notify, time::timeout};
-use vs_client::{connect::chunk::ChunkClient, read::gather::read_group};
+use vs_client::{connect::{chunk::ChunkClient, Connector}, read::gather::read_group};
 use vs_core::{
     error::ErrorCode,
     group::ChunkGroup,
@@ -128,7 +128,7 @@ impl Cluster {
             true => Some("127.0.0.1:1".to_owned()),
             false => usize::try_from(id.0).ok().map(|id| self.nodes[id - 1].1.to_string()),
         };
-        let chunks = ChunkClient::new();
+        let chunks = ChunkClient::new(&Connector::default());
         let gathered = read_group(&chunks, ASSET, &self.group, want, &known, addr_of);
         timeout(LIMIT, gathered).await.expect("ends")
     }

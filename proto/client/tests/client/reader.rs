@@ -15,10 +15,7 @@ use axum::{
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status, transport::Server};
-use vs_client::{
-    connect::{FailoverClient, chunk::ChunkClient},
-    read::{reader::VideoReader, video::VideoManifest},
-};
+use vs_client::{connect::{FailoverClient, chunk::ChunkClient, Connector}, read::{reader::VideoReader, video::VideoManifest}};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -84,7 +81,7 @@ impl Metadata {
         let addr = listener.local_addr().expect("bound").to_string();
         let server = Server::builder().add_service(MetaServer::new(self.clone()));
         tokio::spawn(server.serve_with_incoming(TcpListenerStream::new(listener)));
-        FailoverClient::new(vec![addr])
+        FailoverClient::new(&Connector::default(), vec![addr])
     }
 }
 
@@ -150,7 +147,7 @@ async fn parts_of_a_version_that_is_gone_are_read_from_the_next() {
     let second = reader.part("v0", 1).await.expect("of the next version");
     assert_eq!((second.segments, second.misplaced.len()), (part(1).segments, 1));
     assert_eq!(metadata.loads(), 2, "one at first, and one for the missing part");
-    let bytes = reader.chunk(&ChunkClient::new(), &first, &first.segments[0].chunks[0]).await;
+    let bytes = reader.chunk(&ChunkClient::new(&Connector::default()), &first, &first.segments[0].chunks[0]).await;
     assert_eq!(bytes.expect("by a part of the version before"), CHUNKS[0]);
     metadata.state().gone = vec![1];
     assert_eq!(code(reader.part("v0", 1).await), ErrorCode::NotFound);
@@ -162,7 +159,7 @@ async fn parts_of_a_version_that_is_gone_are_read_from_the_next() {
 #[tokio::test]
 async fn chunks_are_found_on_nodes_that_came_later() {
     let (metadata, reader) = start().await;
-    let chunks = ChunkClient::new();
+    let chunks = ChunkClient::new(&Connector::default());
     let part = reader.part("v0", 0).await.expect("there");
     let chunk = part.segments[0].chunks[0];
     let emptied = node(&[]).await;

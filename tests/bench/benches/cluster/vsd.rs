@@ -6,7 +6,7 @@ use std::{
 };
 
 use tonic::transport::Channel;
-use vs_client::connect::{Client, ClientSession, FailoverClient, channel::call};
+use vs_client::connect::{Client, ClientSession, FailoverClient, channel::call, Connector};
 use vs_core::id::{ClusterId, NodeId, VideoId};
 use vs_wire::v1::{self, meta_client::MetaClient};
 use vsd_core_state::meta::Command;
@@ -161,7 +161,7 @@ fn is_whole(state: &v1::ClusterState) -> bool {
 }
 
 async fn client(server: &Server) -> BenchResult<Client> {
-    Ok(Client::connect(&[server.addr.to_string()], REQUEST_TIMEOUT).await?)
+    Ok(Client::connect(&Connector::default(), &[server.addr.to_string()], REQUEST_TIMEOUT).await?)
 }
 
 async fn cluster_state(server: &Server) -> BenchResult<v1::ClusterState> {
@@ -193,7 +193,7 @@ impl FailoverTarget for Vsd {
         let mut addrs: Vec<_> = self.servers.iter().map(|server| server.addr.to_string()).collect();
         addrs.rotate_left(first);
         Ok(VsdWriter {
-            session: ClientSession::new(FailoverClient::new(addrs)),
+            session: ClientSession::new(FailoverClient::new(&Connector::default(), addrs)),
             video: self.videos[0].to_string(),
         })
     }

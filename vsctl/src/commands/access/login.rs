@@ -95,7 +95,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
             let pinned = known.authority.filter(|_| known.cluster == Some(token.cluster));
             let token =
                 Token { authority: args.authority.or(pinned).unwrap_or(token.authority), ..token };
-            Credentials::of_client(token.authority, Some(&token)).install();
+            app.connector().set_credentials(Credentials::of_client(token.authority, Some(&token)));
             (token, identity(&app.for_background(&addrs)).await?)
         }
     };
@@ -113,7 +113,7 @@ pub(crate) async fn login(args: LoginArgs, app: &App) -> anyhow::Result<Exit> {
         _ => addrs,
     };
     let info = identity.token.unwrap_or_default();
-    Credentials::of_client(token.authority, Some(&token)).install();
+    app.connector().set_credentials(Credentials::of_client(token.authority, Some(&token)));
     // A token that is only for metrics would be refused the members, and the audit log would note
     // that.
     if info.scopes.iter().any(|scope| scope != "metrics") {
@@ -158,7 +158,7 @@ async fn with_password(
     authority: Hash,
     app: &App,
 ) -> Result<(Token, v1::Identity), Failure> {
-    Credentials::of_client(authority, None).install();
+    app.connector().set_credentials(Credentials::of_client(authority, None));
     let secret = Secret(rand::random());
     let request = v1::LoginRequest { name, password, secret_sha256: secret.hash().0.to_vec() };
 

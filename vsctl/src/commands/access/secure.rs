@@ -69,7 +69,7 @@ pub(crate) async fn run(SecureArgs { prepare }: SecureArgs, app: &App) -> anyhow
         let token = token_of(&answer, secret)?;
         save_login(&context, &endpoints, &token)
             .map_err(|failure| failure.hint("on a node: `vsd admin-token`"))?;
-        Credentials::of_client(token.authority, Some(&token)).install();
+        app.connector().set_credentials(Credentials::of_client(token.authority, Some(&token)));
     }
 
     app.set_interrupt_message(Some(

@@ -27,11 +27,10 @@ use super::{
     contents::{Backup, OwnSettings, Record, SavedSource, TrackFile, lower_case},
     history::History,
     last_run::MissingVideo,
-    medium::source::TrackSource,
     report::{Outcome, Report, Status},
     sidecars,
 };
-use crate::{app::App, commands::download::names::paths_by_title};
+use crate::{app::App, commands::download::{names::paths_by_title, file::TrackSource}};
 
 pub(super) struct Copier<'a> {
     app: &'a App,
@@ -487,7 +486,8 @@ impl<'a> Copier<'a> {
 
         let reporter = self.app.progress_reporter();
         let task = &reporter.task(&reader.manifest().video.title);
-        medium.store_track(&dest, TrackSource { reader, track, task }).await?;
+        let connector = self.app.connector();
+        medium.store_track(&dest, TrackSource { connector, reader, track, task }).await?;
         Ok(file.bytes)
     }
 }

@@ -14,7 +14,7 @@ use std::{
 use bytes::Bytes;
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use tokio_util::task::AbortOnDropHandle;
-use vs_client::{connect::chunk::ChunkClient, read::reader::VideoReader};
+use vs_client::{connect::{chunk::ChunkClient, Connector}, read::reader::VideoReader};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
@@ -73,13 +73,19 @@ fn exists(dest: &Path) -> Failure {
     )
 }
 
+/// A track in the library, and the task that shows how much of it has been read.
+#[derive(Clone, Copy)]
+pub(crate) struct TrackSource<'a> {
+    pub(crate) connector: &'a Connector,
+    pub(crate) reader: &'a Arc<VideoReader>,
+    pub(crate) track: &'a Track,
+    pub(crate) task: &'a ProgressTask,
+}
+
 /// Writes the track to standard output.
 pub(crate) async fn to_stdout(
-    reader: &Arc<VideoReader>,
-    track: &Track,
-    task: &ProgressTask,
-) -> anyhow::Result<()> {
-    TrackDownload { reader, track, task }.run(&mut Sink::Stdout, 0).await
+source: TrackSource<'_>) -> anyhow::Result<()> {
+    source.download(&mut Sink::Stdout, 0).await
 }
 
 /// How [`to_file`] treats files that exist.
@@ -95,11 +101,9 @@ pub(crate) struct WriteMode<'a> {
 
 /// Writes the track to `DEST.part`, and renames that to DEST once it is verified and synced.
 pub(crate) async fn to_file(
-    reader: &Arc<VideoReader>,
-    track: &Track,
+    source: TrackSource<'_>,
     dest: &Path,
     mode: WriteMode<'_>,
-    task: &ProgressTask,
 ) -> anyhow::Result<()> {
     let mut part = dest.to_owned();
     part.as_mut_os_string().push(mode.part_suffix);
@@ -130,7 +134,7 @@ pub(crate) async fn to_file(
 
     file.rewind().map_err(fail)?;
     let mut sink = Sink::File { file, path: part.clone() };
-    TrackDownload { reader, track, task }.run(&mut sink, kept).await?;
+    source.download(&mut sink, kept).await?;
 
     if let Sink::File { file, .. } = &sink {
         let video = &reader.manifest().video;
@@ -210,15 +214,9 @@ impl Sink {
     }
 }
 
-struct TrackDownload<'a> {
-    reader: &'a Arc<VideoReader>,
-    track: &'a Track,
-    task: &'a ProgressTask,
-}
-
-impl TrackDownload<'_> {
+impl TrackSource<'_> {
     /// Downloads the track into the sink, whose first `kept` bytes are checked and reused.
-    async fn run(&self, sink: &mut Sink, kept: u64) -> anyhow::Result<()> {
+    async fn download(&self, sink: &mut Sink, kept: u64) -> anyhow::Result<()> {
         let mut hasher = Hasher::default();
         let mut done = 0_u64;
         self.task.start_stage("fetching", &self.track.name, 0, self.track.bytes, "bytes");
@@ -235,7 +233,7 @@ impl TrackDownload<'_> {
             done += init.len() as u64;
         }
 
-        let chunks = ChunkClient::new();
+        let chunks = ChunkClient::new(self.connector);
         for no in 0..u32::try_from(self.track.parts.len()).unwrap_or(u32::MAX) {
             let part = self.reader.part(&self.track.name, no).await?;
             let mut missing: Vec<_> = part.chunks().copied().collect();

@@ -16,10 +16,7 @@ use vs_core::{
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
 
-use super::{
-    file::{self, WriteMode, file_error},
-    join::{LocalTrack, join_tracks},
-};
+use super::{file::{self, WriteMode, file_error, TrackSource}, join::{LocalTrack, join_tracks}};
 use crate::{app::App, output};
 
 const TRACKS: [&str; 2] = ["v0", "a0"];
@@ -68,8 +65,9 @@ impl Recording {
         for source in &sources {
             let mode = WriteMode { part_suffix: ".part", resume: false, force: true };
             let dest = scratch.path().join(&source.name);
-            file::to_file(reader, source, &dest, mode, &app.progress_reporter().task(&source.name))
-                .await?;
+            let task = &app.progress_reporter().task(&source.name);
+            let track = TrackSource { connector: app.connector(), reader, track: source, task };
+            file::to_file(track, &dest, mode).await?;
         }
         join(scratch.path(), &sources).await?;
 

@@ -10,10 +10,7 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{
-    file::{self, WriteMode},
-    recording::{Recording, is_recording},
-};
+use super::{file::{self, WriteMode, TrackSource}, recording::{Recording, is_recording}};
 use crate::{app::App, tables::video::short_id};
 
 pub(super) enum Source {
@@ -53,7 +50,8 @@ impl Source {
     ) -> anyhow::Result<()> {
         match self {
             Self::Stored(track) => {
-                file::to_stdout(reader, track, &app.progress_reporter().task("stdout")).await
+                let task = &app.progress_reporter().task("stdout");
+                file::to_stdout(TrackSource { connector: app.connector(), reader, track, task }).await
             }
             Self::Joined(recording) => recording.to_stdout(),
         }
@@ -68,15 +66,9 @@ impl Source {
     ) -> anyhow::Result<()> {
         match self {
             Self::Stored(track) => {
-                let reporter = app.progress_reporter();
-                file::to_file(
-                    reader,
-                    track,
-                    dest,
-                    mode,
-                    &reporter.task(&dest.display().to_string()),
-                )
-                .await
+                let task = &app.progress_reporter().task(&dest.display().to_string());
+                let source = TrackSource { connector: app.connector(), reader, track, task };
+                file::to_file(source, dest, mode).await
             }
             Self::Joined(recording) => Ok(recording.move_to(dest, mode.force)?),
         }

@@ -160,8 +160,7 @@ fn not_joined(addr: &str, nodes: &[v1::NodeInfo], app: &App) -> Failure {
     let member = app.cluster().addr();
     let addr = shell_quote(addr);
     let serve = format!("vsd serve --join {member} --advertise {addr}");
-    let has_tls = Credentials::current().is_some();
-    failure.hint(if has_tls {
+    failure.hint(if app.connector().uses_tls() {
         format!(
             "as an admin run `vsctl node token > join.token`, then start it there: `{serve} \
              --token-file join.token`"

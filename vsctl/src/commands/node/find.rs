@@ -27,7 +27,7 @@ pub(crate) const PING_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Nodes with their latencies, which are measured now.
 pub(crate) async fn rows_with_latency(nodes: &[v1::NodeInfo], app: &App) -> Vec<NodeRow> {
-    let chunks = ChunkClient::new();
+    let chunks = ChunkClient::new(app.connector());
     let limit = PING_TIMEOUT.min(app.call_timeout() / 2);
     let ping = async |node: &v1::NodeInfo| match node.status() {
         // The address of a removed node may belong to something else by now.

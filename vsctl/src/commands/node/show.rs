@@ -120,7 +120,7 @@ pub(crate) async fn ping(args: &PingArgs, app: &App) -> anyhow::Result<Exit> {
         ids => ids.iter().map(|id| find_member(&nodes, *id)).collect::<Result<_, _>>()?,
     };
 
-    let chunks = ChunkClient::new();
+    let chunks = ChunkClient::new(app.connector());
     let limit = PING_TIMEOUT.min(app.call_timeout() / 2);
     let rows = join_all(asked.iter().map(|info| measure_round_trips(info, &chunks, limit))).await;
     output::list(&app.style, &PINGS, &rows, None)?;

@@ -102,7 +102,7 @@ async fn await_position(position: u64, app: &App) -> Result<(), Failure> {
 /// Of each node that is up.
 async fn fetch_indexes(app: &App) -> Result<Vec<v1::SearchIndex>, Failure> {
     let ask = async |node: v1::NodeInfo| {
-        let client = FailoverClient::new(vec![node.addr]);
+        let client = FailoverClient::new(app.connector(), vec![node.addr]);
         match client.query(NODE_TIMEOUT, v1::GetIndexRequest {}, rpc!(search.get_index)).await {
             Ok(answer) => Ok(answer.value),
             Err(failure) if failure.code.exit_status() == Exit::NotAllowed => Err(failure),

@@ -32,7 +32,7 @@ use std::{
 
 use clap::{ArgAction, Args};
 use clap_complete::{ArgValueCompleter, PathCompleter};
-use vs_client::{connect::channel::expect_cluster, rpc};
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     library::folder::{FOLDER_TAG, FolderPath},
@@ -271,7 +271,7 @@ pub(crate) async fn find_cluster(app: &App) -> Result<String, Failure> {
     };
 
     if let Ok(id) = status.cluster_id.parse() {
-        expect_cluster(id);
+        app.connector().expect_cluster(id);
     }
     let nodes = status.nodes.iter().filter(|node| !node.is_removed() && status.nodes.len() > 1);
     app.cluster().add_endpoints(nodes.map(|node| node.addr.clone()));

@@ -11,10 +11,7 @@ use std::{
 
 use bytes::Bytes;
 use tokio::time::timeout;
-use vs_client::connect::{
-    Client,
-    chunk::{ChunkClient, ChunkError, PutHeaders},
-};
+use vs_client::connect::{Client, chunk::{ChunkClient, ChunkError, PutHeaders}, Connector};
 use vs_core::{
     hash::ChunkHash,
     id::{AssetId, NodeId},
@@ -40,14 +37,9 @@ const READ_BATCH_MAX: usize = 32;
 /// Asks nodes which chunks they have, over connections that it keeps open. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct ChunkQueryClient {
+    connector: Connector,
     connections: Arc<Mutex<HashMap<String, NodeConnection>>>,
     lookup_timeout: Duration,
-}
-
-impl Default for ChunkQueryClient {
-    fn default() -> Self {
-        Self::with_timeout(LOOKUP_TIMEOUT)
-    }
 }
 
 #[derive(Clone, Debug)]
@@ -58,9 +50,13 @@ enum NodeConnection {
 }
 
 impl ChunkQueryClient {
+    pub fn new(connector: &Connector) -> Self {
+        Self::with_timeout(connector, LOOKUP_TIMEOUT)
+    }
+
     /// A client with its own time limit for a lookup in an index.
-    pub fn with_timeout(lookup_timeout: Duration) -> Self {
-        Self { connections: Arc::default(), lookup_timeout }
+    pub fn with_timeout(connector: &Connector, lookup_timeout: Duration) -> Self {
+        Self { connector: connector.clone(), connections: Arc::default(), lookup_timeout }
     }
 
     /// Which of these chunks the node at `addr` has; [`ReplicaState::Unknown`] without an answer.
@@ -129,7 +125,7 @@ impl ChunkQueryClient {
             _ => {}
         }
 
-        let client = Client::connect(&[addr.to_owned()], CONNECT_TIMEOUT).await;
+        let client = Client::connect(&self.connector, &[addr.to_owned()], CONNECT_TIMEOUT).await;
         let client = client.map_err(|failure| failure.to_string())?;
         self.known().insert(addr.to_owned(), NodeConnection::Connected(client.clone()));
         Ok(client)

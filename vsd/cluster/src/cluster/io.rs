@@ -68,13 +68,14 @@ impl DaemonHost {
         chunks: ChunkClient,
     ) -> Self {
         let sender = ChunkSender::new(chunks.clone(), meta.clone());
+        let chunk_queries = ChunkQueryClient::new(meta.connector());
         Self {
             meta,
             store,
             buckets,
             chunks,
             sender,
-            chunk_queries: ChunkQueryClient::default(),
+            chunk_queries,
             began: Instant::now(),
             warned_at: Mutex::default(),
         }
@@ -121,7 +122,7 @@ impl ChunkSource for DaemonHost {
 
     fn report_corrupt(&self, node: NodeId, asset: AssetId, chunk: ChunkHash) {
         if let Some(addr) = self.sender.node_addr(node) {
-            gather::report_corrupt(addr, asset, chunk);
+            gather::report_corrupt(self.meta.connector(), addr, asset, chunk);
         }
     }
 

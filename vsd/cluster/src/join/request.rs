@@ -232,12 +232,16 @@ async fn send_join_requests(
         incarnation: identity.incarnation,
     };
 
+    // The authority of a token counts before the one that this node may have already.
+    if let Some(token) = token {
+        tls.connector.set_credentials(tls.credentials(token.authority));
+    }
+
     for member in members {
-        let credentials = token.map(|token| tls.credentials(token.authority));
         let asked = call_addr(
             member,
             source_ip(config),
-            credentials,
+            &tls.connector,
             JOIN_TIMEOUT,
             request.clone(),
             |mut to, request| async move { to.join(request).await },

@@ -120,7 +120,7 @@ impl EventService {
         }
 
         if let Some(addr) = self.other_leader().filter(|_| !request.forwarded) {
-            let leader = Client::connect(&[addr], TEST_TIMEOUT).await?;
+            let leader = Client::connect(self.meta.connector(), &[addr], TEST_TIMEOUT).await?;
             let request = v1::TestSinkRequest { forwarded: true, ..request };
             return channel::call(2 * TEST_TIMEOUT, leader.events().test_sink(request)).await;
         }

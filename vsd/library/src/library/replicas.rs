@@ -129,7 +129,7 @@ impl Library {
         let groups =
             listed.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))??;
 
-        let nodes = ChunkQueryClient::with_timeout(node_timeout);
+        let nodes = ChunkQueryClient::with_timeout(self.meta.connector(), node_timeout);
         let addr_of =
             |id: NodeId| infos.iter().find(|info| info.id == id.0).filter(|info| may_answer(info));
         let held = |node, chunks: Vec<ChunkHash>| {

@@ -111,7 +111,7 @@ impl Thumbnails {
         }
 
         let addrs = std::slice::from_ref(&worker.addr);
-        let client = Client::connect(addrs, CONNECT_TIMEOUT).await.ok()?;
+        let client = Client::connect(self.meta.connector(), addrs, CONNECT_TIMEOUT).await.ok()?;
         let request = v1::GetThumbnailRequest { video: found.video.id.to_string() };
         call(WORKER_TIMEOUT, client.library().get_thumbnail(request)).await.ok()
     }

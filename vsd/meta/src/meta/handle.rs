@@ -36,6 +36,7 @@ use vsd_core_state::{
     },
     timing::Timing,
 };
+use vs_client::connect::Connector;
 
 use super::{
     audit::AuditLog,
@@ -271,6 +272,11 @@ impl Meta {
 
     pub fn tls(&self) -> &NodeTls {
         &self.inner.tls
+    }
+
+    /// What this node's connections to other nodes are made with.
+    pub fn connector(&self) -> &Connector {
+        &self.inner.tls.connector
     }
 
     pub fn node(&self) -> NodeId {

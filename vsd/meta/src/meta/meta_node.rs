@@ -142,7 +142,8 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
         state.read().view().cluster().map_err(|error| OpenError::damaged(&options.dir, error))?;
     let incarnation = existing.map_or(options.incarnation, |cluster| cluster.incarnation.into());
     let me = PeerIdentity { cluster: options.cluster, incarnation, node };
-    let peers = Peers::new(me, options.source_ip, options.dir.parent(), Handle::current());
+    let connector = options.tls.connector.clone();
+    let peers = Peers::new(me, connector, options.source_ip, options.dir.parent(), Handle::current());
     for (seed, addr) in &options.seeds {
         peers.set_addr(*seed, addr);
     }

@@ -27,14 +27,7 @@ use tonic::{
     metadata::{MetadataMap, MetadataValue},
     transport::{Channel, Endpoint, Uri},
 };
-use vs_client::{
-    cli::complete_hint,
-    connect::{
-        connection::{self, NodeStream, open_stream},
-        tls::{Credentials, distrust_in},
-    },
-    span::add_traceparent,
-};
+use vs_client::{cli::complete_hint, connect::{connection::{self, NodeStream, open_stream}, tls::{Credentials, distrust_in}, Connector}, span::add_traceparent};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},
@@ -107,6 +100,7 @@ pub struct Peers(Arc<Inner>);
 
 struct Inner {
     identity: PeerIdentity,
+    connector: Connector,
     from: Option<IpAddr>,
     threads: Handle,
     addrs: Mutex<HashMap<NodeId, String>>,
@@ -144,6 +138,7 @@ impl Peers {
     /// Connections have the local address `from`, if there is one, and live on `threads`.
     pub fn new(
         me: PeerIdentity,
+        connector: Connector,
         from: Option<IpAddr>,
         data_dir: Option<&Path>,
         threads: Handle,
@@ -152,6 +147,7 @@ impl Peers {
         Self(Arc::new(Inner {
             removal_witness: OnceLock::new(),
             identity: me,
+            connector,
             from,
             threads,
             addrs: Mutex::default(),
@@ -276,7 +272,7 @@ impl Peers {
     /// or off.
     fn link(&self, node: NodeId) -> Result<Link, PeerError> {
         let addr = self.addr(node).ok_or(PeerError::NoAddress)?;
-        let uses_tls = Credentials::current().is_some();
+        let uses_tls = self.0.connector.uses_tls();
         let mut links = lock(&self.0.links);
         if let Some(link) = links.get(&node)
             && link.addr == addr
@@ -285,8 +281,8 @@ impl Peers {
             return Ok(link.clone());
         }
 
-        let control = channel(&addr, self.0.from, None, &self.0.threads)?;
-        let bulk = channel(&addr, self.0.from, None, &self.0.threads)?;
+        let control = channel(&addr, self.0.from, &self.0.connector, &self.0.threads)?;
+        let bulk = channel(&addr, self.0.from, &self.0.connector, &self.0.threads)?;
         let link = Link { addr, uses_tls, control, bulk };
         links.insert(node, link.clone());
         Ok(link)
@@ -394,7 +390,7 @@ impl Peers {
 pub async fn call_addr<Q, A, F>(
     addr: &str,
     from: Option<IpAddr>,
-    tls: Option<Credentials>,
+    connector: &Connector,
     within: Duration,
     message: Q,
     ask: impl FnOnce(PeerClient<Channel>, Request<Q>) -> F,
@@ -402,7 +398,7 @@ pub async fn call_addr<Q, A, F>(
 where
     F: Future<Output = Result<Response<A>, Status>>,
 {
-    let channel = channel(addr, from, tls.map(Arc::new), &Handle::current())?;
+    let channel = channel(addr, from, connector, &Handle::current())?;
     match tokio::time::timeout(within, ask(client(channel), Request::new(message))).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
         Ok(Err(status)) => Err(to_peer_error(&status)),
@@ -443,11 +439,10 @@ fn to_peer_error(status: &Status) -> PeerError {
 struct NoConnection(#[source] io::Error);
 
 /// A connection that is opened at its first use, and again whenever it breaks.
-/// `tls` replaces the credentials of the process.
 fn channel(
     addr: &str,
     from: Option<IpAddr>,
-    tls: Option<Arc<Credentials>>,
+    connector: &Connector,
     threads: &Handle,
 ) -> Result<Channel, PeerError> {
     let endpoint = Endpoint::from_shared(format!("http://{addr}"))
@@ -459,9 +454,10 @@ fn channel(
         .keep_alive_while_idle(true);
 
     let target = addr.to_owned();
-    let connector = tower::service_fn(move |_: Uri| {
+    let connector = connector.clone();
+    let dialer = tower::service_fn(move |_: Uri| {
         let target = target.clone();
-        let tls = tls.clone().or_else(Credentials::current);
+        let tls = connector.credentials();
         async move {
             // A channel suspends an attempt when its call times out, and resumes it for the next
             // call. By then the peer may have closed the socket, so a late result is discarded.
@@ -476,7 +472,7 @@ fn channel(
     });
 
     let _on = threads.enter();
-    Ok(endpoint.connect_with_connector_lazy(connector))
+    Ok(endpoint.connect_with_connector_lazy(dialer))
 }
 
 /// Connects to a node, sends the preface, and starts TLS if there are credentials.
@@ -585,8 +581,9 @@ mod tests {
     async fn a_call_does_not_inherit_the_attempt_of_one_that_gave_up() {
         let peer = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let addr = peer.local_addr().expect("bound").to_string();
-        let tls = Arc::new(Credentials::of_node(Hash([1; 32]), None));
-        let channel = channel(&addr, None, Some(tls), &Handle::current()).expect("an address");
+        let connector = Connector::default();
+        connector.set_credentials(Credentials::of_node(Hash([1; 32]), None));
+        let channel = channel(&addr, None, &connector, &Handle::current()).expect("an address");
 
         // The peer never answers the handshake, and each call gives up once it has connected.
         let assert_connects = async || {

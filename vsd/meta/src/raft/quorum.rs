@@ -7,6 +7,7 @@ use openraft::ServerState;
 use tokio::runtime::Handle;
 use vs_core::id::NodeId;
 use vs_wire::v1;
+use vs_client::connect::Connector;
 
 use super::{
     leadership::Leadership,
@@ -79,9 +80,10 @@ pub struct NodeProbe {
 /// incarnation of the cluster if a node has one.
 pub async fn probe_nodes(
     me: PeerIdentity,
+    connector: Connector,
     addrs: &BTreeMap<NodeId, String>,
 ) -> (Vec<NodeProbe>, Option<NewerIncarnation>) {
-    let peers = Peers::new(me, None, None, Handle::current());
+    let peers = Peers::new(me, connector, None, None, Handle::current());
     for (node, addr) in addrs {
         peers.set_addr(*node, addr);
     }

@@ -22,10 +22,7 @@ use serde::{Deserialize, Serialize};
 use tokio::net::TcpStream;
 use tokio_rustls::LazyConfigAcceptor;
 use tokio_util::sync::CancellationToken;
-use vs_client::connect::{
-    connection::NodeStream,
-    tls::{CLUSTER_NAME, Credentials, PROVIDER, ignoring_dates},
-};
+use vs_client::connect::{connection::NodeStream, tls::{CLUSTER_NAME, Credentials, PROVIDER, ignoring_dates}, Connector};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -93,6 +90,8 @@ pub struct NodeTls {
     writing: Mutex<()>,
     /// Cancelled once callers have to authenticate.
     pub open: CancellationToken,
+    /// For this node's calls to others. It gets each new certificate once the nodes dial with TLS.
+    pub connector: Connector,
 }
 
 impl NodeTls {
@@ -100,7 +99,9 @@ impl NodeTls {
     pub fn load(config: &Config, node: NodeId) -> Result<Arc<Self>, Failure> {
         let public = PublicCertificate::open(config)?.map(Arc::new);
         let hosts = config.certified_hosts();
-        let tls = Self { data_dir: config.node.data_dir.clone(), hosts, public, ..Self::default() };
+        let connector = Connector::of_node(config.node.advertised_addr(), config.node.local_addr());
+        let data_dir = config.node.data_dir.clone();
+        let tls = Self { data_dir, hosts, public, connector, ..Self::default() };
         if config.node.needs_tls() {
             tls.open.cancel();
         }
@@ -287,7 +288,7 @@ impl NodeTls {
         *write_lock(&self.issued) = Some(Arc::new(issued));
 
         if stage >= TlsStage::Dialing {
-            self.credentials(authority).install();
+            self.connector.set_credentials(self.credentials(authority));
         }
         if stage == TlsStage::Required {
             self.open.cancel();

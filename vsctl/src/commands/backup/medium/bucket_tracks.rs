@@ -30,9 +30,9 @@ use vs_core::{
 use super::{
     bucket::{BucketFiles, PATIENCE},
     scratch::scratch_error,
-    source::{Content, TrackSource},
+    source::Content,
 };
-use crate::commands::download::file::fetch_in_order;
+use crate::commands::download::file::{fetch_in_order, TrackSource};
 
 /// What is encrypted as one message, and read by one request. It is part of the format.
 const BLOCK_BYTES: usize = 8 << 20;
@@ -89,7 +89,7 @@ impl BucketFiles {
     async fn send(
         &self,
         name: &str,
-        TrackSource { reader, track, task }: TrackSource<'_>,
+        TrackSource { connector, reader, track, task }: TrackSource<'_>,
     ) -> Result<(), Failure> {
         let blocks =
             usize::try_from(blocks_per_part(track.bytes)).expect("a part fits into memory");
@@ -97,7 +97,7 @@ impl BucketFiles {
         let mut sender = Sender::begin(self, name, track.bytes).await?;
 
         task.start_stage("sending", &track.name, 0, track.bytes, "bytes");
-        let client = ChunkClient::new();
+        let client = ChunkClient::new(connector);
         let mut waiting = BytesMut::from(&track.init[..]);
         for (no, _) in (0..).zip(&track.parts) {
             let part = reader.part(&track.name, no).await.map_err(of_library)?;

@@ -19,9 +19,9 @@ use super::{
     bucket::BucketFiles,
     folder::{self, FileMode},
     scratch::{Scratch, scratch_error},
-    source::{Content, TrackSource},
+    source::Content,
 };
-use crate::commands::download::file::{file_error, has_content};
+use crate::commands::download::file::{file_error, has_content, TrackSource};
 
 #[derive(Debug)]
 pub(crate) struct Medium {

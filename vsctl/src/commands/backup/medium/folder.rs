@@ -13,11 +13,8 @@ use vs_core::{
     text::shell_quote_path,
 };
 
-use super::source::{OWN, TrackSource};
-use crate::{
-    app::App,
-    commands::download::file::{WriteMode, file_error, to_file},
-};
+use super::source::OWN;
+use crate::{app::App, commands::download::file::{WriteMode, file_error, to_file, TrackSource}};
 
 /// Creates the folders of a backup, and keeps a second `create` out while the returned file is
 /// open.
@@ -105,7 +102,7 @@ pub(super) async fn store_track(
 
     let part_suffix = format!(".{}.part", source.track.sha256.short());
     let mode = WriteMode { resume: true, force: true, part_suffix: &part_suffix };
-    to_file(source.reader, source.track, dest, mode, source.task).await.map_err(|error| {
+    to_file(source, dest, mode).await.map_err(|error| {
         failure_from_chain(error.chain())
             .unwrap_or_else(|| Failure::new(ErrorCode::LocalFile, error.to_string()))
     })?;
