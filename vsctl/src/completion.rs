@@ -150,7 +150,9 @@ fn query_with_timeout<T>(ask: impl AsyncFnOnce(Client) -> Option<T>) -> Option<T
 
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
     let answer = async {
-        let client = Client::connect(&connection.connector, &connection.endpoints.value, BUDGET).await.ok()?;
+        let client = Client::connect(&connection.connector, &connection.endpoints.value, BUDGET)
+            .await
+            .ok()?;
         ask(client).await
     };
 

@@ -47,7 +47,9 @@ pub fn ask<T>(
     call: impl AsyncFnOnce(Client) -> Result<tonic::Response<T>, tonic::Status>,
 ) -> Option<T> {
     let answer = async {
-        let client = Client::connect(&Connector::default(), &[tools.endpoint().to_owned()], limit).await.ok()?;
+        let client = Client::connect(&Connector::default(), &[tools.endpoint().to_owned()], limit)
+            .await
+            .ok()?;
         call(client).await.ok().map(tonic::Response::into_inner)
     };
 

@@ -4,7 +4,10 @@
 use std::{cmp::Reverse, collections::HashSet, time::Duration};
 
 use serde_json::Value;
-use vs_client::{connect::{Client, Connector}, read::video::VideoManifest};
+use vs_client::{
+    connect::{Client, Connector},
+    read::video::VideoManifest,
+};
 use vs_core::{group::ChunkGroup, id::NodeId, layout::Layout};
 use vs_wire::v1;
 
@@ -121,6 +124,8 @@ fn call<T>(tools: &Tools, mut request: impl AsyncFnMut(Client) -> Option<T>) -> 
         .build()
         .expect("the runtime starts");
     wait_for("an answer", || {
-        runtime.block_on(async { request(Client::connect(&Connector::default(), &endpoints, DEADLINE).await.ok()?).await })
+        runtime.block_on(async {
+            request(Client::connect(&Connector::default(), &endpoints, DEADLINE).await.ok()?).await
+        })
     })
 }

@@ -115,7 +115,8 @@ fn pieces_of_separate_runs_join_exactly_and_keep_their_urls_when_they_become_a_t
     let fetch = || Vec::from_iter(files.iter().rev().map(|file| get(&node, id, file)));
     get(&node, id, &files[files.len() - 1]);
     let shown = tools.show(id);
-    assert!(!format!("{} {}", shown["tracks"], shown["hidden"]).contains("aac"), "{shown}");
+    let tracks = format!("{} {}", shown["tracks"], shown["hidden_tracks"]);
+    assert!(!tracks.contains("a0-aac"), "{shown}");
     assert!(
         shown["note"].as_str().is_some_and(|note| note.contains("% of a0-aac is made")),
         "{shown}"

@@ -158,7 +158,9 @@ fn a_video_changes_its_scheme_while_it_is_downloaded() {
 
 /// Counts a view and waits for its commit. It may fail during an election.
 async fn count_view(cluster: &Cluster, video: &Video) {
-    let client = Client::connect(&Connector::default(), &cluster.endpoints(), TIMEOUT).await.expect("a node answers");
+    let client = Client::connect(&Connector::default(), &cluster.endpoints(), TIMEOUT)
+        .await
+        .expect("a node answers");
     let request = v1::CountViewRequest { video: video.id.clone(), no_wait: false };
     let _ = client.meta().count_view(request).await;
 }

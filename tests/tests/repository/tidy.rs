@@ -87,7 +87,7 @@ const GENERATED: &[&str] = &[
     "man/",
     "completions/",
     "Cargo.lock",
-    "vsd/gateway/src/assets/hls.",
+    "vsd/gateway/src/assets/vendor/",
 ];
 
 /// The workspace's packages with the names of all that they depend on, for whatever purpose.

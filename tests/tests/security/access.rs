@@ -459,7 +459,7 @@ fn completion_asks_with_the_token_of_the_context() {
     wait_for("a completion", || {
         let mut command = admin.command("vsctl");
         command.env("COMPLETE", "fish").args(["--", "vsctl", "show", &video.id[..2]]);
-        vs_tests::program::run(&mut command).out().contains(&video.id[..8]).then_some(())
+        program::run(&mut command).out().contains(&video.id[..8]).then_some(())
     });
 }
 

@@ -9,10 +9,7 @@ use std::{
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCompleter;
-use vs_client::{
-    connect::follow::watch_cluster,
-    rpc,
-};
+use vs_client::{connect::follow::watch_cluster, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,

@@ -125,7 +125,8 @@ async fn connect(
     answering: Option<&NodeConnection>,
     app: &App,
 ) -> Result<(Client, v1::Check), Failure> {
-    let connected = Client::connect(app.connector(), std::slice::from_ref(&node.addr), PING_TIMEOUT).await;
+    let connected =
+        Client::connect(app.connector(), std::slice::from_ref(&node.addr), PING_TIMEOUT).await;
     match (connected, answering.filter(|answering| answering.node.0 == node.id)) {
         (Ok(client), _) => Ok((
             client,

@@ -414,8 +414,9 @@ impl ChaosRun<'_> {
             let detected_at = outcome.began + PARTITION_DETECTED_AFTER;
             tokio::time::sleep(detected_at.saturating_sub(self.load.now())).await;
             let video = self.load.first_video();
-            let probes =
-                targets.iter().map(|at| probe_minority(self.cluster.connector(), &self.cluster.members[*at], &video));
+            let probes = targets.iter().map(|at| {
+                probe_minority(self.cluster.connector(), &self.cluster.members[*at], &video)
+            });
             outcome.minority = join_all(probes).await;
         }
         tokio::time::sleep(until.saturating_sub(self.load.now())).await;

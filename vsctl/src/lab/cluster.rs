@@ -8,7 +8,10 @@ use std::{
 };
 
 use futures::future::{join_all, try_join_all};
-use vs_client::{connect::{Client, FailoverClient, channel::call, Connector, chunk::ChunkClient}, rpc};
+use vs_client::{
+    connect::{Client, Connector, FailoverClient, channel::call, chunk::ChunkClient},
+    rpc,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::NodeId,
@@ -83,8 +86,10 @@ impl Cluster {
             return Err(failure.hint("start a cluster for labs with `vsd dev --nodes 3`"));
         }
 
-        let client =
-            FailoverClient::new(app.connector(), members.iter().map(|member| member.addr.clone()).collect());
+        let client = FailoverClient::new(
+            app.connector(),
+            members.iter().map(|member| member.addr.clone()).collect(),
+        );
         Ok(Self { members, client })
     }
 
@@ -156,7 +161,9 @@ impl Cluster {
     ) -> Result<(), Failure> {
         let member = &self.members[at];
         let Some(supervisor) = &member.supervisor else { return Ok(()) };
-        let client = Client::connect(self.connector(), std::slice::from_ref(supervisor), CALL_TIMEOUT).await?;
+        let client =
+            Client::connect(self.connector(), std::slice::from_ref(supervisor), CALL_TIMEOUT)
+                .await?;
         let request = v1::StrikeRequest {
             addr: member.addr.clone(),
             blow: fault.into(),
@@ -230,7 +237,12 @@ impl Cluster {
 
     /// A connection to one node.
     pub(crate) async fn client(&self, at: usize) -> Result<Client, Failure> {
-        Client::connect(self.connector(), std::slice::from_ref(&self.members[at].addr), CALL_TIMEOUT).await
+        Client::connect(
+            self.connector(),
+            std::slice::from_ref(&self.members[at].addr),
+            CALL_TIMEOUT,
+        )
+        .await
     }
 
     /// Flips bits of stored chunks, and starts a scrub of the node.

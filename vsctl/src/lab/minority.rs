@@ -3,7 +3,14 @@
 
 use std::time::Duration;
 
-use vs_client::{connect::{Client, channel::call, chunk::{ChunkClient, ChunkError}, Connector}, read::video::VideoManifest};
+use vs_client::{
+    connect::{
+        Client, Connector,
+        channel::call,
+        chunk::{ChunkClient, ChunkError},
+    },
+    read::video::VideoManifest,
+};
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1;
 
@@ -14,9 +21,19 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(8);
 const STALL_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Reads a video and a chunk from the node, and tries to change the video.
-pub(crate) async fn probe_minority(connector: &Connector, member: &Member, video: &str) -> MinorityProbe {
+pub(crate) async fn probe_minority(
+    connector: &Connector,
+    member: &Member,
+    video: &str,
+) -> MinorityProbe {
     let mut probe = MinorityProbe { node: member.id.to_string(), ..MinorityProbe::default() };
-    let client = match Client::connect(connector, std::slice::from_ref(&member.addr), ANSWER_TIMEOUT).await {
+    let client = match Client::connect(
+        connector,
+        std::slice::from_ref(&member.addr),
+        ANSWER_TIMEOUT,
+    )
+    .await
+    {
         Ok(client) => client,
         Err(failure) => {
             probe.errors.push(failure.to_string());
@@ -47,7 +64,11 @@ pub(crate) async fn probe_minority(connector: &Connector, member: &Member, video
 }
 
 /// Whether the node serves a chunk that should be there. None when it has no chunk of this video.
-async fn probe_chunk(connector: &Connector, member: &Member, manifest: &VideoManifest) -> Result<Option<bool>, Failure> {
+async fn probe_chunk(
+    connector: &Connector,
+    member: &Member,
+    manifest: &VideoManifest,
+) -> Result<Option<bool>, Failure> {
     let chunks = ChunkClient::new(connector);
     for track in manifest.tracks.iter().filter(|track| !track.parts.is_empty()) {
         let part = manifest.part(track, 0).await?;

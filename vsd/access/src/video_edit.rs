@@ -4,8 +4,15 @@
 
 use vs_core::error::Failure;
 use vs_wire::v1;
-use vsd_base::{boxed, call::Call};
-use vsd_library::library::change::{Change, Edit};
+use vsd_base::{boxed, call::Call, rpc::find_account};
+use vsd_core_state::meta::{
+    View,
+    table::{Reason, Rejection, VideoRecord},
+};
+use vsd_library::library::{
+    change::{Change, Edit},
+    find::find_own_video,
+};
 
 use crate::{accounts::set_viewers, service::AccessService};
 
@@ -19,37 +26,45 @@ pub enum NewViewers {
 
 impl AccessService {
     /// An edit can move a video to a folder that other people see. So people lose access before
-    /// the edit, and gain it after the edit. `chosen_before` is none if everyone could see it.
+    /// the edit, and gain it after the edit.
     #[boxed]
     pub async fn edit_video_and_viewers(
         &self,
         call: &Call,
         video: &str,
         mut edit: Edit,
-        chosen_before: Option<&[String]>,
         viewers: NewViewers,
     ) -> Result<(), Failure> {
-        let is_complete = match &viewers {
+        let state = self.meta.read().await?;
+        let before = find_own_video(&state.view(), &call.caller, video)?;
+        if edit.if_revision != 0 && edit.if_revision != before.revision {
+            let changed =
+                Reason::OtherRevision { revision: before.revision, expected: edit.if_revision };
+            return Err(Rejection::from(changed).into());
+        }
+
+        // The edit may change the title by which the caller has named the video.
+        let video = &before.id.to_string();
+        let has_more_to_add = match &viewers {
             NewViewers::Everyone => {
                 // The first subject of a call is the one in the audit log.
                 call.audit(format!("{video} everyone"));
-                false
+                true
             }
             NewViewers::Chosen(names) => {
-                let mut staying = names.clone();
-                staying.retain(|name| chosen_before.is_none_or(|before| before.contains(name)));
-                let is_complete = staying == *names;
+                let staying = present_viewers(&state.view(), &before, names)?;
+                let has_more_to_add = staying != *names;
                 self.choose_viewers(call, video, NewViewers::Chosen(staying)).await?;
 
                 // That has changed the revision which the caller has seen.
                 edit.if_revision = 0;
-                is_complete
+                has_more_to_add
             }
         };
 
         self.library.change(call, video, Change::Edit(Box::new(edit)), false).await?;
 
-        if !is_complete {
+        if has_more_to_add {
             self.choose_viewers(call, video, viewers).await?;
         }
         Ok(())
@@ -70,3 +85,22 @@ impl AccessService {
         set_viewers(&self.meta, call, request).await.map(drop)
     }
 }
+
+/// Those of these accounts that the video's own setting lets see it already.
+fn present_viewers(
+    view: &View<'_>,
+    video: &VideoRecord,
+    names: &[String],
+) -> Result<Vec<String>, Failure> {
+    let mut present = Vec::new();
+    for name in names {
+        let account = find_account(view, name)?.id;
+        if video.access.viewers.as_ref().is_none_or(|viewers| viewers.contains(&account)) {
+            present.push(name.clone());
+        }
+    }
+    Ok(present)
+}
+
+#[cfg(test)]
+mod tests;

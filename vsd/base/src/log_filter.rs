@@ -16,7 +16,7 @@ const SUBJECTS: &[(&str, &str)] = &[
     ("vsd::cluster", "vsd_cluster::cluster"),
     ("vsd::config", "vsd_base::config"),
     ("vsd::encode", "vsd_library::encode"),
-    ("vsd::encode::encoder_host", "vsd_library::encode::encoder_host"),
+    ("vsd::encode::workshop", "vsd_library::encode::encoder_host"),
     ("vsd::events", "vsd_events"),
     ("vsd::faults", "vsd_store::faults"),
     ("vsd::ffmpeg", "vsd_library::ffmpeg"),
@@ -49,16 +49,23 @@ const SUBJECTS: &[(&str, &str)] = &[
 
 /// The directives for `tracing_subscriber::EnvFilter`.
 pub(crate) fn directives(level: &str) -> String {
+    let mut given: Vec<_> = level.split(',').map(split_target).collect();
+    // Two targets can mean one module. The later directive then wins, so the narrower goes last.
+    given.sort_by_key(|(target, _)| target.matches("::").count());
+
     let mut directives = vec![OFF_BY_DEFAULT.to_owned()];
-    for directive in level.split(',') {
-        let (target, rest) =
-            directive.split_at(directive.find(['[', '=']).unwrap_or(directive.len()));
-        directives.push(directive.to_owned());
+    for (target, rest) in given {
+        directives.push(format!("{target}{rest}"));
         directives.extend(modules_named(target).into_iter().map(|module| module + rest));
     }
 
     directives.push(ALWAYS_OFF.to_owned());
     directives.join(",")
+}
+
+/// The target of a directive, and its span and level.
+fn split_target(directive: &str) -> (&str, &str) {
+    directive.split_at(directive.find(['[', '=']).unwrap_or(directive.len()))
 }
 
 /// The modules that a target means. A target is the beginning of a name, so it can lie within a
@@ -104,6 +111,22 @@ mod tests {
         assert!(!logs(level, "vsd_meta::raft::elections", Level::TRACE));
         assert!(!logs(level, "vsd_meta::meta::handle", Level::INFO));
         assert!(!logs(level, "vsd_store::storage::disk", Level::INFO));
+    }
+
+    #[test]
+    fn a_module_that_was_renamed_keeps_its_name_in_filters() {
+        let level = "warn,vsd::encode::workshop=debug";
+        assert!(logs(level, "vsd_library::encode::encoder_host", Level::DEBUG));
+    }
+
+    #[test]
+    fn the_narrower_subject_wins_in_either_order() {
+        for level in
+            ["vsd::tier::nightly=off,vsd::tier=debug", "vsd::tier=debug,vsd::tier::nightly=off"]
+        {
+            assert!(logs(level, "vsd_cluster::tier::service", Level::DEBUG), "{level}");
+            assert!(!logs(level, "vsd_admin::backup::nightly", Level::ERROR), "{level}");
+        }
     }
 
     #[test]

@@ -27,6 +27,7 @@ mod live;
 mod original;
 pub mod routes;
 mod search;
+mod served_bytes;
 mod sidecars;
 pub mod state;
 mod streams;

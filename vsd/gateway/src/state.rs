@@ -5,7 +5,7 @@ use std::{
         Arc,
         atomic::{AtomicU64, Ordering::Relaxed},
     },
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use axum::{
@@ -24,7 +24,7 @@ use vs_core::{
 use vs_wire::v1;
 use vsd_access::service::AccessService;
 use vsd_admin::{node::Node, operations::OperationsService};
-use vsd_base::{config::Config, metrics::Metrics};
+use vsd_base::{boxed, call::Call, config::Config, metrics::Metrics};
 use vsd_core_state::{access::caller::Caller, meta::table::VideoRecord};
 use vsd_library::{
     Library,
@@ -36,9 +36,10 @@ use vsd_library::{
 };
 use vsd_meta::meta::memo::Memo;
 
+use crate::served_bytes::ServedBytes;
+
 /// Thumbnails and indexes each get this part of the cache.
 const SMALL_CACHE_DIVISOR: u64 = 8;
-const COUNTED_VIDEOS_MAX: u64 = 10_000;
 /// The checks of a node write to its disks, so the status page does not repeat them each second.
 const NODE_CHECKS_TTL: Duration = Duration::from_secs(300);
 const EVENT_STREAMS_MAX: usize = 64;
@@ -58,11 +59,11 @@ pub struct Gateway {
     pub access: AccessService,
     pub(crate) operations: OperationsService,
 
-    pub(crate) node_checks: Cache<(), Vec<v1::Check>>,
+    /// The last checks of this node, and when they were made.
+    node_checks: tokio::sync::Mutex<Option<(Instant, Vec<v1::Check>)>>,
     media: Cache<MediaKey, Arc<Media>>,
     playing: Memo<VideoId, (Arc<VideoRecord>, Arc<Media>)>,
-    /// Since this node has started.
-    pub(crate) served_bytes: Cache<VideoId, Arc<AtomicU64>>,
+    pub(crate) served_bytes: ServedBytes,
     pub(crate) all_served_bytes: Arc<AtomicU64>,
     pub(crate) event_slots: Arc<Semaphore>,
     pub(crate) follower_slots: Arc<Semaphore>,
@@ -94,9 +95,9 @@ impl Gateway {
             node: operations.node.clone(),
             access,
             operations,
-            node_checks: Cache::builder().time_to_live(NODE_CHECKS_TTL).build(),
+            node_checks: Default::default(),
             media: media.build(),
-            served_bytes: Cache::new(COUNTED_VIDEOS_MAX),
+            served_bytes: ServedBytes::default(),
             all_served_bytes: Arc::default(),
             event_slots: Arc::new(Semaphore::new(EVENT_STREAMS_MAX)),
             follower_slots: Arc::new(Semaphore::new(FOLLOWERS_MAX)),
@@ -106,6 +107,22 @@ impl Gateway {
 
     pub fn library(&self) -> &Library {
         &self.node.library
+    }
+
+    /// The checks of this node, at most [`NODE_CHECKS_TTL`] old. Callers wait for the one that
+    /// makes them.
+    #[boxed]
+    pub(crate) async fn node_checks(&self, call: &Call) -> Vec<v1::Check> {
+        let mut last = self.node_checks.lock().await;
+        if let Some((made, checks)) = &*last
+            && made.elapsed() < NODE_CHECKS_TTL
+        {
+            return checks.clone();
+        }
+
+        let checks = self.operations.check_this_node(call, false).await;
+        *last = Some((Instant::now(), checks.clone()));
+        checks
     }
 
     /// Opens a video for playing, if the caller may see it. `name` is its id, a unique prefix of
@@ -178,7 +195,7 @@ impl Gateway {
     ) -> Result<Response, Failure> {
         let first = bytes.try_next().await?;
 
-        let of_video = self.served_bytes.entry(media.manifest().id).or_default().await.into_value();
+        let of_video = self.served_bytes.counter_of(media.manifest().id);
         let of_all = self.all_served_bytes.clone();
         let body = stream::iter(first.map(Ok)).chain(bytes).inspect_ok(move |bytes| {
             of_video.fetch_add(bytes.len() as u64, Relaxed);

@@ -187,13 +187,12 @@ async fn read_views(
     name: &str,
 ) -> Result<(VideoId, Views), Failure> {
     let video = gateway.library().find(caller, name).await?;
-    let served = gateway.served_bytes.get(&video.id).await;
 
     let views = Views {
         id: video.id.to_string(),
         views: video.views,
         last_viewed_at: timestamp(video.viewed_ms),
-        served_bytes: served.map_or(0, |bytes| bytes.load(Relaxed)),
+        served_bytes: gateway.served_bytes.of(video.id),
     };
     Ok((video.id, views))
 }

@@ -1,6 +1,7 @@
 //! A client that forwards commands to the leader, for the benchmark `cluster`.
 
 use tokio::runtime::Handle;
+use vs_client::connect::Connector;
 use vs_core::{
     codec,
     error::{ErrorCode, Failure},
@@ -8,7 +9,6 @@ use vs_core::{
 };
 use vs_wire::v1::ProposeRequest;
 use vsd_core_state::meta::{Command, table::Response};
-use vs_client::connect::Connector;
 
 use crate::raft::{
     peers::{PeerIdentity, Peers},

@@ -1,5 +1,6 @@
 //! The metadata of a node: Raft on RocksDB, and the certificates and keys that protect it.
 
+#[doc(hidden)]
 pub mod bench;
 pub mod meta;
 pub mod raft;

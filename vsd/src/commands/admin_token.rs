@@ -32,7 +32,8 @@ pub(crate) async fn run(flags: &ConfigFlags) -> Result<(), Failure> {
     tls.connector.set_credentials(tls.credentials(authority));
 
     let token = Token { cluster: identity.cluster, authority, secret: Secret(rand::random()) };
-    let client = Client::connect(&tls.connector, &[config.node.local_addr().to_string()], TIMEOUT).await;
+    let client =
+        Client::connect(&tls.connector, &[config.node.local_addr().to_string()], TIMEOUT).await;
     let client = client.map_err(|failure| {
         failure.hint("start the node first, and name its address with `--listen`")
     })?;

@@ -28,7 +28,7 @@ use crate::{
     port::gate::{Gate, Routers},
 };
 
-/// The parts of a node that have metrics and are not among its [`Node`].
+/// The parts of a node that have metrics and are not in [`Node`].
 pub(super) struct NodeCounters {
     pub(super) reserve: Arc<MetaReserve>,
     pub(super) gc: Arc<GarbageCollector>,

@@ -302,6 +302,7 @@ impl RunningNode {
             maintenance_config(&config.storage),
         )?;
 
+        // Repair has a host of its own, so that the metrics count what it sends apart from uploads.
         let chunks = new_client();
         let repair_host = new_host(chunks.clone());
         let repair_sender = repair_host.sender().clone();

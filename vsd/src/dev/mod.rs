@@ -180,9 +180,12 @@ fn wait_for_voters(nodes: &[DevNode], signals: &Signals) -> Result<Option<Signal
         }
 
         let state = runtime.block_on(async {
-            let client =
-                vs_client::connect::Client::connect(&Connector::default(), &[nodes[0].addr.clone()], READY_TIMEOUT)
-                    .await?;
+            let client = vs_client::connect::Client::connect(
+                &Connector::default(),
+                &[nodes[0].addr.clone()],
+                READY_TIMEOUT,
+            )
+            .await?;
             let request = v1::StatusRequest::default();
             vs_client::connect::channel::call(READY_TIMEOUT, client.admin().status(request)).await
         });

@@ -95,7 +95,9 @@ pub(super) async fn poster(library: Library, video: String, width: u16) -> Optio
         .find(|node| node.status().is_up() && node.has_role("gateway"))?;
 
     let path = format!("/videos/{video}/thumbnail.ppm?width={width}");
-    let ppm = ChunkClient::new(library.cluster.connector()).get_from_gateway(&gateway.addr, &path, POSTER_TIMEOUT).await?;
+    let ppm = ChunkClient::new(library.cluster.connector())
+        .get_from_gateway(&gateway.addr, &path, POSTER_TIMEOUT)
+        .await?;
     let header = format!("P6\n{width} {}\n255\n", width * 9 / 16);
     let (pixels, _) = ppm.strip_prefix(header.as_bytes())?.as_chunks();
     Some(Frame { width: width.into(), pixels: pixels.to_vec() })

@@ -282,7 +282,12 @@ impl Engine {
                 tracing::debug!(%error, "transfer failed");
 
                 if let ChunkError::Corrupt { addr, hash } = &error {
-                    report_corrupt(self.chunks.connector(), addr.clone(), self.player.asset(), *hash);
+                    report_corrupt(
+                        self.chunks.connector(),
+                        addr.clone(),
+                        self.player.asset(),
+                        *hash,
+                    );
                 }
 
                 if let Some((at, _)) = self.transfers.remove(&fetch) {

@@ -237,7 +237,8 @@ impl ClientConfig {
             self.connector.expect_cluster(cluster);
         }
         if let Some(authority) = self.authority() {
-            self.connector.set_credentials(Credentials::of_client(authority, self.token().as_ref()));
+            self.connector
+                .set_credentials(Credentials::of_client(authority, self.token().as_ref()));
         }
 
         let endpoints = self.endpoints.value.clone();

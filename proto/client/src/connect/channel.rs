@@ -68,7 +68,9 @@ impl Interceptor for CallIdInterceptor {
         if let Some(cluster) = self.connector.expected_cluster() {
             request.metadata_mut().insert(CLUSTER_KEY, cluster.clone());
         }
-        if let Some(token) = self.connector.credentials()
+        if let Some(token) = self
+            .connector
+            .credentials()
             .filter(|_| self.uses_tls)
             .and_then(|tls| tls.authorization.clone())
         {
@@ -174,7 +176,11 @@ impl Client {
             .http2_keep_alive_interval(Duration::from_secs(10))
             .keep_alive_timeout(Duration::from_secs(10));
 
-        let interceptor = CallIdInterceptor { connector: connector.clone(), call_id: None, uses_tls: connector.uses_tls() };
+        let interceptor = CallIdInterceptor {
+            connector: connector.clone(),
+            call_id: None,
+            uses_tls: connector.uses_tls(),
+        };
         let dialer = Dialer::new(connector.clone(), HttpConnector::new(), CONNECT_TIMEOUT);
         let channel = endpoint.connect_with_connector(dialer).await.map_err(|error| {
             distrust_in(&error).unwrap_or_else(|| unreachable(root_cause(&error)))

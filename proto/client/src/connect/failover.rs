@@ -238,7 +238,13 @@ impl FailoverClient {
                 sleep(wait).await;
 
                 let Some(addrs) = addrs else { break client };
-                match Client::connect(&self.connector, &addrs, options.left().min(RECONNECT_TIMEOUT)).await {
+                match Client::connect(
+                    &self.connector,
+                    &addrs,
+                    options.left().min(RECONNECT_TIMEOUT),
+                )
+                .await
+                {
                     Ok(other) => break other,
                     Err(failure) => {
                         failures.unreachable(failure);

@@ -103,7 +103,9 @@ pub fn report_corrupt(connector: &Connector, addr: String, asset: AssetId, hash:
     tokio::spawn(async move {
         let _permit = permit;
         let verify = async {
-            let client = Client::connect(&connector, std::slice::from_ref(&addr), REPORT_TIMEOUT).await.ok()?;
+            let client = Client::connect(&connector, std::slice::from_ref(&addr), REPORT_TIMEOUT)
+                .await
+                .ok()?;
             let chunk = v1::ChunkName { asset: asset.0, hash: hash.0.to_vec() };
             let request = v1::VerifyChunksRequest { chunks: vec![chunk] };
             let mut verified = client.admin().verify_chunks(request).await.ok()?.into_inner();

@@ -14,7 +14,10 @@ use axum::{
     routing::{get, post},
 };
 use tokio::{net::TcpListener, sync::Notify, time::timeout};
-use vs_client::{connect::{chunk::ChunkClient, Connector}, read::gather::read_group};
+use vs_client::{
+    connect::{Connector, chunk::ChunkClient},
+    read::gather::read_group,
+};
 use vs_core::{
     error::ErrorCode,
     group::ChunkGroup,

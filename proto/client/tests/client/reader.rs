@@ -15,7 +15,10 @@ use axum::{
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status, transport::Server};
-use vs_client::{connect::{FailoverClient, chunk::ChunkClient, Connector}, read::{reader::VideoReader, video::VideoManifest}};
+use vs_client::{
+    connect::{Connector, FailoverClient, chunk::ChunkClient},
+    read::{reader::VideoReader, video::VideoManifest},
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -147,7 +150,9 @@ async fn parts_of_a_version_that_is_gone_are_read_from_the_next() {
     let second = reader.part("v0", 1).await.expect("of the next version");
     assert_eq!((second.segments, second.misplaced.len()), (part(1).segments, 1));
     assert_eq!(metadata.loads(), 2, "one at first, and one for the missing part");
-    let bytes = reader.chunk(&ChunkClient::new(&Connector::default()), &first, &first.segments[0].chunks[0]).await;
+    let bytes = reader
+        .chunk(&ChunkClient::new(&Connector::default()), &first, &first.segments[0].chunks[0])
+        .await;
     assert_eq!(bytes.expect("by a part of the version before"), CHUNKS[0]);
     metadata.state().gone = vec![1];
     assert_eq!(code(reader.part("v0", 1).await), ErrorCode::NotFound);

@@ -13,7 +13,10 @@ use tokio::{
 };
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status, transport::Server};
-use vs_client::{connect::{ClientSession, FailoverClient, Connector}, rpc};
+use vs_client::{
+    connect::{ClientSession, Connector, FailoverClient},
+    rpc,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
@@ -292,7 +295,8 @@ async fn read(cluster: &FailoverClient) -> Result<String, Failure> {
 async fn a_change_whose_answer_is_lost_is_sent_again_and_applied_once() {
     let log = Arc::default();
     let node = Node::start(&log, NodeBehavior::Good).await;
-    let session = ClientSession::new(FailoverClient::new(&Connector::default(), vec![node.addr.clone()]));
+    let session =
+        ClientSession::new(FailoverClient::new(&Connector::default(), vec![node.addr.clone()]));
     assert_eq!(rename(&session, "A").await, Ok("A".to_owned()));
     *lock(&node.behavior) = NodeBehavior::ApplyAndDrop;
     assert_eq!(rename(&session, "B").await, Ok("B".to_owned()));
@@ -313,8 +317,10 @@ async fn another_node_finishes_what_a_dead_one_began() {
     let log = Arc::default();
     let first = Node::start(&log, NodeBehavior::Good).await;
     let second = Node::start(&log, NodeBehavior::Good).await;
-    let session =
-        ClientSession::new(FailoverClient::new(&Connector::default(), vec![first.addr.clone(), second.addr.clone()]));
+    let session = ClientSession::new(FailoverClient::new(
+        &Connector::default(),
+        vec![first.addr.clone(), second.addr.clone()],
+    ));
     assert_eq!(rename(&session, "A").await, Ok("A".to_owned()));
     *lock(&first.behavior) = NodeBehavior::ApplyAndDie;
     assert_eq!(rename(&session, "B").await, Ok("B".to_owned()));
@@ -328,7 +334,10 @@ async fn a_minority_ends_it_at_once_and_a_majority_elsewhere_is_found() {
     let cut_off = Node::start(&log, NodeBehavior::Refuse(ErrorCode::NoQuorum)).await;
     let good = Node::start(&log, NodeBehavior::Good).await;
     // no server listens at the second endpoint
-    let alone = FailoverClient::new(&Connector::default(), vec![cut_off.addr.clone(), "127.0.0.1:1".to_owned()]);
+    let alone = FailoverClient::new(
+        &Connector::default(),
+        vec![cut_off.addr.clone(), "127.0.0.1:1".to_owned()],
+    );
     assert_eq!(read(&alone).await.map_err(|failure| failure.code), Err(ErrorCode::NoQuorum));
     let refused = rename(&ClientSession::new(alone), "A").await.expect_err("no quorum");
     assert_eq!(
@@ -336,11 +345,16 @@ async fn a_minority_ends_it_at_once_and_a_majority_elsewhere_is_found() {
         (ErrorCode::NoQuorum, [].as_slice()),
         "nothing was sent, so the outcome is known"
     );
-    let both = FailoverClient::new(&Connector::default(), vec![cut_off.addr.clone(), good.addr.clone()]);
+    let both =
+        FailoverClient::new(&Connector::default(), vec![cut_off.addr.clone(), good.addr.clone()]);
     assert_eq!(read(&both).await, Ok(good.addr.clone()));
     *lock(&cut_off.behavior) = NodeBehavior::Frozen;
     assert_eq!(
-        read(&FailoverClient::new(&Connector::default(), vec![cut_off.addr.clone(), good.addr.clone()])).await,
+        read(&FailoverClient::new(
+            &Connector::default(),
+            vec![cut_off.addr.clone(), good.addr.clone()]
+        ))
+        .await,
         Ok(good.addr)
     );
 }
@@ -349,7 +363,8 @@ async fn a_minority_ends_it_at_once_and_a_majority_elsewhere_is_found() {
 async fn timed_out_write_reports_unknown_outcome() {
     let log = Arc::default();
     let node = Node::start(&log, NodeBehavior::Good).await;
-    let session = ClientSession::new(FailoverClient::new(&Connector::default(), vec![node.addr.clone()]));
+    let session =
+        ClientSession::new(FailoverClient::new(&Connector::default(), vec![node.addr.clone()]));
     assert_eq!(rename(&session, "A").await, Ok("A".to_owned()));
     *lock(&node.behavior) = NodeBehavior::Refuse(ErrorCode::Conflict);
     let refused = rename(&session, "B").await.expect_err("refused");

@@ -10,7 +10,10 @@ use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use tokio::runtime::Handle;
 use uuid::Uuid;
-use vs_client::connect::{chunk::{ChunkClient, PutHeaders}, Connector};
+use vs_client::connect::{
+    Connector,
+    chunk::{ChunkClient, PutHeaders},
+};
 use vs_core::{
     hash::Hash,
     id::{AssetId, Ballot, ClusterId, NodeId, UploadId, Version, VideoId},
@@ -61,7 +64,13 @@ pub(crate) struct VideoLibrary {
 impl VideoLibrary {
     pub(crate) fn new(cluster: ClusterId, leader: NodeId, addr: SocketAddr) -> Self {
         let direct = LogClient::new(cluster, [(leader, &*addr.to_string())], Handle::current());
-        Self { log: direct, chunks: ChunkClient::new(&Connector::default()), addr, leader, uploader: leader }
+        Self {
+            log: direct,
+            chunks: ChunkClient::new(&Connector::default()),
+            addr,
+            leader,
+            uploader: leader,
+        }
     }
 
     /// Creates videos on behalf of a node that never runs. A running node resumes its own uploads

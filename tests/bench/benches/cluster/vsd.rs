@@ -6,7 +6,7 @@ use std::{
 };
 
 use tonic::transport::Channel;
-use vs_client::connect::{Client, ClientSession, FailoverClient, channel::call, Connector};
+use vs_client::connect::{Client, ClientSession, Connector, FailoverClient, channel::call};
 use vs_core::id::{ClusterId, NodeId, VideoId};
 use vs_wire::v1::{self, meta_client::MetaClient};
 use vsd_core_state::meta::Command;

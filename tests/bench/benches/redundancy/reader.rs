@@ -13,7 +13,10 @@ use tokio::{
     time::{MissedTickBehavior, interval},
 };
 use tokio_util::sync::CancellationToken;
-use vs_client::{connect::{FailoverClient, chunk::ChunkClient, Connector}, read::video::VideoManifest};
+use vs_client::{
+    connect::{Connector, FailoverClient, chunk::ChunkClient},
+    read::video::VideoManifest,
+};
 use vs_core::manifest::{ChunkRef, Part};
 
 use crate::common::{BenchResult, table::Samples};
@@ -51,7 +54,10 @@ impl Reader {
         videos: &[String],
     ) -> BenchResult<Self> {
         let chunk_set =
-            Arc::new(runtime.block_on(ChunkSet::of(&FailoverClient::new(&Connector::default(), addrs), videos))?);
+            Arc::new(runtime.block_on(ChunkSet::of(
+                &FailoverClient::new(&Connector::default(), addrs),
+                videos,
+            ))?);
         let stop = CancellationToken::new();
         Ok(Self { stop: stop.clone(), reading: runtime.spawn(read(chunk_set, stop)) })
     }

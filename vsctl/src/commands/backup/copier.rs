@@ -30,7 +30,10 @@ use super::{
     report::{Outcome, Report, Status},
     sidecars,
 };
-use crate::{app::App, commands::download::{names::paths_by_title, file::TrackSource}};
+use crate::{
+    app::App,
+    commands::download::{file::TrackSource, names::paths_by_title},
+};
 
 pub(super) struct Copier<'a> {
     app: &'a App,

@@ -14,7 +14,10 @@ use std::{
 use bytes::Bytes;
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use tokio_util::task::AbortOnDropHandle;
-use vs_client::{connect::{chunk::ChunkClient, Connector}, read::reader::VideoReader};
+use vs_client::{
+    connect::{Connector, chunk::ChunkClient},
+    read::reader::VideoReader,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::{Hash, Hasher},
@@ -83,8 +86,7 @@ pub(crate) struct TrackSource<'a> {
 }
 
 /// Writes the track to standard output.
-pub(crate) async fn to_stdout(
-source: TrackSource<'_>) -> anyhow::Result<()> {
+pub(crate) async fn to_stdout(source: TrackSource<'_>) -> anyhow::Result<()> {
     source.download(&mut Sink::Stdout, 0).await
 }
 

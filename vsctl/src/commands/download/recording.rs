@@ -16,7 +16,10 @@ use vs_core::{
     manifest::{ORIGINAL_TRACK, Track, TrackKind},
 };
 
-use super::{file::{self, WriteMode, file_error, TrackSource}, join::{LocalTrack, join_tracks}};
+use super::{
+    file::{self, TrackSource, WriteMode, file_error},
+    join::{LocalTrack, join_tracks},
+};
 use crate::{app::App, output};
 
 const TRACKS: [&str; 2] = ["v0", "a0"];

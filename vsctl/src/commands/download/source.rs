@@ -10,7 +10,10 @@ use vs_core::{
 };
 use vs_wire::v1;
 
-use super::{file::{self, WriteMode, TrackSource}, recording::{Recording, is_recording}};
+use super::{
+    file::{self, TrackSource, WriteMode},
+    recording::{Recording, is_recording},
+};
 use crate::{app::App, tables::video::short_id};
 
 pub(super) enum Source {
@@ -51,7 +54,8 @@ impl Source {
         match self {
             Self::Stored(track) => {
                 let task = &app.progress_reporter().task("stdout");
-                file::to_stdout(TrackSource { connector: app.connector(), reader, track, task }).await
+                file::to_stdout(TrackSource { connector: app.connector(), reader, track, task })
+                    .await
             }
             Self::Joined(recording) => recording.to_stdout(),
         }

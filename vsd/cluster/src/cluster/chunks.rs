@@ -11,7 +11,10 @@ use std::{
 
 use bytes::Bytes;
 use tokio::time::timeout;
-use vs_client::connect::{Client, chunk::{ChunkClient, ChunkError, PutHeaders}, Connector};
+use vs_client::connect::{
+    Client, Connector,
+    chunk::{ChunkClient, ChunkError, PutHeaders},
+};
 use vs_core::{
     hash::ChunkHash,
     id::{AssetId, NodeId},

@@ -8,7 +8,10 @@ use std::{
 };
 
 use futures::future::join_all;
-use vs_client::{cli::{complete_hint, marker::NodeMarker}, connect::{Client, channel::call, Connector}};
+use vs_client::{
+    cli::{complete_hint, marker::NodeMarker},
+    connect::{Client, Connector, channel::call},
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
@@ -207,7 +210,10 @@ fn explain_loss(lost: Failure, path: &Path, marker: Option<NodeMarker>) -> Failu
 /// The address of a former fellow member that still runs the marker's cluster.
 async fn living_member(marker: &NodeMarker) -> Option<&String> {
     let cluster_at = async |addr: &String| {
-        let client = Client::connect(&Connector::default(), std::slice::from_ref(addr), PROBE_TIMEOUT).await.ok()?;
+        let client =
+            Client::connect(&Connector::default(), std::slice::from_ref(addr), PROBE_TIMEOUT)
+                .await
+                .ok()?;
         let request = v1::StatusRequest { consistency: v1::Consistency::Stale.into() };
         match call(PROBE_TIMEOUT, client.admin().status(request)).await {
             // it does not say which cluster it is, so it may be this one

@@ -131,7 +131,9 @@ impl RepairService {
             .leader
             .and_then(|leader| cluster.members.into_iter().find(|member| member.id == leader));
         match leader {
-            Some(leader) if !forwarded => Client::connect(self.meta.connector(), &[leader.addr], LEADER_TIMEOUT).await,
+            Some(leader) if !forwarded => {
+                Client::connect(self.meta.connector(), &[leader.addr], LEADER_TIMEOUT).await
+            }
             Some(leader) => {
                 let what =
                     format!("{} is no longer the leader; {} is", self.node, NodeId(leader.id));

@@ -21,11 +21,8 @@ const JOB_COLUMNS: [&str; 5] = ["Job", "State", "Progress", "Kind", "Description
 
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let operations = &gateway.operations;
-    let (overview, of_node, jobs) = tokio::join!(
-        operations.overview(&call),
-        Box::pin(gateway.node_checks.get_with((), operations.check_this_node(&call, false))),
-        gateway.open_jobs(),
-    );
+    let (overview, of_node, jobs) =
+        tokio::join!(operations.overview(&call), gateway.node_checks(&call), gateway.open_jobs(),);
     let Overview { safety, mut checks, status, repair } = overview?;
     checks.extend(of_node);
     let cluster = gateway.node.meta.cluster_state();

@@ -73,7 +73,8 @@ impl Uploader {
 
         if handle.session.node != self.node().0 && !is_over(handle.session.state()) {
             let addrs = [handle.session.node_addr.clone()];
-            handle.other_node = Some(Client::connect(self.meta().connector(), &addrs, CALL_TIMEOUT).await?);
+            handle.other_node =
+                Some(Client::connect(self.meta().connector(), &addrs, CALL_TIMEOUT).await?);
             handle.refresh().await?;
         }
         Ok(handle)

@@ -110,7 +110,9 @@ impl Uploader {
         }
 
         let begin = rpc!(upload.begin);
-        let answer = FailoverClient::new(self.meta().connector(), uploaders).query(FORWARD_TIMEOUT, request, begin).await?;
+        let answer = FailoverClient::new(self.meta().connector(), uploaders)
+            .query(FORWARD_TIMEOUT, request, begin)
+            .await?;
         answer
             .value
             .session

@@ -7,6 +7,7 @@ use tokio::{
     sync::{OwnedMappedMutexGuard, OwnedMutexGuard, watch},
 };
 use tokio_util::sync::CancellationToken;
+use vs_client::connect::Connector;
 use vs_core::{
     error::Failure,
     id::{ClusterId, NodeId},
@@ -36,7 +37,6 @@ use vsd_core_state::{
     },
     timing::Timing,
 };
-use vs_client::connect::Connector;
 
 use super::{
     audit::AuditLog,

@@ -143,7 +143,8 @@ pub(crate) async fn start_raft(options: MetaOptions) -> Result<Arc<MetaNode>, Op
     let incarnation = existing.map_or(options.incarnation, |cluster| cluster.incarnation.into());
     let me = PeerIdentity { cluster: options.cluster, incarnation, node };
     let connector = options.tls.connector.clone();
-    let peers = Peers::new(me, connector, options.source_ip, options.dir.parent(), Handle::current());
+    let peers =
+        Peers::new(me, connector, options.source_ip, options.dir.parent(), Handle::current());
     for (seed, addr) in &options.seeds {
         peers.set_addr(*seed, addr);
     }

@@ -27,7 +27,15 @@ use tonic::{
     metadata::{MetadataMap, MetadataValue},
     transport::{Channel, Endpoint, Uri},
 };
-use vs_client::{cli::complete_hint, connect::{connection::{self, NodeStream, open_stream}, tls::{Credentials, distrust_in}, Connector}, span::add_traceparent};
+use vs_client::{
+    cli::complete_hint,
+    connect::{
+        Connector,
+        connection::{self, NodeStream, open_stream},
+        tls::{Credentials, distrust_in},
+    },
+    span::add_traceparent,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{ClusterId, NodeId},

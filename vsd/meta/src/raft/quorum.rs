@@ -5,9 +5,9 @@ use std::{collections::BTreeMap, time::Duration};
 use futures::future::join_all;
 use openraft::ServerState;
 use tokio::runtime::Handle;
+use vs_client::connect::Connector;
 use vs_core::id::NodeId;
 use vs_wire::v1;
-use vs_client::connect::Connector;
 
 use super::{
     leadership::Leadership,

@@ -22,7 +22,11 @@ use serde::{Deserialize, Serialize};
 use tokio::net::TcpStream;
 use tokio_rustls::LazyConfigAcceptor;
 use tokio_util::sync::CancellationToken;
-use vs_client::connect::{connection::NodeStream, tls::{CLUSTER_NAME, Credentials, PROVIDER, ignoring_dates}, Connector};
+use vs_client::connect::{
+    Connector,
+    connection::NodeStream,
+    tls::{CLUSTER_NAME, Credentials, PROVIDER, ignoring_dates},
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,

@@ -32,7 +32,7 @@ use super::{
     scratch::scratch_error,
     source::Content,
 };
-use crate::commands::download::file::{fetch_in_order, TrackSource};
+use crate::commands::download::file::{TrackSource, fetch_in_order};
 
 /// What is encrypted as one message, and read by one request. It is part of the format.
 const BLOCK_BYTES: usize = 8 << 20;

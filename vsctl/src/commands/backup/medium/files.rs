@@ -21,7 +21,7 @@ use super::{
     scratch::{Scratch, scratch_error},
     source::Content,
 };
-use crate::commands::download::file::{file_error, has_content, TrackSource};
+use crate::commands::download::file::{TrackSource, file_error, has_content};
 
 #[derive(Debug)]
 pub(crate) struct Medium {

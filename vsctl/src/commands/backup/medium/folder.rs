@@ -14,7 +14,10 @@ use vs_core::{
 };
 
 use super::source::OWN;
-use crate::{app::App, commands::download::file::{WriteMode, file_error, to_file, TrackSource}};
+use crate::{
+    app::App,
+    commands::download::file::{TrackSource, WriteMode, file_error, to_file},
+};
 
 /// Creates the folders of a backup, and keeps a second `create` out while the returned file is
 /// open.

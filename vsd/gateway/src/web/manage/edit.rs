@@ -201,8 +201,7 @@ async fn apply(
             return gateway.library().change(call, &video.id, change, false).await.map(drop);
         }
     };
-    let chosen_before = (before.audience == Some(Audience::Chosen)).then_some(&before.viewer[..]);
-    gateway.access.edit_video_and_viewers(call, &video.id, edit, chosen_before, viewers).await
+    gateway.access.edit_video_and_viewers(call, &video.id, edit, viewers).await
 }
 
 pub(crate) async fn remove_track(

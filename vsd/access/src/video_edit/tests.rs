@@ -1,0 +1,119 @@
+use std::sync::Arc;
+
+use vs_core::{error::ErrorCode, hash::Hash, id::AccountId};
+use vsd_base::web_address::WebAddress;
+use vsd_cluster::testing::call_of;
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{AccessCommand, AccountChanges, table::TlsStage},
+};
+use vsd_library::testing::TempLibrary;
+use vsd_meta::testing::propose_accepted;
+
+use super::*;
+use crate::logins::Logins;
+
+/// A library with three accounts, and the video "Party", which `ana` and `ben` see.
+struct Household {
+    service: AccessService,
+    call: Call,
+    library: TempLibrary,
+}
+
+impl Household {
+    async fn new() -> Self {
+        let library = TempLibrary::new().await;
+        let meta = library.node.meta.clone();
+        library.add_video("Party").await;
+
+        let account = |number| AccountId::from_random([number; 16]);
+        let add = |number, name: &str| AccessCommand::AccountAdd {
+            account: account(number),
+            name: name.to_owned(),
+            changes: AccountChanges::default(),
+        };
+        let authority = Hash([9; 32]);
+        for command in [
+            AccessCommand::AdminToken { account: account(1), hash: Hash([1; 32]) },
+            AccessCommand::Secure { authority, replaces: None, goal: TlsStage::Accepting },
+            add(2, "ana"),
+            add(3, "ben"),
+            add(4, "cem"),
+        ] {
+            propose_accepted(&meta, command.into()).await;
+        }
+
+        let config = &library.node.config;
+        let service = AccessService {
+            meta,
+            library: (*library).clone(),
+            logins: Arc::new(Logins::new(config).expect("the defaults are valid")),
+            web_address: WebAddress::new(config),
+        };
+        let call = call_of(Caller::Anybody);
+        service.choose_viewers(&call, "Party", chosen(&["ana", "ben"])).await.expect("accepted");
+        Self { service, call, library }
+    }
+
+    async fn edit(&self, edit: Edit, viewers: NewViewers) -> Result<(), Failure> {
+        self.service.edit_video_and_viewers(&self.call, "Party", edit, viewers).await
+    }
+
+    /// Who sees the video with this title.
+    async fn viewers(&self, title: &str) -> Vec<String> {
+        let video = self.library.find(&Caller::Anybody, title).await.expect("it is there");
+        let everyone = ["ana", "ben", "cem"].map(str::to_owned);
+        present_viewers(&self.service.meta.local().view(), &video, &everyone).expect("they exist")
+    }
+}
+
+fn chosen(names: &[&str]) -> NewViewers {
+    NewViewers::Chosen(names.iter().map(|name| (*name).to_owned()).collect())
+}
+
+fn retitle(title: &str) -> Edit {
+    Edit { title: Some(title.to_owned()), ..Edit::default() }
+}
+
+/// The title is longer than any that is allowed.
+fn invalid_edit() -> Edit {
+    retitle(&"x".repeat(100_000))
+}
+
+#[tokio::test]
+async fn an_edit_changes_the_video_and_its_viewers() {
+    let household = Household::new().await;
+
+    household.edit(retitle("Feast"), chosen(&["ana", "cem"])).await.expect("accepted");
+
+    assert_eq!(household.viewers("Feast").await, ["ana", "cem"]);
+}
+
+#[tokio::test]
+async fn a_refused_edit_has_taken_access_and_given_none() {
+    let household = Household::new().await;
+
+    household.edit(invalid_edit(), chosen(&["ana", "cem"])).await.expect_err("too long");
+
+    assert_eq!(household.viewers("Party").await, ["ana"]);
+}
+
+#[tokio::test]
+async fn a_refused_edit_does_not_open_a_video_to_everyone() {
+    let household = Household::new().await;
+
+    household.edit(invalid_edit(), NewViewers::Everyone).await.expect_err("too long");
+
+    assert_eq!(household.viewers("Party").await, ["ana", "ben"]);
+}
+
+#[tokio::test]
+async fn an_edit_of_another_revision_changes_nothing() {
+    let household = Household::new().await;
+    let edit = Edit { if_revision: 99, ..retitle("Feast") };
+
+    let refused = household.edit(edit, chosen(&["cem"])).await.expect_err("it has changed");
+
+    assert_eq!(refused.code, ErrorCode::Conflict);
+    assert_eq!(household.viewers("Party").await, ["ana", "ben"]);
+}
