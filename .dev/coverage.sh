@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the simulator's line coverage of the three core crates. Test-only code (feature `sim`: simulated disk, model,
+# Measures the simulator's line coverage of the core crates. Test-only code (feature `sim`: simulated disk, model,
 # fuzzers) is excluded.
 #
 #   .dev/coverage.sh [SEEDS]     default: 0..200
@@ -23,7 +23,7 @@ import json, sys
 root, path = sys.argv[1:]
 files = json.load(open(path))["data"][0]["files"]
 cores = {"vs-core": "proto/core/src/", "vsd-core": "vsd/core/", "vsplay-core": "vsplay/core/src/"}
-for_tests = ("superblock/sim.rs", "superblock/fuzz.rs", "superblock/model", "upload/mux.rs")
+for_tests = ("engine/src/testing/", "state/src/testing/")
 total = [0, 0]
 for name, below in cores.items():
     rows = []
