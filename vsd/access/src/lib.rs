@@ -2,11 +2,12 @@
 //!
 //! A request is let in in three steps:
 //! 1. [`credential`] finds its token, session cookie or link, and the caller that this stands for.
-//! 2. The gate (`port/gate.rs`, with its rules in `port/pass.rs`) checks that the caller has what
-//!    the route needs, and is within its rate limits. An HTTP route says what it needs in
-//!    `gateway/routes.rs`, and an RPC in `vsd_core_state::access::routes`.
-//! 3. The operation gets the caller as an argument. `library/find.rs` then treats a video that the
-//!    caller may not see as missing, by the rules of [`vsd_core_state::access::caller::Caller`].
+//! 2. The gate (`vsd/src/port/gate.rs`, with its rules in `pass.rs`) checks that the caller has
+//!    what the route needs, and is within its rate limits. An HTTP route says what it needs in
+//!    `vsd/gateway/src/routes.rs`, and an RPC in `vsd_core_state::access::routes`.
+//! 3. The operation gets the caller as an argument. `vsd/library/src/library/find.rs` then treats a
+//!    video that the caller may not see as missing, by the rules of
+//!    [`vsd_core_state::access::caller::Caller`].
 //!
 //! The gate marks the answer to a token as private for caches, and breaks off its body if the token
 //! is revoked meanwhile.

@@ -1,4 +1,4 @@
-//! [`EventService`], which the other files of this folder give its operations.
+//! [`EventService`], which the other files of this crate give its operations.
 
 use vsd_meta::Meta;
 

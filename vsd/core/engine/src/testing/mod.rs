@@ -1,5 +1,5 @@
-//! Test tools: a simulated disk, a model test of the engine, fuzz targets, small MP4 files and an
-//! in-memory cluster. Not used by product code.
+//! Test tools: a simulated disk, a model test of the engine, and fuzz targets. Not used by product
+//! code.
 
 #[cfg(any(test, feature = "sim"))]
 pub mod disk;

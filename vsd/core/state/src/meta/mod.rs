@@ -2,7 +2,7 @@
 //! change it.
 //!
 //! The log is a list of [`CommandEntry`]s, which are applied one by one to an ordered [`KvStore`].
-//! Raft, which replicates and stores the log, is in `vsd::raft`.
+//! Raft, which replicates and stores the log, is in `vsd_meta::raft`.
 //!
 //! Invariants:
 //! - CON-2: [`apply`](apply::apply) is deterministic and total. It reads nothing but the tables and
