@@ -182,7 +182,7 @@ impl AdminService {
 
 #[derive(Debug, Default)]
 struct Progress {
-    /// Empty when the leader does not answer.
+    /// The rates of the running jobs. It is empty when the leader does not answer.
     rates: Rates,
     move_blockers: Vec<String>,
 }
@@ -190,7 +190,7 @@ struct Progress {
 /// For each job its bytes per second, and the milliseconds left.
 type Rates = BTreeMap<u64, (u64, Option<u64>)>;
 
-/// A remove job shows the progress of the drain that it waits for.
+/// The job as it is shown. A remove job gets the progress of the drain that it waits for.
 fn with_drain_progress(view: &View<'_>, job: JobRecord) -> Result<JobRecord, Failure> {
     let after = job.depends_on.filter(|_| job.kind == JobKind::Remove);
     let Some(drain) = after.map_or(Ok(None), |after| view.job(after))? else { return Ok(job) };

@@ -41,7 +41,7 @@ pub struct Overview {
     pub safety: Safety,
     pub checks: Vec<v1::Check>,
     pub status: v1::StatusResponse,
-    /// None without a leader that answers.
+    /// The state of repair, or `None` without a leader that answers.
     pub repair: Option<v1::RepairStatusResponse>,
 }
 

@@ -22,7 +22,7 @@ impl AdminService {
         self.repair.control_repair(request).await
     }
 
-    /// The same for rebalancing.
+    /// Gives an order to the leader's rebalancing, and returns what that does now.
     #[boxed]
     pub(crate) async fn command_rebalance(
         &self,
@@ -35,7 +35,7 @@ impl AdminService {
         self.repair.control_rebalance(request).await
     }
 
-    /// The same for the scrub or the compaction of this node.
+    /// Gives an order to the scrub or the compaction of this node.
     #[boxed]
     pub(crate) async fn command_maintenance(
         &self,

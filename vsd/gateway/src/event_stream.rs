@@ -35,9 +35,9 @@ use crate::state::Shared;
 
 pub(crate) const LAST_EVENT_ID: Header =
     Header::optional("Last-Event-ID", "As `since`, which it overrides.");
-/// A busy log does not wake each follower for each entry.
+/// How long events are gathered, so that a busy log does not wake each follower for each entry.
 const GATHER_TIME: Duration = Duration::from_millis(20);
-/// A client is told so often how far the stream has got, also if none of the events were for it.
+/// How often a client is told how far the stream has got, even if none of the events were for it.
 const MARK_INTERVAL: Duration = Duration::from_secs(600);
 
 type Client = mpsc::Sender<Result<Event, Infallible>>;

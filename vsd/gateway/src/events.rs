@@ -40,7 +40,7 @@ pub(crate) async fn follow(State(gateway): Shared, call: Call) -> Reply {
     Ok(Sse::new(ReceiverStream::new(events)).keep_alive(KeepAlive::default()).into_response())
 }
 
-/// Runs until the client has gone or the node stops.
+/// Sends each part of the state whenever it changes, until the client has gone or the node stops.
 async fn send_changes(
     gateway: Arc<Gateway>,
     caller: &Caller,

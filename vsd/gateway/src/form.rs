@@ -40,11 +40,12 @@ use crate::{
     uploads::{begin_request, url_of},
 };
 
-/// Any other name is refused: a mistyped `private` must not publish the video.
+/// The names of the form's text fields. Any other name is refused: a mistyped `private` must not
+/// publish the video.
 const TEXT_FIELDS: [&str; 7] =
     ["private", "title", "description", "tags", "folder", "renditions", "redundancy"];
 const FIELD_BYTES_MAX: usize = 64 << 10;
-/// The parser holds all that it has not understood.
+/// The most that the parser of a form may hold. It holds all that it has not understood.
 const HELD_BYTES_MAX: usize = 16 * APPEND_BYTES_MAX;
 
 /// The bytes of a file, for the OpenAPI file.

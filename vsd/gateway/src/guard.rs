@@ -27,7 +27,7 @@ use vsd_core_state::access::{caller::Caller, routes::matches_route};
 
 use crate::{admin::routes::is_administration, web::parts::errors::problem_page};
 
-/// Rises when a route or a key goes, or changes its meaning.
+/// The version of the HTTP API. It rises when a route or a key goes, or changes its meaning.
 pub(crate) const API_VERSION: &str = "1";
 
 const DEFAULT_HEADERS: [(&str, &str); 7] = [
@@ -40,14 +40,16 @@ const DEFAULT_HEADERS: [(&str, &str); 7] = [
     ("vs-api-version", API_VERSION),
     ("x-content-type-options", "nosniff"),
 ];
-/// The wildcard does not cover `Authorization`. Cookies are never allowed.
+/// The headers for a site that may use the API. The wildcard does not cover `Authorization`.
+/// Cookies are never allowed.
 const CORS_HEADERS: [(&str, &str); 3] = [
     ("access-control-allow-methods", "*"),
     ("access-control-allow-headers", "*, authorization"),
     ("access-control-expose-headers", "*"),
 ];
 
-/// A Chromecast or the page of another site may read below a link, and do nothing else.
+/// The headers for an answer below a link. A Chromecast or the page of another site may read below
+/// a link, and do nothing else.
 const LINK_CORS_HEADERS: [(&str, &str); 5] = [
     ("access-control-allow-origin", "*"),
     ("access-control-allow-methods", "GET, HEAD"),
@@ -146,7 +148,8 @@ impl AllowedNames {
             .hint("use its IP address, or add the name to gateway.hosts"))
     }
 
-    /// The page of a gateway that has died goes on playing here.
+    /// Whether a site is a node of this cluster. The page of a gateway that has died goes on
+    /// playing here.
     fn is_node(&self, site: &str) -> bool {
         let numeric = site.strip_prefix("localhost:").map(|port| format!("127.0.0.1:{port}"));
         let is_it = |node: &v1::NodeInfo| {

@@ -24,7 +24,7 @@ pub(crate) struct Page<T> {
 }
 
 impl<T> Page<T> {
-    /// `next_page_token` is empty on the last page.
+    /// A page of these items. `next_page_token` is empty on the last page.
     pub(crate) fn new(items: impl Iterator<Item = T>, next_page_token: &str) -> Self {
         Self { items: items.collect(), next: non_empty(next_page_token) }
     }

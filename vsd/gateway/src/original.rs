@@ -118,8 +118,8 @@ async fn send_range(
     })
 }
 
-/// By the container that ffprobe has found. The name of the file chooses only where ffprobe has one
-/// name for several.
+/// The media type of a file, by the container that ffprobe has found. The name of the file chooses
+/// only where ffprobe has one name for several.
 fn media_type(container: &str, file_name: &str, is_audio_only: bool) -> &'static str {
     let extension = file_name.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase());
     let family = container.split(',').next().unwrap_or_default();
@@ -148,7 +148,8 @@ fn media_type(container: &str, file_name: &str, is_audio_only: bool) -> &'static
     }
 }
 
-/// RFC 6266, with a plain name for clients that know no other.
+/// The `Content-Disposition` of a download (RFC 6266), with a plain name for clients that know no
+/// other.
 fn attachment(file_name: &str) -> String {
     let plain =
         file_name.replace(|c: char| !c.is_ascii_alphanumeric() && !" .-()".contains(c), "_");

@@ -95,7 +95,7 @@ impl SidecarForm {
     }
 }
 
-/// Adds none of the files if one of them cannot be read.
+/// Adds subtitle files and a poster to a video. It adds none of them if one cannot be read.
 pub(crate) async fn add(
     State(gateway): Shared,
     call: Call,
@@ -138,7 +138,8 @@ pub(crate) async fn set_poster(
     Ok(json(&VideoDetail::new(library.detail(&call.caller, &id, Consistency::Linearizable).await?)))
 }
 
-/// With tus the last byte finishes an upload, so the sidecars have to come together with it.
+/// Finishes an upload with its last bytes and its sidecars. With tus the last byte finishes an
+/// upload, so the sidecars have to come together with it.
 pub(crate) async fn finish_upload(
     State(gateway): Shared,
     call: Call,

@@ -36,16 +36,18 @@ use vsd_library::{
 };
 use vsd_meta::meta::memo::Memo;
 
-/// Thumbnails and indexes each get this part of the cache.
+/// `gateway.cache` is divided by this for the cache of thumbnails, and for that of indexes.
 const SMALL_CACHE_DIVISOR: u64 = 8;
 const COUNTED_VIDEOS_MAX: u64 = 10_000;
-/// The checks of a node write to its disks, so the status page does not repeat them each second.
+/// How long the results of this node's checks are kept. The checks of a node write to its disks, so
+/// the status page does not repeat them each second.
 const NODE_CHECKS_TTL: Duration = Duration::from_secs(300);
 const EVENT_STREAMS_MAX: usize = 64;
 const FOLLOWERS_MAX: usize = 256;
 const CHECKED_BODIES_MAX: usize = 4;
 
-/// It also has the number of tracks, and the size of an unfinished video. Both grow within one version.
+/// The key of an opened video in the cache. Besides the version, it has the number of tracks and
+/// the size of an unfinished video, because both grow within one version.
 type MediaKey = (VideoId, AssetId, Version, usize, Option<u64>);
 
 /// The gateway, as a handler takes it.
@@ -61,7 +63,7 @@ pub struct Gateway {
     pub(crate) node_checks: Cache<(), Vec<v1::Check>>,
     media: Cache<MediaKey, Arc<Media>>,
     playing: Memo<VideoId, (Arc<VideoRecord>, Arc<Media>)>,
-    /// Since this node has started.
+    /// The bytes of each video that this node has served since it started.
     pub(crate) served_bytes: Cache<VideoId, Arc<AtomicU64>>,
     pub(crate) all_served_bytes: Arc<AtomicU64>,
     pub(crate) event_slots: Arc<Semaphore>,
@@ -150,7 +152,8 @@ impl Gateway {
         self.open_found(state.find_playable(caller, name)?).await
     }
 
-    /// All callers share the cache, so this takes only a video whose caller was checked.
+    /// Opens a video that was already looked up. All callers share the cache, so this takes only a
+    /// video whose caller was checked.
     pub(crate) async fn open_found(&self, found: PlayableVideo) -> Result<Arc<Media>, Failure> {
         let id = found.video.id;
         let asset = &found.asset;

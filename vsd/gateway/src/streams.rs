@@ -70,7 +70,8 @@ pub(crate) async fn hls_of_all(
     master_playlist(&gateway, &call, &name, Audience::All, watching).await
 }
 
-/// A stream has the address that its recording will have.
+/// Answers with the master playlist of a video or a live stream. A stream has the address that its
+/// recording will have.
 async fn master_playlist(
     gateway: &Gateway,
     call: &Call,
@@ -160,7 +161,8 @@ impl TrackFile {
     }
 }
 
-/// The path has the version of the track, so caches may keep its files for ever.
+/// Answers with a file of a track. The path has the version of the track, so caches may keep its
+/// files for ever.
 pub(crate) async fn track_file(
     State(gateway): Shared,
     call: Call,
@@ -194,7 +196,7 @@ struct TrackRequest<'a> {
 }
 
 impl TrackRequest<'_> {
-    /// `None` if `media` has no such track in this version.
+    /// The answer with the file, or `None` if `media` has no such track in this version.
     async fn answer(&self, media: &Arc<Media>) -> Result<Option<Response>, Failure> {
         let Ok(presentation) = media.playable() else { return Ok(None) };
         let is_meant = |track: &&Track| {

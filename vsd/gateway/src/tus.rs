@@ -45,7 +45,7 @@ pub(crate) const CHECKSUM: Header =
 pub(crate) const BYTES_TYPE: &str = "application/offset+octet-stream";
 
 const VERSION: &str = "1.0.0";
-/// A body with a checksum is held in memory until it is verified.
+/// The largest body with a checksum. Such a body is held in memory until it is verified.
 const CHECKED_BYTES_MAX: usize = 32 << 20;
 const CHECKED_BODY_TIMEOUT: Duration = Duration::from_secs(600);
 const CHECKSUM_MISMATCH: u16 = 460;

@@ -20,7 +20,7 @@ use vsd_base::{
 
 use crate::state::Shared;
 
-/// `fields` are those of the form, or the metadata of tus.
+/// The request that begins an upload. `fields` are those of the form, or the metadata of tus.
 pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::BeginRequest, Failure> {
     let field = |name| fields.get(name).cloned().unwrap_or_default();
     let tags = field("tags");

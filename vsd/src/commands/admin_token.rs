@@ -19,7 +19,7 @@ use super::config_flags::ConfigFlags;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Asks the running node, with the certificate of that node.
+/// Runs `vsd admin-token`. It asks the running node, with the certificate of that node.
 #[tokio::main(flavor = "current_thread")]
 pub(crate) async fn run(flags: &ConfigFlags) -> Result<(), Failure> {
     let config = flags.load()?;

@@ -32,8 +32,8 @@ use super::stopped_node::{
 const PREFIX_DIGITS_MIN: usize = 8;
 /// Most candidates named when a prefix is ambiguous.
 const CANDIDATES_MAX: usize = 10;
-/// A running node may move the chunks of a superblock and remove it meanwhile: then the scan is
-/// repeated.
+/// How often a scan is tried. A running node may move the chunks of a superblock and remove it
+/// meanwhile, and then the scan is repeated.
 const ATTEMPTS: usize = 3;
 
 #[derive(Debug, Subcommand)]

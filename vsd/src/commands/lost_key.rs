@@ -114,7 +114,8 @@ pub(crate) fn main(args: &LostKeyArgs) -> Result<(), Failure> {
     print(&(report + &next_steps(&set_aside_folders)))
 }
 
-/// The order matters: while the node is stopped, the cluster still counts its chunks as there.
+/// The steps that the operator has to take next. The order matters: while the node is stopped, the
+/// cluster still counts its chunks as there.
 fn next_steps(set_aside_folders: &[String]) -> String {
     let mut steps = format!("  1. start the node: {}\n", complete_hint("vsd serve"));
     if set_aside_folders.is_empty() {
@@ -132,7 +133,7 @@ fn next_steps(set_aside_folders: &[String]) -> String {
     steps
 }
 
-/// A file that is there may still hold a key.
+/// Adds the hint for a key file that cannot be read. A file that is there may still hold a key.
 fn unreadable(failure: Failure, file: &Path) -> Failure {
     let file = shell_quote_path(file);
     failure.hint(format!(

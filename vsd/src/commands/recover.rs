@@ -108,7 +108,7 @@ fn finish(data: &mut DataDir, incarnation: u64) -> Result<(), Failure> {
     print(&format!("{node} is the only node of cluster {cluster}, incarnation {incarnation}\n"))
 }
 
-/// Needs `--yes`, or the beginning of the cluster's id typed on a terminal.
+/// Asks for confirmation: `--yes`, or the beginning of the cluster's id typed on a terminal.
 fn confirm(yes: bool, identity: &NodeIdentity) -> Result<(), Failure> {
     if yes {
         return Ok(());

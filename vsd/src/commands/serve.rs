@@ -566,7 +566,7 @@ async fn bind_web_port(config: &Config) -> Result<Option<TcpListener>, Failure> 
     }
 }
 
-/// `other` is the flag that the error suggests for choosing another port.
+/// Listens on an address. `other` is the flag that the error suggests for choosing another port.
 async fn bind(addr: SocketAddr, other: &str) -> Result<TcpListener, Failure> {
     TcpListener::bind(addr).await.map_err(|error| {
         Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))
@@ -635,8 +635,8 @@ async fn report_failed_fsyncs(
     }
 }
 
-/// A new library begins at the lowest command version, and its leader raises that a moment later.
-/// A script's first command may be quicker, so this does it before any is answered.
+/// Raises the command version before any request is answered. A new library begins at the lowest
+/// version, and its leader raises that a moment later, but a script's first command may be quicker.
 async fn raise_version_if_due(meta: &Meta) {
     if meta.leader_term().is_some()
         && let Err(failure) = meta.take_upgrade_step().await

@@ -169,13 +169,13 @@ fn file_error(file: &Path, error: &io::Error) -> Failure {
 
 /// A snapshot that was read and checked to its end.
 struct Checked {
-    /// It is ready to be read again.
+    /// The snapshot's file, which is ready to be read again.
     file: File,
     bytes: u64,
     /// Its last entry.
     index: u64,
     saved: Option<SnapshotInfo>,
-    /// Present if it comes from a tier.
+    /// The head of a snapshot that comes from a tier.
     head: Option<Head>,
 }
 

@@ -6,8 +6,9 @@ use vs_core::error::{ErrorCode, Failure};
 use vsd_core_state::timing::Timing;
 use vsd_meta::raft::elections::RAFT_HEARTBEAT_INTERVAL;
 
-/// This is a variable and no key of the configuration, so that the nodes of `vsd dev` inherit it
-/// and earlier builds in a mixed cluster ignore it.
+/// The environment variable that selects the short waits of tests. It is no key of the
+/// configuration, so that the nodes of `vsd dev` inherit it and earlier builds in a mixed cluster
+/// ignore it.
 const VARIABLE: &str = "VS_TEST_TIMING";
 
 pub(crate) fn timing_from_environment() -> Result<Timing, Failure> {
@@ -27,8 +28,8 @@ pub(crate) fn timing_from_environment() -> Result<Timing, Failure> {
     }
 }
 
-/// Heartbeats are most of what an idle cluster costs. All nodes of a test have the same election
-/// timeout, so a longer one can do with fewer of them.
+/// The time between two heartbeats of Raft. Heartbeats are most of what an idle cluster costs. All
+/// nodes of a test have the same election timeout, so a longer one can do with fewer of them.
 pub(crate) fn heartbeat_interval(timing: Timing, election_timeout: Duration) -> Duration {
     if timing == Timing::SHORT { election_timeout / 4 } else { RAFT_HEARTBEAT_INTERVAL }
 }

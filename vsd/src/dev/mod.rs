@@ -214,7 +214,8 @@ fn signals() -> std::io::Result<Signals> {
     Ok(receiver)
 }
 
-/// Another daemon on the port would look like a node that is ready.
+/// Checks that nothing listens on an address. Another daemon on the port would look like a node
+/// that is ready.
 fn check_free(addr: &str) -> Result<(), Failure> {
     std::net::TcpListener::bind(addr).map(drop).map_err(|error| {
         Failure::new(ErrorCode::Conflict, format!("cannot listen on {addr}"))

@@ -45,7 +45,8 @@ impl<'a> PendingEntry<'a> {
         }))
     }
 
-    /// A change that another node has passed on was recorded there.
+    /// Whether the request is a change that this node has to record. A change that another node has
+    /// passed on was recorded there.
     fn is_own_change(&self) -> bool {
         let is_of_node = matches!(self.call.caller, Caller::Node(_));
         let is_forwarded = is_of_node && !self.pass.route.starts_with("/vs.v1.Access/");

@@ -83,7 +83,8 @@ impl Gate {
         }
     }
 
-    /// Keeps one stranger from taking all connections, which the other nodes need too.
+    /// Counts a connection against the limit for its address. That keeps one stranger from taking
+    /// all connections, which the other nodes need too.
     pub(super) fn count_connection(&self, peer: IpAddr) -> Result<Option<Counted<IpAddr>>, ()> {
         if self.meta.tls().is_open() || self.proxies.iter().any(|network| network.contains(&peer)) {
             return Ok(None);
@@ -185,8 +186,8 @@ impl Gate {
     }
 }
 
-/// Only browsers name an origin. No web page may reach gRPC, which has none of the gateway's checks
-/// against other sites.
+/// Whether a request goes to gRPC. Only browsers name an origin. No web page may reach gRPC, which
+/// has none of the gateway's checks against other sites.
 fn is_grpc(connection: Connection, request: &Request) -> bool {
     let headers = request.headers();
     let content_type = header_text(headers, header::CONTENT_TYPE).unwrap_or("");
@@ -194,7 +195,7 @@ fn is_grpc(connection: Connection, request: &Request) -> bool {
     content_type.starts_with("application/grpc") && !is_from_browser
 }
 
-/// For a browser that was given the address without `https://`.
+/// The redirect to HTTPS, for a browser that was given the address without `https://`.
 fn to_https(connection: Connection, request: &Request) -> Option<Response> {
     let asks_for_page = request.method() == Method::GET && wants_page(request.headers());
     if !(connection.needs_tls() && asks_for_page) {
@@ -215,7 +216,7 @@ fn error_of(response: &Response) -> Option<ErrorCode> {
     (status.code() != tonic::Code::Ok).then(|| failure_from_status(&status).code)
 }
 
-/// A shared cache would give the answer to anybody.
+/// Marks an answer as private, because a shared cache would give it to anybody.
 fn keep_from_shared_caches(response: &mut Response) {
     let caching = match header_text(response.headers(), header::CACHE_CONTROL) {
         Some(CACHE_FOR_EVER) => "private, max-age=31536000, immutable",

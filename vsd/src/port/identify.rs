@@ -20,7 +20,7 @@ pub(super) struct Connection {
     pub(super) peer: IpAddr,
     pub(super) transport: Transport,
     pub(super) is_web_port: bool,
-    /// The library required no tokens when it was made.
+    /// Whether the library required no tokens when the connection was made.
     pub(super) was_open: bool,
 }
 
@@ -53,7 +53,8 @@ impl Connection {
     }
 }
 
-/// A library without accounts is safe on loopback only while nothing passes requests on to it.
+/// Refuses a request that has come through a proxy. A library without accounts is safe on loopback
+/// only while nothing passes requests on to it.
 pub(super) fn check_not_proxied(request: &Request, own_hosts: &[String]) -> Result<(), Failure> {
     let Some(why) = sign_of_proxy(request, own_hosts) else { return Ok(()) };
 

@@ -18,14 +18,15 @@ use bytes::Bytes;
 use futures::StreamExt;
 use hyper::body::{Frame, SizeHint};
 
-/// A client stops sending when it sees the answer, so only what is on its way has to be read.
+/// The most that is read of a body that its handler has dropped. A client stops sending when it
+/// sees the answer, so only what is on its way has to be read.
 const LINGER_BYTES_MAX: usize = 16 << 20;
 const LINGER_TIME_MAX: Duration = Duration::from_secs(5);
 
 struct Lingering {
     body: Body,
-    /// False while the client waits for `100 Continue`, which reading would send, and after the
-    /// end.
+    /// Whether the client is sending the body. It is false while the client waits for `100
+    /// Continue`, which reading would send, and after the end.
     is_arriving: bool,
 }
 

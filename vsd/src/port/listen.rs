@@ -36,14 +36,14 @@ use super::{gate::Gate, identify::Connection};
 const CONNECTION_LIMITS: (usize, usize) = (4_096, 50_000);
 /// Calls at a time on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 256;
-/// hyper's default windows cap an upload near 1 MB a round trip.
+/// The window of one HTTP/2 stream. hyper's default windows cap an upload near 1 MB a round trip.
 const STREAM_WINDOW_BYTES: u32 = 8 << 20;
 const CONNECTION_WINDOW_BYTES: u32 = 64 << 20;
 const FRAME_BYTES: u32 = 256 << 10;
 /// How often another node is pinged over HTTP/2, and how long it may take to answer.
 const PEER_PING: Duration = Duration::from_secs(10);
-/// TCP's own probes find a client whose machine has gone: the first after a minute of silence, then
-/// six more in a minute.
+/// Seconds of silence before TCP's first probe. The probes find a client whose machine has gone:
+/// six more follow within a minute.
 const TCP_PROBE_AFTER_S: u32 = 60;
 const TCP_PROBE_INTERVAL_S: u32 = 10;
 const TCP_PROBES: u32 = 6;

@@ -17,7 +17,8 @@ const RECHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Decides how fast a body may flow, and whether it may go on.
 pub(super) trait Meter: Send + Sync + 'static {
-    /// Longer frames are cut, so that a slow body does not look stalled.
+    /// The longest frame that passes whole. Longer frames are cut, so that a slow body does not
+    /// look stalled.
     fn frame_bytes_max(&self) -> usize;
     /// How long these bytes have to wait.
     fn count(&self, bytes: usize) -> Duration;

@@ -289,7 +289,7 @@ impl Pass {
         Ok(())
     }
 
-    /// `chunk` is `ASSET/HASH`.
+    /// Checks that the caller may read a chunk, which is named as `ASSET/HASH`.
     async fn check_may_read_chunk(&self, caller: &Caller, chunk: &str) -> Result<(), Failure> {
         let asset = chunk.split('/').next().and_then(|asset| asset.parse().ok());
         let asset = asset.ok_or_else(no_route)?;

@@ -9,13 +9,14 @@ use vsd_core_state::{
 };
 use vsd_gateway::{dav::is_dav_path, routes::all_specs};
 
-/// These answer plain connections too.
+/// The routes of probes, which answer plain connections too.
 pub(super) const PROBES: [&str; 4] =
     ["GET /ping", "GET /livez", "GET /readyz", "/grpc.health.v1.Health/Check"];
-/// The process lives and can be watched, and a lab may still end its faults.
+/// The routes that a removed node still answers. The process lives and can be watched, and a lab
+/// may still end its faults.
 pub(super) const ROUTES_OF_REMOVED_NODES: [&str; 4] =
     ["GET /livez", "GET /metrics", "/vs.v1.Fault/DescribeFaults", "/vs.v1.Fault/SetFaults"];
-/// These count against the limits of uploads at a time.
+/// The routes that count against the limits of uploads at a time.
 pub(super) const UPLOADS: [&str; 5] = [
     "/vs.v1.Upload/Append",
     "PATCH /uploads/*",
@@ -23,7 +24,8 @@ pub(super) const UPLOADS: [&str; 5] = [
     "POST /uploads/*/finish",
     "POST /videos/*/tracks",
 ];
-/// These wait by their nature, as uploads do, so their durations say nothing about the node.
+/// The routes that wait by their nature, as uploads do, so that their durations say nothing about
+/// the node.
 pub(super) const LONG: [&str; 7] = [
     "GET /videos/*/live/*/*",
     "/vs.v1.Upload/Finish",
@@ -33,15 +35,16 @@ pub(super) const LONG: [&str; 7] = [
     "/vs.v1.Operations/CheckCluster",
     "/vs.v1.Tiers/CheckTier",
 ];
-/// Monitoring and other nodes ask for these, so they count for no service level.
+/// The routes that monitoring and other nodes ask for. They count for no service level.
 pub(super) const INTERNAL: [&str; 4] =
     ["GET /metrics", "GET /healthz", "PUT /chunk/*/*", "/vs.v1.Admin/CheckChunks"];
 /// All methods and paths of WebDAV. Only here is a password taken with each request.
 pub(super) const DAV: &str = "WebDAV";
-/// Their secret is a stream key or the id of a connection. OBS sends the key as a bearer token.
+/// The routes of WebRTC that need no token. Their secret is a stream key or the id of a connection.
+/// OBS sends the key as a bearer token.
 pub(super) const WEBRTC: [&str; 3] = ["POST /whip", "POST /whip/*", "DELETE /webrtc/*"];
 
-/// The audit log names the account that these try to log in to.
+/// The routes that log in. The audit log names the account that they try to log in to.
 pub(super) const LOGIN_ROUTES: [&str; 5] = [
     "/vs.v1.Access/Login",
     "POST /login",

@@ -9,7 +9,7 @@ use vsd_core_state::access::caller::Caller;
 
 use super::permissions::{INTERNAL, LONG, PROBES, UPLOADS};
 
-/// The alert for slow answers needs a bound at 1 s.
+/// The bounds of the histogram of durations. The alert for slow answers needs a bound at 1 s.
 const BOUNDS_S: [f64; 9] = [0.005, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0];
 
 /// How a request has ended, for the metrics.
@@ -56,14 +56,16 @@ pub(super) enum Kind {
     Prompt,
     /// It is a client's, and takes as long as its upload or its work does.
     Long,
-    /// Heartbeats and probes are so many that they would hide what clients meet.
+    /// It comes from a node or from monitoring. Heartbeats and probes are so many that they would
+    /// hide what clients meet.
     Internal,
 }
 
 impl Kind {
     const ALL: [Self; 3] = [Self::Prompt, Self::Long, Self::Internal];
 
-    /// Without TLS, a node can be told from a client only by what it asks for.
+    /// The kind of a request. Without TLS, a node can be told from a client only by what it asks
+    /// for.
     pub(super) fn of(caller: &Caller, route: &str, path: &str) -> Self {
         let is_of_node = matches!(caller, Caller::Node(_)) || path.starts_with("/vs.v1.Peer/");
         if is_of_node || PROBES.contains(&route) || INTERNAL.contains(&route) {

@@ -25,7 +25,8 @@ use super::{
 };
 
 const REQUEST_ID: &str = "vs-request-id";
-/// Other paths may hold the secret of a link, an invitation or a stream.
+/// The beginnings of the paths that a trace may show. Other paths may hold the secret of a link, an
+/// invitation or a stream.
 const SHOWN_PATHS: [&str; 2] = ["/videos/", "/chunk/"];
 
 pub(super) fn span_of(route: &str, kind: Kind, request: &Request, began: Instant) -> Span {
@@ -70,7 +71,8 @@ pub(super) fn conclude(
     response.map(|body| Body::new(TracedBody { body, span }))
 }
 
-/// The later chunks of a video are fetched while its body is sent.
+/// A body that is sent within the span of its request, because the later chunks of a video are
+/// fetched meanwhile.
 struct TracedBody {
     body: Body,
     span: Span,

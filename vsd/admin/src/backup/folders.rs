@@ -11,7 +11,7 @@ use vsd_core_state::meta::{LibraryCommand, View, table::FolderRules};
 use vsd_library::library::describe::viewer_names;
 
 type IdsByName = BTreeMap<String, AccountId>;
-/// `None` means every account.
+/// The accounts that may see a folder or a video. `None` means every account.
 type Viewers = Option<BTreeSet<AccountId>>;
 
 /// All rules but those of removed uploaders.
@@ -34,7 +34,8 @@ pub(super) fn save(view: &View<'_>) -> Result<Vec<v1::SavedFolderViewers>, Failu
     Ok(saved)
 }
 
-/// `None` if the library has a rule in its place, or no account for its owner.
+/// The command that restores a folder's viewers. It is `None` if the library has a rule in its
+/// place, or no account for its owner.
 pub(super) fn restore_command(
     saved: &v1::SavedFolderViewers,
     present: &FolderRules,

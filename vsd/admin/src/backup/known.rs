@@ -29,7 +29,8 @@ pub(crate) async fn list(meta: &Meta) -> Result<v1::BackupList, Failure> {
     })
 }
 
-/// Keeps nothing before the cluster version that has room for it.
+/// Records what is known of a backup. It keeps nothing before the cluster version that has room for
+/// it.
 #[boxed]
 pub(crate) async fn note(meta: &Meta, call: &Call, backup: v1::KnownBackup) -> Result<(), Failure> {
     if !meta.read().await?.view().upgrade()?.has_recovery() {

@@ -207,7 +207,7 @@ impl BackupService {
         Ok(answer)
     }
 
-    /// This library has had every account and link that `source` had made until then.
+    /// The time until which this library has had every account and link that `source` has made.
     fn known_until_ms(&self, view: &View<'_>, source: ClusterId) -> Result<u64, Failure> {
         if source == self.meta.cluster_id() {
             return Ok(u64::MAX);
@@ -289,7 +289,8 @@ fn external_id_of(saved: &v1::SavedAccount) -> Option<ExternalId> {
         .then(|| ExternalId { issuer: saved.issuer.clone(), subject: saved.subject.clone() })
 }
 
-/// A backup names the owners of videos. People choose their names at a provider, so whoever has logged in
+/// Refuses a saved account that does not match the one that single sign-on has made here. A backup
+/// names the owners of videos. People choose their names at a provider, so whoever has logged in
 /// before the restore must not inherit the videos of a namesake.
 fn check_same_person(present: &[AccountRecord], saved: &v1::SavedAccount) -> Result<(), Failure> {
     let external_id = external_id_of(saved);

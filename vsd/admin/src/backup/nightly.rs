@@ -28,7 +28,8 @@ use super::nightly_child::{HOME_FOLDER, run_child};
 
 const MINUTES_PER_DAY: u32 = 24 * 60;
 const TOKEN_LABEL: &str = "nightly backup";
-/// A run that takes longer fails, and the next one goes on where it was.
+/// How long the token of a run is valid. A run that takes longer fails, and the next one goes on
+/// where it was.
 const TOKEN_LIFETIME_MS: u64 = 86_400_000;
 
 /// What this node has to do with the nightly backup now.
@@ -135,7 +136,7 @@ impl BackupScheduler {
         input.seal(&self.meta).await
     }
 
-    /// Whether its disk is mounted is for each run to find out.
+    /// Checks the folder of a schedule. Whether its disk is mounted is for each run to find out.
     fn check_folder(&self, node: u64, path: String) -> Result<NodeFolder, Failure> {
         self.meta.local().view().upgrade()?.require_recovery()?;
         if !Path::new(&path).is_absolute() || path.contains(char::is_control) {
@@ -145,7 +146,8 @@ impl BackupScheduler {
         Ok(NodeFolder { node: NodeId(node), path })
     }
 
-    /// Runs for ever, and does nothing unless this node is on duty.
+    /// Makes each backup when it is due. It runs for ever, and does nothing unless this node is on
+    /// duty.
     #[boxed]
     pub async fn keep_backing_up(self, config: Arc<Config>) {
         // A run of an earlier release that was killed has left its secrets there.
@@ -182,7 +184,7 @@ impl BackupScheduler {
         })
     }
 
-    /// `known` is the duty of the last round.
+    /// Does one round of what this node is on duty for. `known` is the duty of the last round.
     async fn do_duty(&self, known: &mut Duty, config: &Config) -> Result<(), Failure> {
         let duty = self.duty()?;
         if duty != *known && duty != Duty::None {
@@ -199,7 +201,8 @@ impl BackupScheduler {
         }
     }
 
-    /// A run that is superseded records nothing, so the next node on duty finds it still due.
+    /// Makes one backup, and records its result. A run that is superseded records nothing, so the
+    /// next node on duty finds it still due.
     async fn back_up(
         &self,
         schedule: &BackupSchedule,

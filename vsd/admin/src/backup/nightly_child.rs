@@ -30,8 +30,8 @@ use vsd_cluster::tier::service::TierService;
 use vsd_core_state::meta::table::tiers::{BackupSchedule, BucketAccess};
 
 const PROGRAM: &str = "vsctl";
-/// In the data directory. With a home of its own, the child reads no configuration of the daemon's
-/// user. Earlier releases kept the secrets of a run there.
+/// The home of the child, in the data directory. With a home of its own, the child reads no
+/// configuration of the daemon's user. Earlier releases kept the secrets of a run there.
 pub(crate) const HOME_FOLDER: &str = "nightly-backup";
 /// The first descriptor after the three standard ones.
 const FIRST_SECRET_FD: RawFd = 3;
@@ -102,7 +102,7 @@ async fn name_bucket(
     Ok(files)
 }
 
-/// The one beside this program, or else the one in `PATH`.
+/// The path of `vsctl`: the one beside this program, or else the one in `PATH`.
 fn program() -> PathBuf {
     let beside = env::current_exe().map(|own| own.with_file_name(PROGRAM));
     beside.ok().filter(|path| path.is_file()).unwrap_or_else(|| PROGRAM.into())

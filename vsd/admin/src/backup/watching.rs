@@ -70,7 +70,8 @@ pub(crate) async fn restore(
     Ok(v1::RestoreWatchingResponse {})
 }
 
-/// The first viewer exists even in a library without accounts.
+/// The viewer that belongs to the account with this name. The first viewer exists even in a library
+/// without accounts.
 fn viewer_named(view: &View<'_>, account: &str) -> Result<ViewerId, Failure> {
     if account == FIRST_ACCOUNT {
         return Ok(ViewerId::FIRST);

@@ -15,12 +15,15 @@ use vsd_core_state::meta::table::notes::KnownBackup;
 use super::check::Check;
 
 const DAY_MS: u64 = 86_400_000;
-/// A place without a run for this long counts as given up, unless it is the last one that was used.
+/// How long a place may go without a run before it counts as given up, unless it is the last one
+/// that was used.
 const IN_USE_MS: u64 = 60 * DAY_MS;
-/// Nightly runs read everything within a month, so this leaves room for some that fail.
+/// How long ago all of a backup may last have been read. Nightly runs read everything within a
+/// month, so this leaves room for some that fail.
 const ALL_READ_AGE_MAX_MS: u64 = 90 * DAY_MS;
 
-/// `backups` has the one that was noted last at its end.
+/// The checks of backups, and of the snapshots in tiers. `backups` has the one that was noted last
+/// at its end.
 pub(crate) fn run(
     tiers: &[v1::Tier],
     backups: &[KnownBackup],
@@ -67,7 +70,8 @@ fn state_of_files(backup: &KnownBackup, now_ms: u64) -> String {
     }
 }
 
-/// A video in a tier survives the loss of all nodes only if a snapshot there knows of it.
+/// Checks the snapshots in tiers. A video in a tier survives the loss of all nodes only if a
+/// snapshot there knows of it.
 fn tier_snapshots(tiers: &[v1::Tier], cluster_version: u32, now_ms: u64) -> Option<Check> {
     let mut details = Vec::new();
     let mut remedy = None;

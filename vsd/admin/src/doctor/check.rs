@@ -33,12 +33,12 @@ impl Check {
         Self::new(subject.check_name(), details.join("; ")).with(worst.severity, remedy)
     }
 
-    /// For what should be looked at. A failure before it stays.
+    /// Makes the check a warning, for what should be looked at. A failure before it stays.
     pub(crate) fn warn_if(self, is_wrong: bool, remedy: impl Into<String>) -> Self {
         if is_wrong && !self.has_failed() { self.with(Severity::Warning, remedy) } else { self }
     }
 
-    /// For what endangers videos, or keeps the library from working.
+    /// Makes the check fail, for what endangers videos or keeps the library from working.
     pub(crate) fn fail_if(self, is_wrong: bool, remedy: impl Into<String>) -> Self {
         if is_wrong { self.with(Severity::Failure, remedy) } else { self }
     }

@@ -27,7 +27,8 @@ const DISK_DAYS_FAIL: u32 = 7;
 const BACKUP_DAYS_MAX: u32 = 8;
 /// Entries that a member may be behind the leader.
 const LAG_MAX: u64 = 1_000;
-/// Of voters, storage nodes and zones: with fewer, one failure stops the library or costs videos.
+/// How many voters, storage nodes and zones a cluster should have. With fewer, one failure stops
+/// the library or costs videos.
 const REDUNDANT_COUNT: usize = 3;
 const NO_LEADER: &str =
     "only a leader knows; `vsctl cluster status --stale` shows what this node sees";
@@ -91,7 +92,8 @@ fn tiers(health: &Health) -> Option<Check> {
         .then(|| health.check(Subject::Tiers, format!("{} can be used", counted(count, "tier"))))
 }
 
-/// A backup that somebody has made by hand does not hide that this one fails.
+/// Checks the nightly backup, if there is one. A backup that somebody has made by hand does not
+/// hide that this one fails.
 fn nightly_backup(health: &Health) -> Option<Check> {
     let v1::BackupSchedule { bucket, last_run_ms, error, .. } = &health.nightly_backup;
     let place = &bucket.as_ref()?.place;

@@ -23,8 +23,8 @@ const NETWORK_FILE_SYSTEMS: [&str; 8] =
     ["nfs", "nfs4", "cifs", "smb3", "9p", "ceph", "fuse.sshfs", "fuse.glusterfs"];
 const INODES_MIN: u64 = 1_000;
 const SYNC_SAMPLES: usize = 5;
-/// A vote takes a sync on both sides, and has to fit into the shortest election timeout several
-/// times.
+/// How many syncs have to fit into an election timeout. A vote takes a sync on both sides, and has
+/// to fit into the shortest election timeout several times.
 const SYNCS_PER_ELECTION_TIMEOUT: u32 = 8;
 
 /// Checks the data directory and the chunk directories that exist.

@@ -28,10 +28,10 @@ use crate::{
 };
 
 const NIGHTLY_BACKUP_AGE_MAX: Duration = Duration::from_secs(2 * 86_400);
-/// Uploads of this time tell how fast the disks fill.
+/// The period whose uploads tell how fast the disks fill.
 const GROWTH_WINDOW: Duration = Duration::from_secs(30 * 86_400);
-/// A younger library counts its own age, but no less than this: its first import is not a daily
-/// rate.
+/// The shortest such period. A younger library counts its own age, but no less than this, because
+/// its first import is not a daily rate.
 const GROWTH_WINDOW_MIN: Duration = Duration::from_secs(7 * 86_400);
 
 /// What the checks and the metrics of the cluster are computed from.
@@ -39,10 +39,10 @@ const GROWTH_WINDOW_MIN: Duration = Duration::from_secs(7 * 86_400);
 pub struct Health {
     pub status: v1::StatusResponse,
     pub cluster: v1::ClusterState,
-    /// None without a leader that answers.
+    /// The state of repair and of rebalancing, or `None` without a leader that answers.
     pub(crate) moves: Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)>,
     problems: Vec<Problem>,
-    /// None if nothing was uploaded lately.
+    /// The time until the disks are full, or `None` if nothing was uploaded lately.
     pub(crate) disk_left: Option<Duration>,
     pub(crate) backup_ms: Option<u64>,
     pub backups: Vec<KnownBackup>,
@@ -106,7 +106,7 @@ impl Health {
         })
     }
 
-    /// `detail` is for when the subject has no problem.
+    /// The check of one subject. `detail` is for when the subject has no problem.
     pub fn check(&self, subject: Subject, detail: impl Into<String>) -> Check {
         Check::of(subject, &self.problems, detail)
     }

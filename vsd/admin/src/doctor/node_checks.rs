@@ -31,12 +31,14 @@ use super::{
 };
 use crate::{node::Node, status::problems::STORAGE_FAULT_REMEDY};
 
-/// For connections and the metadata, besides one for each superblock.
+/// The open files that a node needs for connections and the metadata, besides one for each
+/// superblock.
 const SPARE_FILES_MIN: u64 = 8_192;
 const MEMORY_BYTES_MIN: u64 = 1 << 30;
 const CERTIFICATE_DAYS_MIN: u64 = 14;
 const ENCODERS: [&str; 4] = ["libx264", "aac", "mjpeg", "webvtt"];
-/// An election takes two round trips, and should fit into the shortest timeout twice.
+/// How many round trips have to fit into an election timeout. An election takes two round trips,
+/// and should fit into the shortest timeout twice.
 const ROUND_TRIPS_PER_ELECTION_TIMEOUT: u32 = 4;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 

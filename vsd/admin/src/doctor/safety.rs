@@ -49,7 +49,7 @@ struct Backup {
 }
 
 impl Safety {
-    /// `listed_ms` is when the backup began, if that is known.
+    /// Judges how safe the videos are. `listed_ms` is when the backup began, if that is known.
     pub fn of(health: &Health, catalog: &Catalog, listed_ms: Option<u64>, now_ms: u64) -> Self {
         let backup = health.backup_ms.map(|at_ms| Backup {
             age: Duration::from_millis(now_ms.saturating_sub(at_ms)),
@@ -129,7 +129,7 @@ fn count_by_machine<'a>(nodes: impl Iterator<Item = &'a v1::NodeInfo>) -> Vec<us
     counts
 }
 
-/// The machines with the most nodes fail first, and one has to be left.
+/// How many machines may fail. The machines with the most nodes fail first, and one has to be left.
 fn spare_machines(spare_nodes: usize, machines: &[usize]) -> usize {
     let lost_nodes = |failed: &usize| machines[..*failed].iter().sum::<usize>();
     (1..machines.len()).take_while(|failed| lost_nodes(failed) <= spare_nodes).count()

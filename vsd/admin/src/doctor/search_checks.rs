@@ -44,7 +44,8 @@ fn state_of(index: &v1::SearchIndex) -> Check {
     }
 }
 
-/// A gateway needs no key of its own, and would still hold what the storage nodes encrypt.
+/// Checks whether the index gives away the text of subtitles. A gateway needs no key of its own,
+/// and would still hold what the storage nodes encrypt.
 fn privacy(config: &Config, node: &Node, index: &v1::SearchIndex) -> Check {
     if !config.search.subtitles || index.state() == IndexState::Off {
         return Check::new("search-privacy", "no subtitles are indexed");

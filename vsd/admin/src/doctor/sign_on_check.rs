@@ -10,7 +10,7 @@ use crate::node::Node;
 
 const NAME: &str = "oidc";
 
-/// `None` where single sign-on is neither set up nor needed.
+/// Checks single sign-on. It returns `None` where that is neither set up nor needed.
 pub(crate) async fn run(config: &Config, node: &Node) -> Option<Check> {
     let Some(provider) = Provider::of(config).transpose() else {
         return missing_provider(config, node);
@@ -34,7 +34,8 @@ pub(crate) async fn run(config: &Config, node: &Node) -> Option<Check> {
     })
 }
 
-/// The section is easy to forget on a new gateway.
+/// Checks whether a gateway should have a provider. Its section of the configuration is easy to
+/// forget on a new gateway.
 fn missing_provider(config: &Config, node: &Node) -> Option<Check> {
     if !config.node.roles.contains(&Role::Gateway) {
         return None;

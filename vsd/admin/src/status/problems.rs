@@ -93,7 +93,7 @@ impl Problem {
         Self { severity: Severity::Failure, ..Self::warning(subject, what, remedy) }
     }
 
-    /// As a line of `vsctl status`.
+    /// The problem as a line of `vsctl status`.
     pub fn note(&self) -> String {
         format!("{}: {}", self.what, self.remedy)
     }
@@ -164,7 +164,8 @@ pub(crate) fn of_versions(upgrade: UpgradeRecord, members: &[&v1::NodeInfo]) -> 
     problems
 }
 
-/// `placed_nodes` is the number of nodes in the current layout.
+/// The problem that too few nodes store replicas. `placed_nodes` is the number of nodes in the
+/// current layout.
 pub(crate) fn of_layout(placed_nodes: usize, members: &[&v1::NodeInfo]) -> Option<Problem> {
     (placed_nodes < REPLICAS.min(members.len())).then(|| {
         let what = format!("only {placed_nodes} of {} nodes store replicas", members.len());
@@ -218,7 +219,8 @@ pub(crate) fn of_disks(node: &v1::NodeInfo, dirs: &[DirRecord]) -> Vec<Problem> 
     problems
 }
 
-/// Replicas go to any node, so one plain node gives away what the others encrypt.
+/// The problem that only some nodes encrypt at rest. Replicas go to any node, so one plain node
+/// gives away what the others encrypt.
 pub(crate) fn of_encryption(members: &[&v1::NodeInfo]) -> Option<Problem> {
     let nodes_that = |encrypts: bool| -> Vec<_> {
         let holding = members

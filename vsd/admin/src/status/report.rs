@@ -33,11 +33,11 @@ const REPAIR_TIMEOUT: Duration = Duration::from_secs(1);
 /// The cluster at one moment.
 #[derive(Debug)]
 pub struct Survey {
-    /// Its notes are the problems.
+    /// The answer to `vsctl status`, whose notes are the problems.
     pub status: v1::StatusResponse,
-    /// None without a leader that answers.
+    /// The state of repair and of rebalancing, or `None` without a leader that answers.
     pub(crate) work: Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)>,
-    /// Failures first.
+    /// What is wrong, with the failures first.
     pub problems: Vec<Problem>,
 }
 
@@ -130,7 +130,7 @@ impl AdminService {
         Ok(problems)
     }
 
-    /// None if the leader does not answer in time.
+    /// The state of repair and of rebalancing, or `None` if the leader does not answer in time.
     async fn repair_and_rebalance(
         &self,
     ) -> Option<(v1::RepairStatusResponse, v1::RebalanceStatusResponse)> {

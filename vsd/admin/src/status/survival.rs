@@ -26,7 +26,8 @@ pub(crate) fn survivable_losses(
     repair.survivable_losses.into_iter().chain(by_scheme).min()
 }
 
-/// `layout_width` is the number of nodes that a chunk or a stripe can have now.
+/// The problem that videos survive fewer losses than they should. `layout_width` is the number of
+/// nodes that a chunk or a stripe can have now.
 pub(crate) fn problem(
     repair: &v1::RepairStatusResponse,
     layout_width: usize,

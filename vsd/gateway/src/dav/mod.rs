@@ -38,7 +38,7 @@ const NO_INFINITE_DEPTH: &str = r#"<D:error xmlns:D="DAV:"><D:propfind-finite-de
 /// What a path names.
 enum Resource {
     Folder(FolderPath),
-    /// With the folder that it is in.
+    /// A file, with the folder that it is in.
     File(FolderPath, LibraryFile),
 }
 

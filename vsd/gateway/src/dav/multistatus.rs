@@ -12,7 +12,8 @@ const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'
 #[derive(Debug)]
 pub(super) struct MultiStatus {
     xml: String,
-    /// Folders have no date, but some clients leave out what has none.
+    /// The date that is given for folders. They have none, but some clients leave out what has
+    /// none.
     folder_date: String,
 }
 
@@ -69,7 +70,7 @@ pub(super) fn file_url(folder: &FolderPath, file: &LibraryFile) -> String {
     format!("{}{}", folder_url(folder), utf8_percent_encode(&file.name, ENCODED))
 }
 
-/// A time that no calendar has is given as 1970.
+/// Formats a wall time as a date of HTTP. A time that no calendar has is given as 1970.
 pub(super) fn http_date(wall_ms: u64) -> String {
     let time = i64::try_from(wall_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
     DateTimePrinter::new()

@@ -24,7 +24,7 @@ use crate::{
     state::{Gateway, Shared},
 };
 
-/// For an answer that has a key.
+/// The header that keeps an answer with a stream key out of all caches.
 pub(crate) const NOT_STORED: [(header::HeaderName, &str); 1] =
     [(header::CACHE_CONTROL, "no-store")];
 
@@ -60,7 +60,8 @@ impl Gateway {
         Ok((self.node.live.create(call, request).await?, key))
     }
 
-    /// The key that it returns counts only for [`StreamAction::SetKey`].
+    /// Applies an action to a stream. The key that it returns counts only for
+    /// [`StreamAction::SetKey`].
     pub(crate) async fn control_stream(
         &self,
         call: &Call,

@@ -96,7 +96,7 @@ impl Finding {
         Self { severity: Severity::Fixed, remedy: Some(remedy.to_owned()), ..self }
     }
 
-    /// To be called when no chunk is missing: damage without a known chunk is then harmless.
+    /// Marks damage without a known chunk as harmless. Call it only when no chunk is missing.
     pub(crate) fn mark_harmless(&mut self) {
         if let Some(SuperblockIssue::Recovery(storage::RecoveryFinding::Quarantined {
             chunk: None,

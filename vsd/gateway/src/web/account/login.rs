@@ -81,7 +81,7 @@ pub(crate) async fn logout(State(gateway): Shared, call: Call) -> Reply {
     Ok(([(header::SET_COOKIE, cookie)], Redirect::to("/login")).into_response())
 }
 
-/// Stands below each form that takes a password.
+/// The warning for a connection without TLS, which stands below each form that takes a password.
 pub(super) fn tls_note(call: &Call) -> Markup {
     html! {
         @if !call.uses_tls {

@@ -49,7 +49,8 @@ pub(super) fn typed_twice(password: &str, again: &str) -> Result<String, Failure
     Ok(password.to_owned())
 }
 
-/// Opening it does not use the invitation up, since messengers open links to preview them.
+/// The page of an invitation. Opening it does not use the invitation up, since messengers open
+/// links to preview them.
 pub(crate) async fn welcome(State(gateway): Shared, call: Call, InPath(secret): InPath) -> Reply {
     let invitation = Invitation::find(&gateway.node.meta, &secret).await?;
     Ok(show_welcome(&call, &invitation.account.name, Markup::default()))

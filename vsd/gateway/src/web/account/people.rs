@@ -136,7 +136,7 @@ fn quota_text(person: &v1::Account) -> String {
     person.quota_bytes.map(human_bytes).unwrap_or_default()
 }
 
-/// In a request, 0 stands for no quota.
+/// Parses a quota into bytes. An empty text gives 0, which stands for no quota in a request.
 fn parse_quota(text: &str) -> Result<u64, Failure> {
     match parse_bytes(text.trim()) {
         _ if text.trim().is_empty() => Ok(0),

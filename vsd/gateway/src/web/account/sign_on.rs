@@ -88,7 +88,8 @@ fn provider_of(gateway: &Gateway) -> Result<&Provider, Failure> {
         .ok_or_else(|| not_found("single sign-on here").hint("set oidc.issuer"))
 }
 
-/// The page says little about a mistake in the set-up, so the log has the rest.
+/// Shows why single sign-on has failed. The page says little about a mistake in the set-up, so the
+/// log has the rest.
 fn explain(gateway: &Gateway, call: &Call, failure: Failure) -> Response {
     if failure.code == ErrorCode::OtherServer {
         tracing::warn!(%failure, "single sign-on has failed");

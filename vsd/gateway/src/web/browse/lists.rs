@@ -28,7 +28,7 @@ use crate::{
     },
 };
 
-/// Most series fit on one page. Their pictures load as one scrolls.
+/// Episodes on one page, which is enough for most series. Their pictures load as one scrolls.
 const PAGE_EPISODES: u32 = 500;
 
 /// The query string of the page.

@@ -31,7 +31,7 @@ impl Audience {
     }
 }
 
-/// A library without accounts has no such fields.
+/// The fields that choose who may watch. A library without accounts has no such fields.
 pub(super) async fn audience_fields(
     gateway: &Gateway,
     call: &Call,

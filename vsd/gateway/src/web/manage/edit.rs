@@ -94,7 +94,8 @@ impl VideoForm {
         }
     }
 
-    /// Only what differs is sent, so that a title or a date that comes from the file stays so.
+    /// The edit that turns `before` into this form. It has only what differs, so that a title or a
+    /// date that comes from the file stays so.
     fn changes_to(&self, before: &Self) -> Result<Edit, Failure> {
         let changed = |new: &str, old: &str| (new != old).then(|| new.to_owned());
         let recorded = changed(&self.recorded, &before.recorded).filter(|day| !day.is_empty());
@@ -277,7 +278,8 @@ async fn forms(
     })
 }
 
-/// A number can be changed but not removed. Those of an episode go with its series.
+/// A field for a number. A number can be changed but not removed. Those of an episode go with its
+/// series.
 fn number_field(label: &str, name: &str, value: Option<u32>) -> Markup {
     html! {
         label {

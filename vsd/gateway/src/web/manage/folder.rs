@@ -96,7 +96,8 @@ pub(crate) async fn save(
     }
 }
 
-/// The viewers are set first, so that they move with the folder. Returns warnings.
+/// Applies the form to its folder, and returns warnings. The viewers are set first, so that they
+/// move with the folder.
 async fn apply(gateway: &Gateway, call: &Call, form: &FolderForm) -> Result<Vec<String>, Failure> {
     let library = gateway.library();
     let mut warnings = Vec::new();

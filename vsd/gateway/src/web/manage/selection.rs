@@ -103,7 +103,8 @@ async fn mark(gateway: &Gateway, call: &Call, selection: Selection) -> Reply {
     Ok(Redirect::to(&selection.back).into_response())
 }
 
-/// All are checked first, so that a wrong one does not leave the work half done.
+/// Checks that the caller may change all selected videos. That comes first, so that a wrong one
+/// does not leave the work half done.
 async fn check_may_change(
     gateway: &Gateway,
     call: &Call,

@@ -80,7 +80,7 @@ struct Target {
 }
 
 impl ShareForm {
-    /// There is at least one.
+    /// What the form shares: a folder, or at least one video.
     async fn targets(&self, gateway: &Gateway, call: &Call) -> Result<Vec<Target>, Failure> {
         let download = self.download;
         if !self.folder.is_empty() {
@@ -119,7 +119,7 @@ pub(crate) async fn page(
     ask(&gateway, &call, &form).await
 }
 
-/// The same page for selected videos.
+/// The page that asks how to share these selected videos.
 pub(super) async fn ask_about(gateway: &Gateway, call: &Call, videos: &[String]) -> Reply {
     ask(gateway, call, &ShareForm { video: videos.to_vec(), ..ShareForm::default() }).await
 }

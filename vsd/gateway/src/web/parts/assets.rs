@@ -55,12 +55,13 @@ static VERSION: LazyLock<String> = LazyLock::new(|| {
     Hash::of(hashes.as_flattened()).short()
 });
 
-/// The URL changes with the files, so browsers may keep them for ever.
+/// The URL of a script, a style or an icon. It changes with the files, so browsers may keep them
+/// for ever.
 pub(crate) fn asset_url(path: &str) -> String {
     format!("/assets/{}/{path}", *VERSION)
 }
 
-/// `segments` are the version, and then those of the path.
+/// Answers with one of the [`ASSETS`]. `segments` are the version, and then those of the path.
 pub(crate) async fn asset(InPath(segments): InPath<Vec<String>>) -> Reply {
     let missing = || not_found("such file");
     let (version, path) = segments.split_first().ok_or_else(missing)?;

@@ -16,7 +16,7 @@ use super::{
 };
 
 pub(crate) const PAGE_CARDS: u32 = 48;
-/// Further moments of a video are folded away.
+/// How many moments of a video are shown at once. Further ones are folded away.
 const OPEN_MOMENTS: usize = 2;
 /// A season from this number on is the year of dated episodes.
 pub(crate) const FIRST_YEAR: u32 = 1_900;

@@ -17,7 +17,7 @@ use vsd_base::{
 use super::{frame::Frame, urls::with_query};
 use crate::dav::is_dav_path;
 
-/// A sentence with one of these is meant for a terminal or a program.
+/// The signs of a sentence that is meant for a terminal or a program.
 const TECHNICAL: [&str; 6] = ["vsctl", "vsd ", "`--", "openapi", "VS-E", "the role "];
 const SHORT_ID_CHARS: usize = 8;
 
@@ -111,7 +111,7 @@ fn in_general(code: ErrorCode) -> (&'static str, &'static str) {
     }
 }
 
-/// `None` for a sentence that names a command or an id.
+/// A sentence as a page shows it, or `None` if it names a command or an id.
 pub(crate) fn for_people(sentence: &str) -> Option<String> {
     let is_id =
         |word: &str| word.len() >= SHORT_ID_CHARS && word.chars().all(|c| c.is_ascii_hexdigit());

@@ -59,12 +59,12 @@ pub(crate) struct Question<'a> {
 }
 
 impl<'a> Question<'a> {
-    /// For a move that was refused as not confirmed.
+    /// The question for a move that was refused as not confirmed.
     pub(crate) fn about_move(refusal: &'a Failure, back: &'a str) -> Self {
         Self { title: "Change who can watch?", consequence: &refusal.what, yes: "Yes, go on", back }
     }
 
-    /// Its button posts `confirmed` to the same address.
+    /// The page with the question. Its button posts `confirmed` to the same address.
     pub(crate) fn ask(&self, call: &Call, confirmed: &impl Serialize) -> Response {
         let content = html! {
             p.sentence { (self.consequence) "." }

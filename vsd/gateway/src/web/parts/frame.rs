@@ -31,7 +31,7 @@ const MENU_PAGES: [Destination; 3] = [
     ("Trash", "/?tab=trash", Scope::Upload),
     ("Status", "/status", Scope::Operate),
 ];
-/// Only a library with accounts has these.
+/// The pages that only a library with accounts has.
 const ACCOUNT_PAGES: [Destination; 3] = [
     ("Shared links", "/links", Scope::Upload),
     ("People", "/people", Scope::Admin),
@@ -50,7 +50,7 @@ pub(crate) struct Frame<'a> {
     pub(crate) gateways: &'a [String],
     /// The script of its player, if it has one.
     pub(crate) player: Option<&'a str>,
-    /// A browser without script loads it again and again.
+    /// Whether a browser without script loads the page again and again.
     pub(crate) is_live: bool,
 }
 

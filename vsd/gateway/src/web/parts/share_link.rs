@@ -27,7 +27,8 @@ pub(crate) fn link_box(title: &str, url: &str) -> Markup {
     }
 }
 
-/// The drawing has only numbers in it, and none of the text.
+/// The QR code of a URL, as SVG. It needs no escaping, since the drawing has only numbers in it and
+/// none of the text.
 fn qr_code(url: &str) -> Markup {
     let Ok(code) = QrCode::new(url) else { return Markup::default() };
     let file = code.render::<svg::Color<'_>>().module_dimensions(1, 1).build();

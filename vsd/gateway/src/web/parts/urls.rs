@@ -19,7 +19,8 @@ pub(crate) fn watch_page(call: &Call, id: &str) -> String {
     format!("{}/watch/{id}", call.link.as_deref().unwrap_or_default())
 }
 
-/// It plays from the whole second before, so that no syllable is cut off.
+/// The URL that plays a video from a position. It plays from the whole second before, so that no
+/// syllable is cut off.
 pub(crate) fn watch_page_at(call: &Call, id: &str, start_ms: u64) -> String {
     format!("{}?t={}#autoplay", watch_page(call, id), start_ms / 1_000)
 }

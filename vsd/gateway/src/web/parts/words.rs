@@ -17,7 +17,7 @@ pub(crate) fn date(wall_ms: u64, format: &str) -> Option<String> {
     Some(time.strftime(format).to_string())
 }
 
-/// In its largest unit, and never longer than it is.
+/// A duration in words: in its largest unit, and rounded down.
 pub(crate) fn span(time: Duration) -> String {
     match time.as_secs() {
         seconds @ ..60 => counted(seconds, "second"),

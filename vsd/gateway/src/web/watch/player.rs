@@ -17,11 +17,12 @@ pub(super) struct Player<'a> {
     pub(super) presentation: &'a Presentation,
     pub(super) chapters: &'a [v1::Chapter],
     pub(super) gateways: &'a [String],
-    /// `None` if nothing is remembered for the caller.
+    /// The languages that the caller prefers, or `None` if nothing is remembered.
     pub(super) languages: Option<Languages>,
 }
 
-/// The type of the same name in `assets/player/stream.js` describes the fields.
+/// What the player's script is told about a video. The type of the same name in
+/// `assets/player/stream.js` describes the fields.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct VideoInfo<'a> {
@@ -45,7 +46,7 @@ struct Chapter {
 }
 
 impl Player<'_> {
-    /// Without script, the browser shows its own controls.
+    /// The markup of the player. Without script, the browser shows its own controls.
     pub(super) fn markup(&self, call: &Call) -> Markup {
         let info = self.info(call);
         html! {
@@ -87,7 +88,8 @@ impl Player<'_> {
     }
 }
 
-/// All of them are inside the controller, so that they are there in full screen too.
+/// The controls of the player. All of them are inside the controller, so that they are there in
+/// full screen too.
 pub(super) fn controls() -> Markup {
     html! {
         p #trouble.note slot="top-chrome" role="alert" noautohide hidden {}

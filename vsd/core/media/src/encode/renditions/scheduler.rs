@@ -1,5 +1,25 @@
-//! Decides which runs one worker has. There is no coordinator: every worker reads the same queue, and
-//! the log gives each piece to the first that asks.
+//! Decides which runs of ffmpeg one worker has.
+//!
+//! The log says what there is to do. It has the pieces that viewers want, the jobs for whole
+//! renditions, the stored pieces, and the leases on those that are being made. Every worker
+//! computes the same queue from its own copy of that. It takes a step when the wants or leases
+//! change, when one of its runs ends, and otherwise every [`POLL_INTERVAL`]:
+//!
+//! 1. It stops the runs that have lost their lease, and those that give way to a viewer.
+//! 2. It proposes `Take` for the most urgent run that it has room for. The log gives each piece to
+//!    the first worker that asks. One that comes too late looks at the queue again.
+//! 3. It renews its leases, and releases those whose run has ended.
+//!
+//! A run is the more urgent, the sooner a viewer would have to wait for it ([`Urgency`]). If a
+//! viewer is waiting or about to, the run takes the slot of one that is less urgent, and no work
+//! for a job begins beside it. Stopping a run loses little, because each piece is stored as soon as
+//! it is made. The leases of a silent node count as abandoned, and the next `Take` replaces them.
+//! After a failure, a rendition is tried again later, falls back to x264, or fails.
+//!
+//! The alternative is a coordinator, such as the leader, that hands out the work. It was rejected
+//! because a piece needs a quorum anyway. With the wants in the log, workers can come and go, and a
+//! new leader has nothing to take over (`decisions.md#renditions`). The price is that two workers
+//! may ask for the same pieces, and one of those proposals is then in vain.
 
 use std::{
     cmp::Reverse,
@@ -104,7 +124,7 @@ struct Scheduler<'a, N, W> {
     last_serial: u64,
 }
 
-/// Dropping it stops the run.
+/// A run of this worker. Dropping it stops the run.
 struct Running {
     kind: TrackKind,
     encoder: Option<EncoderId>,
