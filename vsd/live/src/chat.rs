@@ -56,7 +56,7 @@ impl LiveService {
         Ok(chat)
     }
 
-    /// All but its messages.
+    /// Describes the chat of a video, without its messages.
     fn describe_chat(
         &self,
         view: &View<'_>,
@@ -197,7 +197,8 @@ impl LiveService {
     }
 }
 
-/// No account has a blank in its name, so a guest cannot pass for one.
+/// The name that a message is shown with. No account has a blank in its name, so a guest cannot
+/// pass for one.
 fn author_of(caller: &Caller, typed: &str) -> Result<String, Failure> {
     let name = Some(as_one_line(typed))
         .filter(|name| !name.is_empty())
@@ -211,7 +212,8 @@ fn author_of(caller: &Caller, typed: &str) -> Result<String, Failure> {
     })
 }
 
-/// The log checks this too, but should not be sent a long text for that.
+/// Refuses a text that is too long. The log checks this too, but should not be sent a long text for
+/// that.
 fn check_length(what: &str, text: &str, chars_max: usize) -> Result<(), Failure> {
     if text.chars().nth(chars_max).is_some() {
         return Err(Failure::new(

@@ -22,13 +22,16 @@ use vsd_core_state::{
 };
 use vsd_library::ffmpeg::runner::{Ffmpeg, FfmpegRunner};
 
-/// ffmpeg begins with the first frame, and holds none back for other threads.
+/// The arguments with which ffmpeg begins at the first frame, and holds none back for other
+/// threads.
 const AT_ONCE: &str = "-f mp4 -probesize 32 -analyzeduration 1 -fpsprobesize 0 -thread_type slice";
 const QUEUED_FRAMES_MAX: usize = 8;
-/// A fragment needs a duration before the next frame is known. ffmpeg goes by the times alone.
+/// The duration that a picture is given. A fragment needs a duration before the next frame is
+/// known. ffmpeg goes by the times alone.
 const ASSUMED_FRAME_US: u64 = 33_333;
 
-/// At a constant bit rate all packets have one length, so they need no container.
+/// The arguments for Opus. At a constant bit rate all packets have one length, so they need no
+/// container.
 const OPUS_ARGS: &str = "-c:a libopus -b:a 128k -vbr off -frame_duration 20 -f data";
 const OPUS_PACKET_BYTES: usize = 320;
 const OPUS_PACKET_US: u64 = 20_000;
@@ -36,8 +39,8 @@ const OPUS_PACKET_US: u64 = 20_000;
 /// How long ffmpeg may refuse a frame before it counts as stuck.
 const SEND_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The time limits for uploads do not fit: a converter runs as long as its stream, and writes
-/// nothing while it gets no frames.
+/// The runner of ffmpeg for converters. The time limits for uploads do not fit: a converter runs as
+/// long as its stream, and writes nothing while it gets no frames.
 pub(crate) fn runner(config: &Config) -> FfmpegRunner {
     let mut media = config.media.clone();
     media.timeout = HumanDuration(Duration::from_micros(STREAM_US_MAX));
@@ -53,14 +56,15 @@ pub(crate) struct VideoTarget {
     pub(crate) preset: &'static str,
 }
 
-/// Dropping it ends the process.
+/// An ffmpeg process that converts the frames of one track. Dropping it ends the process.
 #[derive(Debug)]
 pub(crate) struct Converter {
     input: pipe::Sender<Bytes>,
-    /// It holds no more than ffmpeg makes of the frames that were sent since the last read.
+    /// What ffmpeg has made. It holds no more than ffmpeg makes of the frames that were sent since
+    /// the last read.
     output: mpsc::UnboundedReceiver<Result<Input, Failure>>,
     audio: Option<AudioFormat>,
-    /// ffmpeg counts the times of audio from its first frame.
+    /// The time of the first frame of audio, from which ffmpeg counts.
     first_audio_us: Option<u64>,
     /// The format of the pictures that come out.
     pub(crate) made: Option<VideoFormat>,
@@ -68,7 +72,7 @@ pub(crate) struct Converter {
 }
 
 impl Converter {
-    /// Pictures before `from_us` are decoded, and not encoded.
+    /// Starts a converter of video. Pictures before `from_us` are decoded, and not encoded.
     pub(crate) async fn video(
         ffmpeg: &FfmpegRunner,
         from: &VideoFormat,
@@ -137,7 +141,7 @@ impl Converter {
         })
     }
 
-    /// If the process has ended, [`Self::next`] says why.
+    /// Gives ffmpeg a frame. If the process has ended, [`Self::next`] says why.
     pub(crate) async fn send(&mut self, frame: Frame) {
         let fragment = if let Some(format) = &self.audio {
             let first_us = *self.first_audio_us.get_or_insert(frame.time_us);
@@ -174,7 +178,7 @@ impl Converter {
         }
     }
 
-    /// The same for one that may not exist, and then never gives a frame.
+    /// The next frame of a converter that may not exist. Without one, it waits for ever.
     pub(crate) async fn next_of(converter: &mut Option<Self>) -> Result<Frame, Failure> {
         match converter {
             Some(converter) => converter.next().await,

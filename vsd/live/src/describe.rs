@@ -19,7 +19,7 @@ use vsd_library::library::{describe::stream_state, find::asset_of};
 use crate::{hub::in_one_line, ports::own_host, service::LiveService};
 
 impl LiveService {
-    /// All but its addresses.
+    /// Describes a stream, without its addresses.
     pub fn status(
         &self,
         view: &View<'_>,
@@ -61,7 +61,7 @@ impl LiveService {
         })
     }
 
-    /// With where to watch it, and for its owner where to send it.
+    /// Describes a stream, with where to watch it, and for its owner where to send it.
     pub fn describe(
         &self,
         view: &View<'_>,
@@ -82,7 +82,8 @@ impl LiveService {
         Ok(described)
     }
 
-    /// This node's, unless only another one has both roles that the addresses need.
+    /// The URL that the addresses of a stream begin with. It is this node's, unless only another
+    /// one has both roles that the addresses need.
     fn base_url(&self, call: &Call) -> String {
         let has_tls = self.hub.meta.tls().authority().is_some();
         let mut able = self.hub.meta.cluster_state().nodes;

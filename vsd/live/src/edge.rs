@@ -26,9 +26,10 @@ use vsd_core_media::live::{
 
 use crate::hub::{Hub, POLL_INTERVAL, Quality};
 
-/// A stream needs one whole segment, and so its second keyframe.
+/// How long a player waits for a stream to become playable. A stream needs one whole segment, and
+/// so its second keyframe.
 const START_TIMEOUT: Duration = Duration::from_secs(20);
-/// Players take a longer wait for a broken connection.
+/// How long a request waits for a part. Players take a longer wait for a broken connection.
 const HOLD_TIMEOUT: Duration = Duration::from_secs(4);
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -44,7 +45,7 @@ pub struct Edge {
 #[derive(Debug, Default)]
 struct EdgeState {
     window: Window,
-    /// Each playlist is written once for all viewers.
+    /// The whole playlist. Each playlist is written once for all viewers.
     whole: OnceLock<Bytes>,
     delta: OnceLock<Bytes>,
 }
@@ -62,7 +63,7 @@ impl Edge {
         }
     }
 
-    /// Returns when nobody watches any more, or the stream was removed.
+    /// Keeps the window up to date, until nobody watches any more or the stream is removed.
     pub async fn run(&self) {
         let feeding = async {
             self.follow_takes().await;
@@ -155,7 +156,8 @@ impl Edge {
         playlist::multivariant(&self.state.borrow().window, media_url).ok_or_else(no_such_file)
     }
 
-    /// While the publisher is away, it comes without the part that is `awaited`. An error would make players give up.
+    /// The playlist, once it has the part that is `awaited`. While the publisher is away, it comes
+    /// without that part, because an error would make players give up.
     #[boxed]
     pub async fn playlist(&self, awaited: Option<Place>, is_delta: bool) -> Result<Bytes, Failure> {
         self.wait_until_playable().await?;
@@ -191,7 +193,8 @@ impl Edge {
         Ok(source)
     }
 
-    /// It waits, because the player's playlist may be of a gateway that is ahead of this one.
+    /// Looks for a file in the window. It waits, because the player's playlist may be of a gateway
+    /// that is ahead of this one.
     async fn find(&self, find: impl Fn(&Window) -> Option<Bytes>) -> Result<Bytes, Failure> {
         self.wait(HOLD_TIMEOUT, |window| find(window).is_some()).await;
         find(&self.state.borrow().window).ok_or_else(no_such_file)

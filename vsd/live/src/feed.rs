@@ -10,19 +10,21 @@ use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 use vs_core::sync::lock;
 use vsd_core_media::live::item::{Item, Opening, Unit};
 
-/// About 40 s. A reader that is further behind is cut off.
+/// How many items a reader may be behind, which is about 40 s. One that is further behind is cut
+/// off.
 const UNREAD_ITEMS_MAX: usize = 4_096;
 
 #[derive(Debug)]
 pub(crate) struct Feed {
     shared: Arc<Shared>,
-    /// A relay or a conversion ends with its last reader.
+    /// The task of a relay or a conversion, which ends with the last reader.
     _producer: Option<AbortOnDropHandle<()>>,
 }
 
 #[derive(Debug, Default)]
 struct Shared {
-    /// `None` before the feed is opened, and after it has ended.
+    /// What readers begin with and follow. It is `None` before the feed is opened, and after it has
+    /// ended.
     open: Mutex<Option<OpenFeed>>,
     has_begun: CancellationToken,
 }
@@ -30,13 +32,14 @@ struct Shared {
 #[derive(Debug)]
 struct OpenFeed {
     opening: Opening,
-    /// A new reader begins with these two, so that it need not wait for a keyframe.
+    /// The items of the segment before the current one. A new reader begins with both, so that it
+    /// need not wait for a keyframe.
     previous_segment: Vec<Item>,
     current_segment: Vec<Item>,
     readers: broadcast::Sender<Item>,
 }
 
-/// The feed ends when this is dropped.
+/// The one writer of a feed. The feed ends when this is dropped.
 #[derive(Debug)]
 pub(crate) struct FeedWriter(Arc<Shared>);
 
@@ -66,7 +69,7 @@ impl Feed {
         self.shared.has_begun.is_cancelled() && lock(&self.shared.open).is_none()
     }
 
-    /// Waits until it is opened. `None` if it has ended.
+    /// A new reader, as soon as the feed is opened. It is `None` if the feed has ended.
     pub(crate) async fn read(self: Arc<Self>) -> Option<FeedReader> {
         self.shared.has_begun.cancelled().await;
 
@@ -120,7 +123,7 @@ impl Drop for FeedWriter {
 }
 
 impl FeedReader {
-    /// `None` at the end, and if it has fallen behind. Cancel-safe.
+    /// The next item. It is `None` at the end, and if the reader has fallen behind. Cancel-safe.
     pub(crate) async fn next(&mut self) -> Option<Item> {
         match self.backlog.next() {
             Some(item) => Some(item),

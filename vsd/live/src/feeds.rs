@@ -15,7 +15,7 @@ use crate::{
     relay, variants,
 };
 
-/// An ffmpeg that fails is not started again sooner.
+/// How long it takes until an ffmpeg that has failed is started again.
 const CONVERSION_PAUSE: Duration = Duration::from_secs(3);
 
 impl Hub {
@@ -37,7 +37,8 @@ impl Hub {
         }
     }
 
-    /// `None` if this node should have the publisher, and has not.
+    /// Finds or starts a feed of a take. It is `None` if this node should have the publisher, and
+    /// has not.
     pub(crate) fn feed(
         self: &Arc<Self>,
         video: VideoId,

@@ -134,7 +134,7 @@ impl Reception {
 }
 
 impl Hub {
-    /// By this node's state, so that viewers need no quorum.
+    /// The record of a stream, by this node's state, so that viewers need no quorum.
     pub fn stream(&self, video: VideoId) -> Result<StreamRecord, Failure> {
         self.meta.local().view().stream(video)?.ok_or_else(|| failure_of(Reason::NoStream))
     }
@@ -221,7 +221,7 @@ pub(crate) fn failure_of(reason: Reason) -> Failure {
     Rejection::from(reason).into()
 }
 
-/// For a publisher, which gets one line.
+/// A failure as one line of text, which is all that a publisher gets.
 pub(crate) fn in_one_line(Failure { what, why, hint, .. }: &Failure) -> String {
     Vec::from_iter([what].into_iter().chain(why).chain(hint).map(String::as_str)).join("; ")
 }

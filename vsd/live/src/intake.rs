@@ -19,7 +19,7 @@ use crate::{convert::Converter, feed::FeedWriter};
 
 /// A publisher that has announced no audio within this many pictures has none.
 const PICTURES_BEFORE_AUDIO_MAX: usize = 15;
-/// About ten seconds.
+/// How many frames of audio may come before the first picture, which is about ten seconds.
 const AUDIO_BEFORE_VIDEO_MAX: usize = 500;
 
 /// What a publisher has sent until its format was known.
@@ -29,7 +29,8 @@ pub(crate) struct Beginning {
 }
 
 impl Beginning {
-    /// `None` if the publisher leaves before its first keyframe.
+    /// Receives until the format is known. It returns `None` if the publisher leaves before its
+    /// first keyframe.
     pub(crate) async fn receive(
         inputs: &mut mpsc::Receiver<Input>,
     ) -> Result<Option<Self>, Failure> {
@@ -65,7 +66,7 @@ impl Beginning {
 
 pub(crate) struct Intake<'a> {
     ffmpeg: &'a FfmpegRunner,
-    /// That of the take.
+    /// The format of the take.
     format: Format,
     /// What the publisher sends now.
     video: VideoFormat,
@@ -109,7 +110,8 @@ impl<'a> Intake<'a> {
         }
     }
 
-    /// Runs until the publisher has gone or has sent something wrong. All before that is passed on.
+    /// Takes in frames until the publisher has gone or has sent something wrong. All before that is
+    /// passed on.
     pub(crate) async fn run(
         mut self,
         beginning: Beginning,
@@ -184,7 +186,7 @@ impl<'a> Intake<'a> {
 }
 
 impl Outlet {
-    /// Waits while the recorder is too far behind.
+    /// Gives items to the feed and the recorder. It waits while the recorder is too far behind.
     async fn pass_on(&mut self, items: Vec<Item>) {
         for item in items {
             self.feed.push(item.clone());

@@ -36,7 +36,8 @@ use crate::{
     service::LiveService,
 };
 
-/// Another node tells of its port with its next heartbeat.
+/// How long the creation of a stream waits for a port of RTMP. Another node tells of its port with
+/// its next heartbeat.
 const PORT_WAIT: Duration = Duration::from_secs(4);
 
 impl LiveService {
@@ -190,7 +191,8 @@ fn key_from_wire(bytes: &[u8]) -> Result<Hash, Failure> {
         .map_err(|error| Failure::new(ErrorCode::Invalid, error.to_string()))
 }
 
-/// A weekly stream has the title of its earlier recordings, so one that is open goes first.
+/// Finds a stream by its id or its title. A weekly stream has the title of its earlier recordings,
+/// so one that is open goes first.
 fn find_stream(
     view: &View<'_>,
     caller: &Caller,

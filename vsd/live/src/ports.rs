@@ -96,7 +96,8 @@ impl Ports {
     }
 }
 
-/// A node on loopback may advertise a proxy, which carries only its main port.
+/// The host at which this node's ports for streams are reached. A node on loopback may advertise a
+/// proxy, which carries only its main port.
 pub(crate) fn own_host(hub: &Hub) -> String {
     let node = &hub.config.node;
     match node.listen.ip() {

@@ -19,7 +19,8 @@ pub struct Presence {
 }
 
 impl Presence {
-    /// `viewer` is a random number, with which a page counts once for its player and its chat.
+    /// Notes that somebody is watching. `viewer` is a random number, with which a page counts once
+    /// for its player and its chat.
     pub(crate) fn note_viewer(&self, asset: AssetId, viewer: u32) {
         let mut viewers = lock(&self.viewers);
         if viewers.len() < VIEWERS_MAX {
@@ -27,7 +28,8 @@ impl Presence {
         }
     }
 
-    /// By the number of the asset. The id of a video would tell every account of private streams.
+    /// How many watch here, by the number of the asset. The id of a video would tell every account
+    /// of private streams.
     pub fn viewers(&self) -> HashMap<u64, u64> {
         let now = Instant::now();
         let mut viewers = lock(&self.viewers);

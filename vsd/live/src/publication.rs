@@ -36,7 +36,8 @@ use crate::{
 };
 
 const QUEUED_INPUTS_MAX: usize = 16;
-/// With those that are being written, this bounds what is sent to viewers and not recorded (LIVE-1).
+/// How many slices may wait for the recorder. With those that are being written, this bounds what
+/// is sent to viewers and not recorded (LIVE-1).
 const QUEUED_SLICES_MAX: usize = 4;
 /// How long a publisher is held up by a full queue before it is disconnected.
 const BACKLOG_TIMEOUT: Duration = Duration::from_secs(10);
@@ -51,8 +52,8 @@ pub(crate) struct Publication {
 }
 
 impl Publication {
-    /// `key` is the hash of what the publisher has shown, if that looked like a key. A page
-    /// sends for its `caller` instead.
+    /// Admits a publisher, and starts its recording. `key` is the hash of what the publisher has
+    /// shown, if that looked like a key. A page sends for its `caller` instead.
     pub(crate) async fn begin(
         hub: &Arc<Hub>,
         key: Option<Hash>,
@@ -126,7 +127,7 @@ async fn find_by_key(hub: &Hub, key: Hash) -> Result<StreamRecord, Failure> {
     Ok(stream)
 }
 
-/// A key allows no more than its account may do now.
+/// Checks that the recording may go on. A key allows no more than its account may do now.
 fn check_may_grow(view: &View<'_>, video: VideoId) -> Result<(), Failure> {
     let Some(video) = view.video(video)?.filter(|video| video.trashed.is_none()) else {
         return Err(Failure::new(ErrorCode::Denied, "the video of the stream is in the trash"));
@@ -179,7 +180,8 @@ impl Receiver {
         let _ = self.recorder.disconnect(&*self.hub.host, is_recorded, trouble).await;
     }
 
-    /// It succeeds if all that viewers were sent is recorded.
+    /// Takes in and records what the publisher sends. It succeeds if all that viewers were sent is
+    /// recorded.
     async fn record(
         &self,
         inputs: &mut mpsc::Receiver<Input>,

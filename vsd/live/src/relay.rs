@@ -26,7 +26,8 @@ pub(crate) fn send(reader: FeedReader) -> impl Stream<Item = v1::Relayed> + Send
     stream::iter([opening]).chain(items).map(|encoded| v1::Relayed { encoded })
 }
 
-/// Returns when the take has ended, even if its node never says so.
+/// Writes the take of another node to `feed`. It returns when the take has ended, even if its node
+/// never says so.
 pub(crate) async fn receive(
     hub: &Hub,
     video: VideoId,

@@ -23,7 +23,8 @@ use crate::{
 /// Connections whose key is not accepted yet: of all, and of one address.
 const STRANGERS_MAX: usize = 256;
 const STRANGERS_OF_ADDRESS_MAX: usize = 16;
-/// Of another machine. Each may cost a question to the leader and a line in the log.
+/// How many connections another machine may open in a minute. Each may cost a question to the
+/// leader and a line in the log.
 const CONNECTIONS_PER_MINUTE: u64 = 60;
 const KEY_TIMEOUT: Duration = Duration::from_secs(10);
 const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -155,7 +156,7 @@ impl Connection {
         }
     }
 
-    /// A connection that breaks gives [`Event::End`].
+    /// Reads until the session has an event. A connection that breaks gives [`Event::End`].
     async fn next_event(&mut self) -> Result<Event, Failure> {
         loop {
             if let Some(event) = self.session.next_event()? {

@@ -152,7 +152,8 @@ impl LiveService {
         join_all(takes.into_iter().map(|take| self.hub.release_here(take, Release::Now))).await;
     }
 
-    /// The leader is asked only about a video that this node does not know yet.
+    /// Finds a video that the caller may play. The leader is asked only about a video that this
+    /// node does not know yet.
     pub(crate) async fn find_soon(
         &self,
         caller: &Caller,
@@ -286,7 +287,7 @@ impl LiveService {
         lock(&self.ports).webrtc().is_some_and(|port| port.close(id))
     }
 
-    /// For another node.
+    /// Sends the feed of a take to another node, which has viewers for it.
     pub(crate) async fn relay(
         &self,
         request: v1::RelayRequest,
@@ -302,7 +303,7 @@ impl LiveService {
         Ok(relay::send(feed.read().await.ok_or_else(gone)?))
     }
 
-    /// For another node.
+    /// Lets a publisher of this node go, because another node asks for it.
     #[boxed]
     pub(crate) async fn release(
         &self,

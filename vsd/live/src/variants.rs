@@ -127,12 +127,13 @@ struct Pictures<'a> {
     /// Earlier pictures are not encoded, since they are old or have passed.
     from_us: u64,
     converter: Option<Converter>,
-    /// A converter needs these to decode the picture that it begins with.
+    /// The pictures since the last keyframe. A converter needs them to decode the picture that it
+    /// begins with.
     since_keyframe: Vec<Frame>,
 }
 
 impl Pictures<'_> {
-    /// Gives the picture back if it can be sent as it is.
+    /// Gives a picture to the converter, or gives it back if it can be sent as it is.
     async fn take(&mut self, picture: Frame) -> Result<Option<Frame>, Failure> {
         if self.converter.is_none() {
             if self.can_pass(&picture) {
@@ -144,7 +145,8 @@ impl Pictures<'_> {
         Ok(convert_or_pass(self.converter.as_mut(), picture).await)
     }
 
-    /// A B-frame is shown before the picture that was sent ahead of it.
+    /// Whether WebRTC can carry a picture as it is, which it cannot if that is a B-frame. A B-frame
+    /// is shown before the picture that was sent ahead of it.
     fn can_pass(&self, picture: &Frame) -> bool {
         let last = self.since_keyframe.last();
         self.is_plain && last.is_none_or(|last| last.shown_us() <= picture.shown_us())
@@ -168,7 +170,7 @@ impl Pictures<'_> {
     }
 }
 
-/// Gives the frame back if there is no converter.
+/// Gives a frame to the converter, or gives it back if there is none.
 async fn convert_or_pass(converter: Option<&mut Converter>, frame: Frame) -> Option<Frame> {
     let Some(converter) = converter else { return Some(frame) };
     converter.send(frame).await;

@@ -26,7 +26,7 @@ use super::service::TierService;
 /// A bucket that can be tried, with the secrets that are not sealed yet.
 pub struct BucketInput {
     pub bucket: Bucket,
-    /// It has only the secrets that were stored before.
+    /// How the bucket is reached. It has only the secrets that were stored before.
     pub access: BucketAccess,
     credentials: Option<Credentials>,
     key: Option<[u8; 32]>,

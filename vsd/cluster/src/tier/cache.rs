@@ -16,14 +16,15 @@ use vsd_base::system::free_bytes;
 use vsd_core_engine::storage::ChunkKey;
 
 const FOLDER: &str = "tier-cache";
-/// The cache shares its disk with the metadata and the spool, which must not run out for its sake.
+/// The space that the cache leaves free. The cache shares its disk with the metadata and the spool,
+/// which must not run out for its sake.
 const FREE_BYTES_MIN: u64 = 256 << 20;
 const BLOCK_BYTES: u64 = 4_096;
 
 #[derive(Debug)]
 pub(super) struct DiskCache {
     folder: PathBuf,
-    /// That of encryption at rest.
+    /// The key of encryption at rest.
     key: Option<StorageKey>,
     /// The length of each file. Removing an entry deletes its file.
     files: Cache<ChunkKey, u64>,

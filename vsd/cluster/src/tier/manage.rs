@@ -252,7 +252,7 @@ impl TierService {
         self.describe(call, &name).await
     }
 
-    /// A tier whose store is gone can be removed too. The answer's `error` then says why objects may
+    /// Removes a tier, even one whose store is gone. The answer's `error` then says why objects may
     /// be left.
     #[boxed]
     pub async fn remove_tier(

@@ -27,7 +27,7 @@ const PAUSE_FACTOR: u32 = 200;
 type Overrides = HashMap<String, u64>;
 
 impl TierService {
-    /// Runs for ever, and does nothing unless this node leads.
+    /// Applies the policy in rounds. It runs for ever, and does nothing unless this node leads.
     #[boxed]
     pub async fn keep_applying_policy(self) {
         let shortest = self.meta.timing().migration_scan;
@@ -65,7 +65,7 @@ impl TierService {
         Ok(())
     }
 
-    /// It also plans while the policy is off.
+    /// What the policy would move. It also plans while the policy is off.
     #[boxed]
     pub async fn plan_tiers(&self, request: v1::PlanTiersRequest) -> Result<v1::TierPlan, Failure> {
         drop(self.meta.read().await?);

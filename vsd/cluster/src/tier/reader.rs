@@ -30,7 +30,8 @@ use vsd_core_state::meta::table::AssetState;
 use super::cache::DiskCache;
 use crate::cluster::io::DaemonHost;
 
-/// It joins readers of one chunk, and holds what was read ahead even if the disk does not.
+/// The size of the cache in memory. It joins readers of one chunk, and holds what was read ahead
+/// even if the disk does not.
 const MEMORY_BYTES: u64 = 32 << 20;
 const CHUNKS_AHEAD: usize = 4;
 /// Requests to stores at a time, and how many of them may be for chunks that nobody waits for yet.

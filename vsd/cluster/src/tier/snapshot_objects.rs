@@ -79,14 +79,15 @@ pub struct Head {
     blocks: u64,
     /// The name of the tier.
     pub tier: String,
-    /// They open the secrets in the metadata, among them the credentials and the key of the tier.
+    /// The keys that open the secrets in the metadata, among them the credentials and the key of
+    /// the tier.
     pub sealing_keys: Vec<KeyBytes>,
 }
 
 opaque_debug!(Head);
 
 impl Head {
-    /// One that has no blocks yet.
+    /// The head of a snapshot that has no blocks yet.
     pub(super) fn new(tier: String, sealing_keys: Vec<KeyBytes>) -> Self {
         Self { format: FORMAT, blocks: 0, tier, sealing_keys }
     }
@@ -96,7 +97,8 @@ impl Head {
 #[derive(Debug)]
 pub struct StoredSnapshot {
     pub name: SnapshotName,
-    /// The head comes first, so that a snapshot which is partly deleted is not complete.
+    /// The keys of its objects. The head comes first, so that a snapshot which is partly deleted is
+    /// not complete.
     pub(super) keys: Vec<String>,
 }
 
@@ -169,7 +171,8 @@ pub(super) async fn upload(
     write_object(store, key, &name.key_of(HEAD), head.to_string().as_bytes()).await
 }
 
-/// An object begins with the id of its key, so that a wrong key is not taken for damage.
+/// Encrypts and writes one object. An object begins with the id of its key, so that a wrong key is
+/// not taken for damage.
 async fn write_object(
     store: &dyn Store,
     key: &StorageKey,

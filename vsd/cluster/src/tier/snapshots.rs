@@ -36,8 +36,8 @@ use super::{
 };
 
 const KEPT: usize = 3;
-/// A change that brings no new objects, such as a new title, waits for so many of the shortest
-/// intervals: six hours.
+/// For how many of the shortest intervals a change waits that brings no new objects, such as a new
+/// title. That makes six hours.
 const CHANGE_INTERVALS: u64 = 36;
 
 impl TierService {
@@ -71,7 +71,8 @@ impl TierService {
         self.describe(call, &name).await
     }
 
-    /// Runs for ever, and does nothing unless this node leads.
+    /// Writes the snapshots that are due. It runs for ever, and does nothing unless this node
+    /// leads.
     #[boxed]
     pub async fn keep_snapshots(self) {
         loop {

@@ -15,7 +15,7 @@ use vsd_core_state::{
     },
 };
 
-/// The amounts are those of the videos that the caller sees.
+/// Describes all tiers. The amounts are those of the videos that the caller sees.
 pub fn describe_all(
     view: &View<'_>,
     catalog: &Catalog,

@@ -13,11 +13,13 @@ use vsd_core_state::meta::{TierCommand, table::tiers::TierRecord};
 
 use super::service::TierService;
 
-/// Somebody may turn versions on, or add the lifecycle rule, at any time.
+/// How often a bucket is checked. Somebody may turn versions on, or add the lifecycle rule, at any
+/// time.
 const CHECK_INTERVAL: Duration = Duration::from_secs(86_400);
 
 impl TierService {
-    /// Runs for ever, and does nothing unless this node leads.
+    /// Checks whether the buckets keep old versions. It runs for ever, and does nothing unless this
+    /// node leads.
     #[boxed]
     pub async fn keep_checking_versions(self) {
         let mut checked_at = BTreeMap::new();

@@ -10,10 +10,11 @@ use nix::sys::socket::{ControlMessage, MsgFlags, SockaddrStorage, sendmsg};
 use str0m::net::Transmit;
 use tokio::{io::Interest, net::UdpSocket};
 
-/// They have to fit into 64 KB.
+/// The most datagrams in one burst. They have to fit into 64 KB.
 const DATAGRAMS_MAX: usize = 40;
 
-/// Waits for room in this machine's buffer, but never for a client. A datagram that fails is lost.
+/// Sends datagrams in bursts. It waits for room in this machine's buffer, but never for a client. A
+/// datagram that fails is lost.
 pub(super) async fn send_all(socket: &UdpSocket, mut rest: &[Transmit]) {
     while let Some(burst) = rest.split_off(..burst_length(rest)).filter(|burst| !burst.is_empty()) {
         let to = burst[0].destination;
@@ -30,7 +31,8 @@ pub(super) async fn send_all(socket: &UdpSocket, mut rest: &[Transmit]) {
     }
 }
 
-/// All go to one address and have one length, except that the last may be shorter.
+/// How many of the first datagrams form a burst. All go to one address and have one length, except
+/// that the last may be shorter.
 fn burst_length(datagrams: &[Transmit]) -> usize {
     let Some(first) = datagrams.first() else { return 0 };
     let bytes = first.contents.len();

@@ -7,7 +7,8 @@ use std::sync::Arc;
 
 use vsd_core_state::stream_format::nal;
 
-/// With the headers of RTP and SRTP, a datagram then fits into the smallest packet of IPv6.
+/// The longest payload. With the headers of RTP and SRTP, a datagram then fits into the smallest
+/// packet of IPv6.
 const PAYLOAD_BYTES_MAX: usize = 1_180;
 
 /// Types of units. RTP needs no delimiter, since it marks the last packet of a picture.
@@ -21,7 +22,7 @@ const IS_LAST: u8 = 0x40;
 
 pub(super) type Payload = Arc<[u8]>;
 
-/// `picture` has start codes.
+/// The payloads of RTP for a picture of H.264, which has start codes.
 pub(super) fn of_h264(picture: &[u8]) -> Vec<Payload> {
     let mut payloads = Vec::new();
     for unit in nal::split_at_start_codes(picture) {
@@ -34,7 +35,8 @@ pub(super) fn of_h264(picture: &[u8]) -> Vec<Payload> {
     payloads
 }
 
-/// All but the last have one length, so that one system call sends them.
+/// Cuts a unit into fragments. All but the last have one length, so that one system call sends
+/// them.
 fn add_fragments(header: u8, body: &[u8], payloads: &mut Vec<Payload>) {
     let pieces = body.chunks(PAYLOAD_BYTES_MAX - FRAGMENT_HEADER_BYTES);
     let last = pieces.len() - 1;

@@ -22,18 +22,20 @@ use super::{
     port::{Datagram, UdpPort},
 };
 
-/// Clients send a check or a report every few seconds.
+/// How long a client may be silent. Clients send a check or a report every few seconds.
 const SILENCE_MAX: Duration = Duration::from_secs(15);
-/// One for video and one for audio, with room for a data channel.
+/// The most media sections in an offer: one for video and one for audio, with room for a data
+/// channel.
 const MEDIA_SECTIONS_MAX: usize = 4;
-/// Keeps a connection whose timer does not advance from taking a core.
+/// The most rounds in a row that send nothing. This keeps a connection whose timer does not advance
+/// from taking a core.
 const IDLE_ROUNDS_MAX: u32 = 8;
-/// The usual one. An offer may name another.
+/// The usual id of the RTP extension that names a media section. An offer may name another.
 const MID_EXTENSION_ID: u8 = 4;
 
 #[derive(Debug)]
 pub(crate) struct Peer {
-    /// Whoever knows it can end the connection.
+    /// The id of the connection. Whoever knows it can end the connection.
     pub(crate) id: Uuid,
     pub(crate) answer: String,
     pub(super) rtc: Box<Rtc>,
@@ -63,7 +65,7 @@ impl From<str0m::RtcError> for Closed {
 }
 
 impl Peer {
-    /// The client is told to try the port at each of these addresses.
+    /// Accepts an offer. The client is told to try the port at each of these addresses.
     pub(crate) fn accept(
         port: Arc<UdpPort>,
         ips: &[IpAddr],
@@ -163,7 +165,7 @@ impl Peer {
         Ok(())
     }
 
-    /// Tells the client, so that it need not wait for a timeout.
+    /// Ends the connection and tells the client, so that it need not wait for a timeout.
     pub(super) async fn close(mut self) {
         if self.rtc.close().is_ok() {
             let _ = self.drive().await;

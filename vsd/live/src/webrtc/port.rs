@@ -15,10 +15,11 @@ use vs_core::sync::lock;
 use vsd_base::boxed;
 
 const ADDRESSES_OF_CONNECTION_MAX: usize = 16;
-/// A keyframe of 1 MB fits.
+/// How many datagrams may wait for one connection. A keyframe of 1 MB fits.
 const QUEUED_DATAGRAMS_MAX: usize = 1_024;
 const DATAGRAM_BYTES_MAX: usize = 2_000;
-/// The kernel grants what `net.core.rmem_max` and `wmem_max` allow.
+/// The size that is asked for the socket's buffers. The kernel grants what `net.core.rmem_max` and
+/// `wmem_max` allow.
 const SOCKET_BUFFER_BYTES: usize = 8 << 20;
 
 pub(super) type Datagram = (SocketAddr, Vec<u8>);
@@ -32,7 +33,8 @@ pub(crate) struct UdpPort {
 
 #[derive(Debug, Default)]
 struct Routes {
-    /// By the user name in the checks of ICE, which only an admitted client was told.
+    /// The connections by the user name in the checks of ICE, which only an admitted client was
+    /// told.
     by_name: HashMap<String, Route>,
     by_addr: HashMap<SocketAddr, mpsc::Sender<Datagram>>,
 }
@@ -108,7 +110,8 @@ impl UdpPort {
     }
 }
 
-/// This is all that is parsed of a stranger's datagram. A panic in it must not close the port.
+/// The user name in a check of ICE. This is all that is parsed of a stranger's datagram. A panic in
+/// it must not close the port.
 fn ice_name(datagram: &[u8]) -> Option<String> {
     let parse = || Some(StunMessage::parse(datagram).ok()?.split_username()?.0.to_owned());
     std::panic::catch_unwind(parse).ok()?

@@ -131,7 +131,7 @@ struct SentTrack {
 }
 
 impl Sender {
-    /// Keeps the connection going meanwhile.
+    /// Waits for `awaited`, and keeps the connection going meanwhile.
     async fn wait_for<T>(&mut self, awaited: impl Future<Output = T>) -> Result<T, Closed> {
         let mut awaited = pin!(awaited);
         loop {
@@ -190,8 +190,9 @@ impl Sender {
     }
 }
 
-/// H.264 needs the mode in which a unit spans packets. Its profile does not matter: browsers
-/// decode High, although they do not offer it.
+/// Whether a payload type that a viewer offers suits all our frames. H.264 needs the mode in which
+/// a unit spans packets. Its profile does not matter: browsers decode High, although they do not
+/// offer it.
 fn can_carry_any_frame(params: &PayloadParams) -> bool {
     params.spec().codec == Codec::Opus || params.spec().format.packetization_mode == Some(1)
 }

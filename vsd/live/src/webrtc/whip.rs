@@ -16,9 +16,10 @@ use vsd_core_state::stream_format::{AudioFormat, VideoFormat, nal};
 use super::peer::Peer;
 use crate::publication::Publication;
 
-/// A browser sends a keyframe only when it is asked, and a segment needs one.
+/// How often a publisher is asked for a keyframe. A browser sends a keyframe only when it is asked,
+/// and a segment needs one.
 const KEYFRAME_INTERVAL: Duration = Duration::from_secs(2);
-/// The same while pictures cannot be decoded.
+/// How often it is asked while pictures cannot be decoded.
 const KEYFRAME_RETRY: Duration = Duration::from_millis(400);
 
 #[boxed]
@@ -58,7 +59,8 @@ struct Tracks {
     last_request: Instant,
 }
 
-/// Each track counts from a random time. The arrival of its first frame ties that to the other's.
+/// The clock of one track. Each track counts from a random time. The arrival of its first frame
+/// ties that to the other's.
 #[derive(Clone, Copy)]
 struct TrackClock {
     /// Of several tracks or layers of one kind, the first to arrive is taken.
@@ -124,7 +126,7 @@ impl Tracks {
         Some(inputs)
     }
 
-    /// Returns whether it was time for that.
+    /// Asks the publisher for a keyframe if it is time for that, and returns whether it was.
     fn ask_for_keyframe(&mut self, peer: &mut Peer) -> bool {
         let interval = if self.needs_keyframe { KEYFRAME_RETRY } else { KEYFRAME_INTERVAL };
         let due = self.video.filter(|_| self.last_request.elapsed() >= interval);
