@@ -1,6 +1,6 @@
 //! Subtitles in the pieces that HLS wants and as plain text, and chapters.
 
-use super::{EMPTY_WEBVTT, escape};
+use super::cue::{EMPTY_WEBVTT, escape};
 use crate::media::details::Chapter;
 
 /// The length of a piece of subtitles.

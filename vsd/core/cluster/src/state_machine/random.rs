@@ -21,7 +21,7 @@ use vsd_core_state::{
     },
     testing::{
         ORIGINAL_BYTES, TestMeta, begin, bootstrap, commit, content_hash, desired_layout,
-        invariant, join, put, spec, track_of,
+        invariant, join, put, spec, track_acts, track_of,
         tracks::{self, written},
         upgrade, upload_id, video_id,
     },
@@ -142,7 +142,7 @@ enum Act {
         roles: BTreeSet<Role>,
     },
     Leader(leader::LeaderAct),
-    Track(tracks::TrackAct),
+    Track(track_acts::TrackAct),
 }
 
 pub(crate) const UPLOADS: u8 = 5;
@@ -315,7 +315,7 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
         },
         Act::Whole { n, content } => return whole_upload(view, n, content, asset(n), ballot(n, 0)),
         Act::Leader(act) => return leader::commands(view, &act),
-        Act::Track(act) => return tracks::commands(view, &act),
+        Act::Track(act) => return track_acts::commands(view, &act),
     };
     vec![one]
 }

@@ -19,9 +19,10 @@ use vsd_core_state::{
     testing::{
         TestMeta, desired_layout,
         invariant::all,
+        track_acts::TrackAct,
         tracks::{
-            ASSET, TrackAct, accept, add, encoding, job_state, placed, refuse, remove, renew,
-            request, take, with_video, write,
+            ASSET, accept, add, encoding, job_state, placed, refuse, remove, renew, request, take,
+            with_video, write,
         },
         video_id,
     },

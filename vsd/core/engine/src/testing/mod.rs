@@ -1,5 +1,5 @@
-//! Test tools: a simulated disk, a model test of the engine, and fuzz targets. Product code does not
-//! use them.
+//! Test tools: a simulated disk, a model test of the engine, and fuzz targets. Not used by product
+//! code.
 
 #[cfg(any(test, feature = "sim"))]
 pub mod disk;

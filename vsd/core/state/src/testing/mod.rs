@@ -4,6 +4,7 @@ pub mod invariant;
 pub mod live;
 mod machine;
 pub mod pieces;
+pub mod track_acts;
 pub mod tracks;
 pub mod upgrade;
 

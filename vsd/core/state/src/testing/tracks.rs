@@ -8,75 +8,18 @@ use vs_core::{
 
 use super::{
     invariant,
-    machine::{TestMeta, code, coded, content_hash, part, pick, track_of},
-    pieces, upgrade,
+    machine::{TestMeta, code, coded, content_hash, part, track_of},
+    upgrade,
 };
 use crate::meta::{
     Command, JobAction, View,
-    table::{AssetRecord, JobKind, JobState, LeaderTerm, Reason, Response},
+    table::{AssetRecord, JobState, LeaderTerm, Reason, Response},
 };
 
 /// The first of each in [`with_video`].
 pub const ASSET: AssetId = AssetId(1);
 
 pub const JOB: JobId = JobId(1);
-
-#[derive(Clone, Debug)]
-pub enum TrackAct {
-    Request { names: Vec<&'static str>, is_automatic: bool },
-    Begin { node: u64, has_job: bool },
-    Renew { behind: u64 },
-    Write { name: &'static str, content: u8, behind: u64, commits: bool },
-    Abort { behind: u64, fails: bool },
-    Remove { name: &'static str },
-    Piece { name: &'static str, act: pieces::PieceAct },
-}
-
-/// The commands of an act, for the first finished asset if there is one.
-pub fn commands(view: View<'_>, act: &TrackAct) -> Vec<Command> {
-    let known = view.assets(None, 100).expect("readable");
-    let Some(record) = pick(&known, 0, AssetRecord::is_finished) else { return vec![] };
-    let asset = record.id;
-    let ballot = record.ballot;
-    let version = |behind| Version(record.highest_version.0 - behind);
-
-    let one = match *act {
-        TrackAct::Request { ref names, is_automatic } => request(asset, names, is_automatic),
-        TrackAct::Begin { node, has_job } => {
-            let job = view
-                .jobs(None, 999)
-                .expect("readable")
-                .into_iter()
-                .rfind(|job| job.kind == JobKind::Encode);
-            Command::TrackBegin {
-                asset,
-                node: NodeId(node),
-                job: job.filter(|_| has_job).map(|job| job.id),
-            }
-        }
-        TrackAct::Renew { behind } => {
-            Command::TrackRenew { asset, version: version(behind), bytes_done: 1, bytes_total: 2 }
-        }
-        TrackAct::Write { name, content, behind, commits } => {
-            let version = version(behind);
-            let part = written(view, asset, name, 0, content);
-            let put = Command::PartPut { asset, version, ballot, part: part.encode().0 };
-            let track = Box::new(track_of(name, ballot, &[part], content));
-            return [put]
-                .into_iter()
-                .chain(commits.then_some(Command::TrackCommit { asset, version, track }))
-                .collect();
-        }
-        TrackAct::Abort { behind, fails } => Command::TrackAbort {
-            asset,
-            version: version(behind),
-            failure: fails.then(|| "no".to_owned()),
-        },
-        TrackAct::Piece { name, act } => return pieces::commands(view, record, name, act),
-        TrackAct::Remove { name } => Command::TrackRemove { asset, track: name.to_owned() },
-    };
-    vec![one]
-}
 
 /// An upgraded cluster of five nodes with one video, of which a replica is missing.
 pub fn with_video() -> TestMeta {
@@ -130,10 +73,28 @@ pub fn placed(version: u64, epoch: u64) -> Command {
     }
 }
 
+/// The only part of a track, and its commit.
+pub(super) fn put_and_commit(
+    view: View<'_>,
+    record: &AssetRecord,
+    version: Version,
+    name: &str,
+    content: u8,
+) -> [Command; 2] {
+    let asset = record.id;
+    let ballot = record.ballot;
+    let part = written(view, asset, name, 0, content);
+
+    let put = Command::PartPut { asset, version, ballot, part: part.encode().0 };
+    let track = Box::new(track_of(name, ballot, &[part], content));
+    [put, Command::TrackCommit { asset, version, track }]
+}
+
 /// Part, index and commit of a track. From content 2 on, a replica is on the handoff node n4.
 pub fn write(meta: &TestMeta, name: &'static str, content: u8) -> Vec<Command> {
+    let record = meta.asset(ASSET);
     let mut all =
-        commands(meta.view(), &TrackAct::Write { name, content, behind: 0, commits: true });
+        put_and_commit(meta.view(), &record, record.highest_version, name, content).to_vec();
     all.insert(1, upgrade::index_put(ASSET, content_hash(content)));
     all
 }
