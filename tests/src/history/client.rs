@@ -10,7 +10,7 @@ use std::{
 
 use tokio::time::sleep;
 use tonic::Request;
-use vs_client::connect::{Client as Connection, channel::call};
+use vs_client::connect::{Client as Connection, Connector, channel::call};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
@@ -335,7 +335,8 @@ impl Client {
             return Ok(connection.clone());
         }
         let endpoint = [self.shared.endpoints[self.at].clone()];
-        let connection = Connection::connect(&endpoint, CALL_TIMEOUT).await?;
+        let connection =
+            Connection::connect(&Connector::default(), &endpoint, CALL_TIMEOUT).await?;
         self.connections[self.at] = Some(connection.clone());
         Ok(connection)
     }

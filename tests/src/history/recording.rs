@@ -9,7 +9,7 @@ use std::{
 };
 
 use tokio::{runtime::Runtime, task::JoinHandle};
-use vs_client::connect::{Client as Connection, channel::call};
+use vs_client::connect::{Client as Connection, Connector, channel::call};
 use vs_wire::v1;
 
 use super::{
@@ -103,7 +103,9 @@ fn upload_video(cluster: &Cluster, number: u64, runtime: &Runtime) -> SharedVide
     let video = cluster.tools(0).upload(&path, &["--title", &format!("video {number}")]);
     assert_eq!(video.report["status"], "ready", "{}", video.report);
     let read = async {
-        let connection = Connection::connect(&cluster.endpoints()[..1], CALL_TIMEOUT).await?;
+        let connection =
+            Connection::connect(&Connector::default(), &cluster.endpoints()[..1], CALL_TIMEOUT)
+                .await?;
         let request =
             v1::GetVideoRequest { video: video.id.clone(), ..v1::GetVideoRequest::default() };
         call(CALL_TIMEOUT, connection.meta().get_video(request)).await

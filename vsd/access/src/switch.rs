@@ -209,14 +209,14 @@ async fn fetch_key(config: &Config, meta: &Meta, secret: Secret) -> Result<(), F
         ..Default::default()
     };
 
+    let connector = tls.connector_trusting(known.authority);
     let mut failure =
         Failure::new(ErrorCode::Unreachable, "no node that has the authority's key answers");
     for addr in known.reached.keys().filter_map(|holder| meta.addr_of(*holder)) {
-        let credentials = Some(tls.credentials(known.authority));
         let asked = call_addr(
             &addr,
             source_ip(config),
-            credentials,
+            &connector,
             FETCH_TIMEOUT,
             request.clone(),
             |mut to, request| async move { to.join(request).await },

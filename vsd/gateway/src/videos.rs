@@ -1,6 +1,6 @@
 //! `/videos` as JSON, with the keys of `vsctl -o json`.
 
-use std::{collections::BTreeMap, sync::atomic::Ordering::Relaxed};
+use std::collections::BTreeMap;
 
 use axum::extract::State;
 use schemars::JsonSchema;

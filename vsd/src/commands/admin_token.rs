@@ -29,11 +29,11 @@ pub(crate) async fn run(flags: &ConfigFlags) -> Result<(), Failure> {
         Failure::new(ErrorCode::Conflict, "this library has no accounts")
             .hint("vsctl cluster secure")
     })?;
-    tls.connector.set_credentials(tls.credentials(authority));
+    let connector = tls.connector_trusting(authority);
 
     let token = Token { cluster: identity.cluster, authority, secret: Secret(rand::random()) };
     let client =
-        Client::connect(&tls.connector, &[config.node.local_addr().to_string()], TIMEOUT).await;
+        Client::connect(&connector, &[config.node.local_addr().to_string()], TIMEOUT).await;
     let client = client.map_err(|failure| {
         failure.hint("start the node first, and name its address with `--listen`")
     })?;

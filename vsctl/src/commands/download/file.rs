@@ -139,7 +139,7 @@ pub(crate) async fn to_file(
     source.download(&mut sink, kept).await?;
 
     if let Sink::File { file, .. } = &sink {
-        let video = &reader.manifest().video;
+        let video = &source.reader.manifest().video;
         let modified_ms =
             if video.file_modified_ms > 0 { video.file_modified_ms } else { video.created_at_ms };
         // Some network shares refuse to set the time, which is no reason to fail.

@@ -5,7 +5,7 @@ use std::{collections::HashMap, time::Instant};
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
-use vs_client::{connect::tls::Credentials, rpc};
+use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,

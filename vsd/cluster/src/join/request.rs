@@ -233,15 +233,16 @@ async fn send_join_requests(
     };
 
     // The authority of a token counts before the one that this node may have already.
-    if let Some(token) = token {
-        tls.connector.set_credentials(tls.credentials(token.authority));
-    }
+    let connector = match token {
+        Some(token) => tls.connector_trusting(token.authority),
+        None => tls.connector.clone(),
+    };
 
     for member in members {
         let asked = call_addr(
             member,
             source_ip(config),
-            &tls.connector,
+            &connector,
             JOIN_TIMEOUT,
             request.clone(),
             |mut to, request| async move { to.join(request).await },

@@ -144,9 +144,17 @@ impl NodeTls {
         Some(self.issued()?.file.stage)
     }
 
+    /// A connector for a few calls to a cluster with this authority, which need not be this node's
+    /// yet. The node's own connector stays as it is.
+    pub fn connector_trusting(&self, authority: Hash) -> Connector {
+        let connector = Connector::default();
+        connector.set_credentials(self.credentials(authority));
+        connector
+    }
+
     /// The credentials for calling a cluster with this authority. They include this node's
     /// certificate if that authority issued it.
-    pub fn credentials(&self, authority: Hash) -> Credentials {
+    fn credentials(&self, authority: Hash) -> Credentials {
         Credentials::of_node(
             authority,
             self.issued()

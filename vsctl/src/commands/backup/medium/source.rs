@@ -1,6 +1,6 @@
 //! What both kinds of medium are given.
 
-use vs_core::{hash::Hash, manifest::Track};
+use vs_core::hash::Hash;
 
 /// The subfolder that holds everything but the files that are named by title.
 pub(crate) const OWN: &str = "v-stack";

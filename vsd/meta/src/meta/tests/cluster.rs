@@ -1,6 +1,7 @@
 //! Several nodes in one process, over real connections.
 
 use tokio::{net::TcpListener, task::JoinHandle};
+use vs_client::connect::Connector;
 use vs_core::state::NodeState;
 use vs_wire::v1::JoinRequest;
 
@@ -61,10 +62,11 @@ impl Member {
             ..JoinRequest::default()
         };
 
+        let connector = Connector::default();
         let join_call = call_addr(
             &first.addr,
             None,
-            None,
+            &connector,
             Duration::from_secs(10),
             request,
             |mut to, request| async move { to.join(request).await },

@@ -3,6 +3,7 @@
 
 use std::fs;
 
+use vs_client::connect::Connector;
 use vs_wire::v1::{JoinRequest, JoinResponse};
 
 use super::{
@@ -116,7 +117,7 @@ async fn request_rejoin(to: &Member, node: NodeId, key: u128) -> Result<JoinResp
     call_addr(
         &to.addr,
         None,
-        None,
+        &Connector::default(),
         Duration::from_secs(10),
         request,
         |mut to, request| async move { to.join(request).await },
