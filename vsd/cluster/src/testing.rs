@@ -1,6 +1,6 @@
 //! One real node in a temporary folder, for the tests of this crate and of those above it.
 
-use std::{fs, sync::Arc};
+use std::{fs, sync::Arc, time::Duration};
 
 use bytes::Bytes;
 use futures::future::{BoxFuture, ready};
@@ -10,12 +10,17 @@ use vs_client::connect::chunk::ChunkClient;
 use vs_core::{
     error::Failure,
     hash::ChunkHash,
-    id::{AssetId, DirId},
+    id::{AssetId, Ballot, DirId},
+    manifest::ORIGINAL_TRACK,
 };
 use vsd_base::{boxed, call::Call, config::Config};
 use vsd_core_engine::storage::EngineConfig;
-use vsd_core_state::access::caller::Caller;
-use vsd_meta::testing::TempMeta;
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{Command, UploadBegin, table::Response},
+    testing::{self as fixture, ORIGINAL_BYTES},
+};
+use vsd_meta::testing::{TempMeta, propose_accepted};
 use vsd_store::storage::{
     directory::{DirLimits, Directory},
     disk::RealDisk,
@@ -59,6 +64,32 @@ impl TempNode {
         let chunks = ChunkClient::with_local_address(None);
         let host = Arc::new(DaemonHost::new(meta.clone(), store.clone(), buckets, chunks));
         Self { host, store, config, _server: AbortOnDropHandle::new(server), meta }
+    }
+
+    /// Proposes what an uploader would, for an upload that [`fixture::begin`] has made of `number`.
+    /// The video has an original and the track `v0`, but no node has their chunks.
+    #[boxed]
+    pub async fn commit_upload(&self, number: u8, begin: UploadBegin, duration: Duration) {
+        let upload = begin.upload;
+        let opened = propose_accepted(&self.meta, Command::UploadBegin(Box::new(begin))).await;
+        let Response::Opened { asset, .. } = opened else { panic!("not opened: {opened:?}") };
+
+        let ballot = Ballot(1);
+        let sha256 = fixture::content_hash(number);
+        let put = |track, index| fixture::put(asset, ballot, &fixture::part(track, index, number));
+        let mut picture = fixture::track("v0", ballot, 1, number);
+        picture.duration_us = duration.as_micros().try_into().expect("it fits");
+
+        for command in [
+            Command::UploadReceived { upload, ballot, sha256, bytes: ORIGINAL_BYTES },
+            put(ORIGINAL_TRACK, 0),
+            put(ORIGINAL_TRACK, 1),
+            fixture::original_stored(number, ballot, number),
+            put("v0", 0),
+            fixture::commit(number, vec![picture], ballot),
+        ] {
+            propose_accepted(&self.meta, command).await;
+        }
     }
 }
 

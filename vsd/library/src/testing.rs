@@ -6,20 +6,14 @@ use std::{
         Arc,
         atomic::{AtomicU8, Ordering},
     },
+    time::Duration,
 };
 
 use vs_client::connect::chunk::ChunkClient;
-use vs_core::{
-    id::{Ballot, VideoId},
-    manifest::ORIGINAL_TRACK,
-};
+use vs_core::id::VideoId;
 use vsd_base::boxed;
 use vsd_cluster::{testing::TempNode, tier::reader::TierReader};
-use vsd_core_state::{
-    meta::{Command, UploadBegin, table::Response},
-    testing::{self as fixture, ORIGINAL_BYTES},
-};
-use vsd_meta::testing::propose_accepted;
+use vsd_core_state::{meta::UploadBegin, testing as fixture};
 
 use crate::library::{reader::NodeReader, service::Library};
 
@@ -54,36 +48,22 @@ impl TempLibrary {
     /// Lists a video, whose details `describe` sets. It has an original and the track `v0` in the
     /// metadata, but no node has their chunks. A library takes 255 such videos.
     pub async fn add_video_with(&self, describe: impl FnOnce(&mut UploadBegin)) -> VideoId {
+        self.add_video_lasting(Duration::from_micros(1), describe).await
+    }
+
+    /// The same for a video of this duration.
+    pub async fn add_video_lasting(
+        &self,
+        duration: Duration,
+        describe: impl FnOnce(&mut UploadBegin),
+    ) -> VideoId {
         let number = self.videos_added.fetch_add(1, Ordering::Relaxed) + 1;
         let mut upload = fixture::begin(number);
         describe(&mut upload);
 
         let video = upload.video;
-        self.commit_upload(number, upload).await;
+        self.node.commit_upload(number, upload, duration).await;
         video
-    }
-
-    /// Proposes what an uploader would. `number` also stands for the content of the file.
-    #[boxed]
-    async fn commit_upload(&self, number: u8, begin: UploadBegin) {
-        let meta = &self.node.meta;
-        let upload = begin.upload;
-        let opened = propose_accepted(meta, Command::UploadBegin(Box::new(begin))).await;
-        let Response::Opened { asset, .. } = opened else { panic!("not opened: {opened:?}") };
-
-        let ballot = Ballot(1);
-        let sha256 = fixture::content_hash(number);
-        let put = |track, index| fixture::put(asset, ballot, &fixture::part(track, index, number));
-        for command in [
-            Command::UploadReceived { upload, ballot, sha256, bytes: ORIGINAL_BYTES },
-            put(ORIGINAL_TRACK, 0),
-            put(ORIGINAL_TRACK, 1),
-            fixture::original_stored(number, ballot, number),
-            put("v0", 0),
-            fixture::commit(number, vec![fixture::track("v0", ballot, 1, number)], ballot),
-        ] {
-            propose_accepted(meta, command).await;
-        }
     }
 }
 

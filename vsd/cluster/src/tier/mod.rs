@@ -10,4 +10,6 @@ pub mod service;
 pub mod snapshot_objects;
 mod snapshots;
 pub mod status;
+#[cfg(test)]
+mod tests;
 mod versions;

@@ -6,6 +6,8 @@
 
 pub mod encoder_host;
 pub mod original;
+#[cfg(test)]
+mod tests;
 pub mod trials;
 pub mod whisper;
 

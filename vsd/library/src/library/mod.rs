@@ -25,6 +25,8 @@ pub mod redundancy;
 pub mod replicas;
 pub mod segments;
 pub(crate) mod service;
+#[cfg(test)]
+mod tests;
 pub(crate) mod tracks;
 pub mod transcripts;
 pub mod unfinished;
