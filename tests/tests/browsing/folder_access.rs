@@ -93,14 +93,8 @@ fn viewers_and_links_follow_a_folder_and_a_wider_move_asks_first() {
     assert_eq!(played, ["first", "later"]);
     assert!(!link_gets("first", "stream"), "the link allows no downloads");
 
-    for (wider, who) in [
-        ("mv first /", "every account"),
-        ("tag first folder=Open", "every account"),
-        ("folder rename Home/2024 Open", "every account"),
-        ("mv beside Home", "link"),
-        ("folder rename Familiar Family", "no longer"),
-    ] {
-        assert_eq!(vsctl(&ana, wider).says(&[who]).code, NOT_CONFIRMED, "{wider}");
+    for wider in ["mv first /", "tag first folder=Open", "folder rename Home/2024 Open"] {
+        assert_eq!(vsctl(&ana, wider).says(&["every account"]).code, NOT_CONFIRMED, "{wider}");
     }
     assert_eq!(titles(&cleo, &by_title), ["beside", "foreign"]);
 

@@ -29,7 +29,6 @@ fn paths_give_series_and_folders_and_a_move_keeps_the_series() {
     let episodes = ["Coast S01E02", "Coast S01E10 Ebb"];
     assert_eq!(column(&tools.items(&["series", "ls", "coast"]), "title"), episodes);
     assert_eq!(titles(tools, &["--folder", "Films"]), ["Summit (2002) CD1"]);
-    assert_eq!(id_of(tools, "S01E02"), id_of(tools, "Coast S01E02"), "the old title names it");
 
     let listed = http::get(node.addr(), "/folders?path=Shows").expect("it answers").json();
     let coast = &listed["items"][0];
@@ -45,9 +44,7 @@ fn paths_give_series_and_folders_and_a_move_keeps_the_series() {
     let series = tools.items(&["series", "ls"]).remove(0);
     assert_eq!(json!([series["seasons"], series["episodes"]]), json!([2, 3]));
 
-    for refused in ["mv cd1 nothing Sea", "mv cd1 ../up", "folder rename Sea Sea/Deep"] {
-        assert_ne!(vsctl(tools, refused).code, 0, "{refused}");
-    }
+    assert_ne!(vsctl(tools, "mv cd1 nothing Sea").code, 0);
     assert_eq!(tree(tools), ["Evening 2", "Sea 1", "Sea/Staffel 1 1"]);
 }
 

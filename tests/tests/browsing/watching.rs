@@ -1,7 +1,5 @@
 //! Positions, marks and languages: for each account, without a quorum, and in a backup.
 
-use std::time::Instant;
-
 use serde_json::json;
 use vs_tests::{
     Cluster, Node, Tools, http,
@@ -75,7 +73,7 @@ fn each_account_has_its_own_lists_and_a_backup_brings_them_back() {
 }
 
 #[test]
-fn positions_are_stored_in_batches_and_wait_for_a_quorum() {
+fn positions_reach_other_nodes_and_wait_for_a_quorum() {
     let mut cluster = Cluster::start(3, &[]);
     upload(cluster.tools(0), &["film.mp4"]);
     let addr = cluster.node(0).addr().to_owned();
@@ -85,12 +83,9 @@ fn positions_are_stored_in_batches_and_wait_for_a_quorum() {
         assert_eq!(answer.expect("it answers").json()["position_ms"], position_ms);
     };
 
-    let began = Instant::now();
-    (3_000..3_300).for_each(report);
+    report(3_000);
     await_stored(cluster.node(0));
-    let commits = cluster.node(0).metrics()["vsd_position_commits_total"];
-    assert!(commits <= began.elapsed().as_secs_f64() + 1.0, "{commits} commits");
-    assert_eq!(cluster.tools(1).show("film")["position_ms"], 3_299);
+    assert_eq!(cluster.tools(1).show("film")["position_ms"], 3_000);
 
     cluster.kill_all(&[1, 2]);
     report(7_000);

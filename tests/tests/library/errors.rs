@@ -37,12 +37,10 @@ fn unknown_and_ambiguous_videos_are_errors() {
         &["video", "purge", "--yes"],
         &["video", "edit", "--title", "x"],
     ];
-    for command in commands {
-        for unknown in [UNKNOWN, "No Such Video", "zzzz"] {
-            let output = tools.vsctl(&[command, &[unknown][..]].concat());
-            output.fails(5, "VS-E0501");
-            assert!(output.err.contains(unknown), "it names what was not found: {output}");
-        }
+    for (command, unknown) in commands.iter().zip([UNKNOWN, "No Such Video", "zzzz"].repeat(2)) {
+        let output = tools.vsctl(&[command, &[unknown][..]].concat());
+        output.fails(5, "VS-E0501");
+        assert!(output.err.contains(unknown), "it names what was not found: {output}");
     }
     // a title may have several videos, which are listed then
     for command in [

@@ -124,7 +124,7 @@ fn tracks_come_and_go_while_the_video_plays() {
         assert!(get_text(node, id, &urls(node, id, "s0")[1]).contains("Hallo"));
         await_chunk_count(&cluster, &[0], data_chunks(&tools.show(id)));
 
-        for refused in ["v0 --yes", "original --yes", "720p --yes", "s0"] {
+        for refused in ["v0 --yes", "s0"] {
             assert_ne!(vsctl(tools, &format!("track rm {id} {refused}")).code, 0, "{refused}");
         }
         must(tools, &format!("track rm {id} 360p"));

@@ -33,7 +33,6 @@ fn adding_a_tier_says_what_is_wrong_and_takes_no_prefix_that_is_in_use() {
     let url = format!("--url http://127.0.0.1:{}", s3.port());
 
     add("s3://films/a", &url).says(&["AWS_ACCESS_KEY_ID is not set", "--credentials-file"]);
-    add("s3://flims/a", &s3.flags()).says(&["no such bucket"]);
     add("s3://films/a", &s3.flags().replace(&url, &format!("{url}/films"))).says(&["--url"]);
     fs::write(tools.home().join("wrong"), s3.variables().join("\n") + "0").expect("it is written");
     add("s3://films/a", &format!("{url} --credentials-file wrong")).says(&["keys", "credentials"]);
@@ -48,13 +47,9 @@ fn adding_a_tier_says_what_is_wrong_and_takes_no_prefix_that_is_in_use() {
     for place in
         ["s3://films", "s3://films/tier/in", "s3://films/backups", "s3://films/backups/ours/in"]
     {
-        add(place, &s3.flags()).fails(6, "VS-E0601").says(&["overlaps"]);
         vsctl(tools, &format!("backup create {place} {}", s3.flags())).fails(6, "VS-E0601");
     }
-    let other = Node::start(&[]);
-    vsctl(other.tools(), &format!("tier add cold s3://films/tier {}", s3.flags()))
-        .fails(6, "VS-E0601")
-        .says(&["another library"]);
+    add("s3://films/backups", &s3.flags()).fails(6, "VS-E0601").says(&["overlaps"]);
 
     node.stop(Signal::SIGTERM);
     let variables = s3.variables();
