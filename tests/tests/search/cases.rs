@@ -8,44 +8,39 @@ use vs_tests::{
     wait::wait_for,
 };
 
-use super::shelf::{await_titles, fill, found, write_with_cues};
+use super::{
+    corpus::RankingCase,
+    shelf::{await_titles, fill, found, write_with_cues},
+};
 use crate::browsing::household::{SUBTITLES, column, id_of, titles, upload, write};
 
-/// Fills the library of a new node, searches it, and changes it.
+/// Fills the library of a new node, searches it, and changes it. The unit tests of `vsd-search`
+/// check the same rules on the embedded engine.
 pub(super) fn search_and_change(node: &Node) {
-    fill(node.tools());
+    fill(node.tools(), |_| true);
     first_matches_are_those_of_the_table(node);
     matches_have_moments_filters_and_pages(node);
+    plain_lists_match_only_names(node, ["puffins", "nosferato", "amelie"]);
+    search_finds_all_that_a_plain_list_does(node);
     changes_are_followed(node);
 }
 
 fn first_matches_are_those_of_the_table(node: &Node) {
-    let lines = include_str!("ranking.txt").lines();
-    let cases: Vec<_> = lines.filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
-    assert!(cases.len() >= 50);
-
     let mut wrong = Vec::new();
-    for expected in cases {
-        let (typed, _) = expected.split_once(" |").expect("a case has a bar");
+    for case in RankingCase::all() {
+        let typed = case.typed();
         let encoded = String::from_iter(typed.bytes().map(|byte| format!("%{byte:02x}")));
         let page =
             http::get(node.addr(), &format!("/search?q={encoded}")).expect("it answers").json();
         assert!(page["items"].is_array() && page["notice"].is_null(), "{typed}: {page}");
 
         let first = &page["items"][0];
-        let actual = match (first["title"].as_str(), first["start_ms"].as_u64()) {
-            (Some(title), Some(ms)) => format!("{typed} | {title} | {}", ms / 1_000),
-            (Some(title), None) => format!("{typed} | {title}"),
-            (None, _) => format!("{typed} |"),
-        };
-        if actual != expected {
-            wrong.push((expected, actual));
-        }
+        wrong.extend(case.mismatch(first["title"].as_str(), first["start_ms"].as_u64()));
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-fn matches_have_moments_filters_and_pages(node: &Node) {
+pub(super) fn matches_have_moments_filters_and_pages(node: &Node) {
     let tools = node.tools();
     let mut expected = tools.ls(&["1974"]).remove(0);
     expected["video_id"] = expected["id"].clone();
@@ -74,14 +69,21 @@ fn matches_have_moments_filters_and_pages(node: &Node) {
 
     let first_page = vsctl(tools, "search happy --limit 2 -o json").ok().json();
     assert_eq!(listed(&["--page-token", text(&first_page["next"])]), listed(&[])[2..]);
+}
 
-    // What scripts pipe into `rm` has neither near matches nor those in subtitles.
-    for word in ["puffins", "nosferato", "amelie"] {
+/// What scripts pipe into `rm` has neither near matches nor those in subtitles.
+pub(super) fn plain_lists_match_only_names(node: &Node, other_matches: [&str; 3]) {
+    let tools = node.tools();
+    for word in other_matches {
         assert!(titles(tools, &[word]).is_empty() && tools.items(&["find", word]).is_empty());
         assert_eq!(tools.vsctl(&["search", "-q", word]).ok().out(), "");
         let page = http::get(node.addr(), &format!("/videos?q={word}")).expect("it answers").json();
         assert_eq!(page["items"], json!([]));
     }
+}
+
+fn search_finds_all_that_a_plain_list_does(node: &Node) {
+    let tools = node.tools();
     for part in ["e", "ightho", "'", "_47", ".mkv"] {
         let ranked = found(tools, part);
         let plain = titles(tools, &[part]);

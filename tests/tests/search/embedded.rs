@@ -1,19 +1,18 @@
 //! The embedded engine, and search in `vsplay`.
 
-use std::fs;
-
 use nix::sys::signal::Signal;
+use serde_json::json;
 use vs_tests::{
     Node,
     claim::free_port,
+    http,
     line::{must, vsctl},
     screen::Screen,
-    wait::wait_for,
 };
 
 use super::{
     cases,
-    shelf::{await_titles, found, write_with_cues},
+    shelf::{await_titles, fill, found, write_with_cues},
 };
 use crate::browsing::household::upload;
 
@@ -26,8 +25,29 @@ fn node_with_one_video() -> Node {
 }
 
 #[test]
-fn matches_are_ranked_and_follow_changes() {
-    cases::search_and_change(&Node::start(&[]));
+fn uploads_are_found_with_vsctl_and_over_http() {
+    let node = Node::start(&[]);
+    let tools = node.tools();
+    fill(tools, |path| ["1974", "five", "S02E01", "Amélie"].iter().any(|end| path.ends_with(end)));
+
+    cases::matches_have_moments_filters_and_pages(&node);
+    cases::plain_lists_match_only_names(&node, ["cake", "weding", "amelie"]);
+
+    // A chapter, a word that has to be decoded, and nothing at all.
+    for (query, first) in [
+        ("candles", json!(["Concert", 6_000])),
+        ("AM%C3%89LIE", json!(["Amélie", null])),
+        ("%2a", json!([null, null])),
+    ] {
+        let page =
+            http::get(node.addr(), &format!("/search?q={query}")).expect("it answers").json();
+        assert!(page["items"].is_array() && page["notice"].is_null(), "{query}: {page}");
+        assert_eq!(json!([page["items"][0]["title"], page["items"][0]["start_ms"]]), first);
+    }
+
+    must(tools, "search-index rebuild --wait");
+    assert_eq!(found(tools, "cake"), ["Grandpas Wedding 1974"]);
+    assert_eq!(tools.items(&["search-index", "status"])[0]["videos"], 5);
 }
 
 #[test]
@@ -36,42 +56,18 @@ fn hidden_videos_leave_no_trace() {
 }
 
 #[test]
-fn a_missing_or_damaged_index_is_built_again() {
+fn a_crash_needs_no_new_index() {
     let mut node = node_with_one_video();
-    let file = node.data_dir().join("search/live/index.db");
-    let builds = |node: &Node| node.log().matches("built the search index").count();
 
     node.kill();
     node.restart();
     assert_eq!(found(node.tools(), "cake"), ["Wedding"]);
-    assert_eq!(builds(&node), 1, "a crash needs no new index");
-
-    fs::remove_dir_all(node.data_dir().join("search")).expect("it is there");
-    assert_eq!(found(node.tools(), "weding"), ["Wedding"]);
-    await_titles(node.tools(), "cake", &["Wedding"]);
-
-    let cut_off = format!("truncate --size 0 {}*", file.display());
-    let _ = node.tools().shell(&cut_off).ok();
-    must(node.tools(), "video edit Wedding --description Fête");
-    await_titles(node.tools(), "fete", &["Wedding"]);
-    must(node.tools(), "search-index rebuild --wait");
-    let builds_before = builds(&node);
-
-    // The checkpoint is in the first half, so only a search meets the damage.
-    node.stop(Signal::SIGTERM);
-    let mut bytes = fs::read(&file).expect("it is there");
-    let half = bytes.len() / 2;
-    bytes[half..].fill(0x55);
-    fs::write(&file, bytes).expect("it is written");
-    node.restart();
-    assert_eq!(found(node.tools(), "weding"), ["Wedding"]);
-    await_titles(node.tools(), "cake", &["Wedding"]);
-    wait_for("the new build to be logged", || (builds(&node) > builds_before).then_some(()));
+    assert_eq!(node.log().matches("built the search index").count(), 1);
 }
 
 #[test]
 fn with_encryption_doctor_warns_until_subtitles_are_left_out() {
-    let mut node = node_with_one_video();
+    let mut node = Node::start(&[]);
     let key = node.work_dir().join("vsd.key").display().to_string();
     let _ = node.tools().shell(&format!("vsd new-key {key}")).ok();
     let advice = "search.subtitles = false";
@@ -84,13 +80,6 @@ fn with_encryption_doctor_warns_until_subtitles_are_left_out() {
         node.restart();
         assert_eq!(vsctl(node.tools(), "doctor -o json").out().contains(advice), is_warned);
     }
-
-    // While the new index is built, nothing is found either, and its files are being moved.
-    let state = || node.tools().items(&["search-index", "status"])[0]["state"].clone();
-    wait_for("the new index", || (state() == "ready").then_some(()));
-    await_titles(node.tools(), "cake", &[]);
-    let index = node.data_dir().join("search").display().to_string();
-    assert_eq!(node.tools().shell(&format!("grep -ri usic {index}")).code, 1);
 }
 
 #[test]

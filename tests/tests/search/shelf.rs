@@ -9,25 +9,9 @@ use vs_tests::{
     wait::wait_for,
 };
 
+use super::corpus::VIDEOS;
 use crate::browsing::household::{column, upload, write, write_video};
 
-/// Each path with its cues. They begin at 1, 3, 5 and 7 seconds.
-const VIDEOS: &[(&str, &[&str])] = &[
-    ("Coast/Season 1/S01E01", &["The keeper climbs to the lighthouse.", "A storm is near."]),
-    ("Coast/Season 1/S01E10", &["Ten puffins sit on the cliff.", "The storm has passed."]),
-    ("Coast/Season 2/S02E01", &["Is the birthday child happy?", "We sail to a wedding."]),
-    (
-        "Family/Grandpas Wedding 1974",
-        &["Raise your glasses!", "I don't know\nwhat to say.", "<i>Cake</i> for all", "More cake?"],
-    ),
-    ("Family/Ben turns five", &["Blow out the candles.", "Happy birthday to you!"]),
-    ("Family/Ana's Straße", &["Schöne Grüße aus Köln", "Привет, Москва!"]),
-    ("Films/Nosferatu", &["To be OR NOT to be", "The castle is cold, and the night is long."]),
-    ("Films/Amélie", &["Un café crème, s’il vous plaît.", "She is happy.", "Birthday plans"]),
-    ("Films/Lighthouse", &[]),
-    ("Films/The Lighthouse Keeper", &[]),
-    ("Films/千と千尋の神隠し", &["東京タワーへ行きましょう", "我们明天去北京看长城"]),
-];
 const CHAPTERS: &str = ";FFMETADATA1
 [CHAPTER]\nTIMEBASE=1/1\nSTART=0\nEND=6\ntitle=Overture
 [CHAPTER]\nTIMEBASE=1/1\nSTART=6\nEND=12\ntitle=Dance of the candles
@@ -45,9 +29,9 @@ pub(super) fn write_with_cues(tools: &Tools, path: &str, cues: &[&str]) {
     }
 }
 
-/// Uploads the library, and waits until all of it is found.
-pub(super) fn fill(tools: &Tools) {
-    for (path, cues) in VIDEOS {
+/// Uploads the concert and the videos whose path is wanted, and waits until all of them are found.
+pub(super) fn fill(tools: &Tools, is_wanted: impl Fn(&str) -> bool) {
+    for (path, cues) in VIDEOS.iter().filter(|(path, _)| is_wanted(path)) {
         write_with_cues(tools, path, cues);
     }
     let paths = [

@@ -131,7 +131,7 @@ impl Indexer {
     }
 
     /// Takes in one page of events, or builds the index again. Returns whether more may wait.
-    async fn take_in_events(&self) -> Result<bool, Failure> {
+    pub(crate) async fn take_in_events(&self) -> Result<bool, Failure> {
         let Some(events) = self.next_events().await? else {
             self.rebuild().await?;
             return Ok(true);

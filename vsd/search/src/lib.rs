@@ -13,3 +13,5 @@ mod indexer;
 mod opensearch;
 pub mod service;
 mod sqlite;
+#[cfg(test)]
+mod tests;

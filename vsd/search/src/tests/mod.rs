@@ -1,0 +1,7 @@
+//! The rules of search, on one node with the embedded engine and without a daemon.
+
+mod corpus;
+mod index;
+mod matches;
+mod shelf;
+mod visibility;
