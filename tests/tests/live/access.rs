@@ -8,7 +8,7 @@ use vs_tests::{
     secured::{Issued, Library, token_of},
 };
 
-use super::stream::{AS_IT_IS, CLIP_FRAMES, Stream, keep_sending, send};
+use super::stream::{AS_IT_IS, CLIP_FRAMES, Stream, send};
 use crate::browsing::household::column;
 
 #[test]
@@ -62,23 +62,6 @@ fn a_private_stream_is_for_its_owner_and_her_guests_and_counts_against_her_quota
     public.await_trouble("quota");
     assert!(public.end() < CLIP_FRAMES);
     assert_eq!(stream.end(), CLIP_FRAMES);
-}
-
-#[test]
-fn a_publisher_is_disconnected_when_its_video_is_trashed_or_its_owner_is_demoted() {
-    let library = Library::start(&[]);
-    let stream = Stream::create(&library.add_user("ana", "uploader"), "Wedding");
-    let cut_off_by = |take: u64, line: &str| {
-        let sending = keep_sending(&stream.rtmp_url);
-        stream.until("the take", |row| row["takes"] == take);
-        must(library.admin(), line);
-        assert_ne!(sending.wait().code, 0);
-        send(&stream.rtmp_url, AS_IT_IS)
-    };
-
-    cut_off_by(1, "rm Wedding").says(&["is in the trash"]);
-    must(library.admin(), &format!("video restore {}", stream.id));
-    cut_off_by(2, "user set ana --role viewer").says(&["may no longer upload"]);
 }
 
 /// It runs in a network of its own, whose loopback device has a second address. What is sent to that

@@ -1,16 +1,13 @@
 //! Who may send, and what.
 
-use std::{
-    io::Read,
-    net::{TcpListener, TcpStream},
-};
+use std::net::{TcpListener, TcpStream};
 
 use vs_tests::{
     Node,
     claim::free_port,
     http,
     line::{must, vsctl},
-    wait::{TIMEOUT, wait_for},
+    wait::wait_for,
 };
 
 use super::stream::{AS_IT_IS, Stream, keep_sending, send};
@@ -19,8 +16,6 @@ use super::stream::{AS_IT_IS, Stream, keep_sending, send};
 fn wrong_keys_wrong_codecs_and_a_second_publisher_are_told_why_not() {
     let node = Node::start(&[]);
     let stream = Stream::create(node.tools(), "Wedding");
-    let mut silent = TcpStream::connect(stream.rtmp_url.split('/').nth(2).expect("it has a host"))
-        .expect("it listens");
 
     send(&stream.rtmp_url.replace(&stream.key, "guess"), AS_IT_IS)
         .says(&["the stream key is wrong"]);
@@ -43,9 +38,6 @@ fn wrong_keys_wrong_codecs_and_a_second_publisher_are_told_why_not() {
     send(&stream.rtmp_url, AS_IT_IS).says(&["the stream key is wrong"]);
     let _ = send(&rotated.rtmp_url, AS_IT_IS).ok();
     stream.until("the second take", |row| row["takes"] == 2);
-
-    silent.set_read_timeout(Some(TIMEOUT)).expect("it is open");
-    assert_eq!(silent.read(&mut [0]).ok(), Some(0), "a connection without a key is closed");
 }
 
 #[test]

@@ -24,5 +24,7 @@ mod publication;
 mod relay;
 mod rtmp;
 pub mod service;
+#[cfg(test)]
+mod tests;
 mod variants;
 mod webrtc;

@@ -65,10 +65,8 @@ impl Ports {
         if self.rtmp.is_none() {
             let (port, listener) =
                 bind(hub, "live.rtmp_port", hub.config.live.rtmp_port, RTMP_PORTS, listen)?;
-            self.rtmp = Some((
-                port,
-                AbortOnDropHandle::new(tokio::spawn(rtmp::serve(hub.clone(), listener))),
-            ));
+            let server = tokio::spawn(rtmp::serve(hub.clone(), listener, rtmp::KEY_TIMEOUT));
+            self.rtmp = Some((port, AbortOnDropHandle::new(server)));
         }
         Ok(())
     }

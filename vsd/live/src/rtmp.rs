@@ -25,14 +25,15 @@ const STRANGERS_MAX: usize = 256;
 const STRANGERS_OF_ADDRESS_MAX: usize = 16;
 /// Of another machine. Each may cost a question to the leader and a line in the log.
 const CONNECTIONS_PER_MINUTE: u64 = 60;
-const KEY_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const KEY_TIMEOUT: Duration = Duration::from_secs(10);
 const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a refused client has to read why. Closing sooner would reset its connection.
 const LINGER: Duration = Duration::from_secs(1);
 const LAST_FRAMES_WAIT: Duration = Duration::from_millis(500);
 const READ_BYTES: usize = 16 << 10;
 
-pub(crate) async fn serve(hub: Arc<Hub>, listener: TcpListener) {
+/// Accepts connections for ever. One that shows no key within `key_timeout` is closed.
+pub(crate) async fn serve(hub: Arc<Hub>, listener: TcpListener, key_timeout: Duration) {
     let strangers = Arc::new(Semaphore::new(STRANGERS_MAX));
     let of_address = AtOnce::new(STRANGERS_OF_ADDRESS_MAX);
     let mut rate = RateLimit::new(CONNECTIONS_PER_MINUTE, Duration::from_secs(60));
@@ -53,7 +54,7 @@ pub(crate) async fn serve(hub: Arc<Hub>, listener: TcpListener) {
         let slots =
             of_address.count(address_group(peer)).zip(strangers.clone().try_acquire_owned().ok());
         if let Some(slots) = slots {
-            tokio::spawn(serve_connection(hub.clone(), socket, peer, slots));
+            tokio::spawn(serve_connection(hub.clone(), socket, peer, key_timeout, slots));
         }
     }
 }
@@ -62,9 +63,10 @@ async fn serve_connection(
     hub: Arc<Hub>,
     socket: TcpStream,
     peer: IpAddr,
+    key_timeout: Duration,
     stranger_slots: impl Send,
 ) {
-    let deadline = Instant::now() + KEY_TIMEOUT;
+    let deadline = Instant::now() + key_timeout;
     let Ok(Ok(mut connection)) =
         timeout_at(deadline, Box::pin(Connection::open(&hub, socket, peer))).await
     else {

@@ -1,0 +1,130 @@
+//! Who may send, and for how long.
+
+use std::time::Duration;
+
+use tokio::{
+    io::AsyncReadExt,
+    net::{TcpListener, TcpStream},
+    time::timeout,
+};
+use tokio_util::task::AbortOnDropHandle;
+use vs_core::error::{ErrorCode, Failure};
+use vs_wire::v1::{StreamAction, StreamState};
+use vsd_core_state::meta::{AccountChanges, Command, table::AccountRole};
+
+use super::studio::{Studio, TAKE_MS, TIMEOUT, WEDDING, assert_refused, take};
+use crate::{publication::Publication, rtmp};
+
+/// Waits until the service ends the connection, and returns what the publisher is told.
+async fn stopped(publication: &Publication) -> Result<(), Failure> {
+    Err(timeout(TIMEOUT, publication.stopped()).await.expect("it is disconnected"))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_wrong_key_is_refused() {
+    let studio = Studio::new().await;
+    let refused = studio.connect("guess").await;
+    assert_refused(refused, ErrorCode::Unauthenticated, "the stream key is wrong");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_connection_that_shows_no_key_is_closed() {
+    let studio = Studio::new().await;
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port is free");
+    let addr = listener.local_addr().expect("it is bound");
+    let serving = rtmp::serve(studio.live.hub.clone(), listener, Duration::from_millis(50));
+    let _server = AbortOnDropHandle::new(tokio::spawn(serving));
+
+    let mut silent = TcpStream::connect(addr).await.expect("it listens");
+    let read = timeout(TIMEOUT, silent.read(&mut [0])).await.expect("it is closed");
+    assert_eq!(read.ok(), Some(0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stream_waits_for_a_publisher_that_has_left() {
+    let studio = Studio::new().await;
+    studio.record_take().await;
+
+    let shown = studio.shown().await;
+    assert_eq!((shown.state(), shown.reconnecting), (StreamState::Live, true));
+    assert_eq!(shown.trouble, "");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_second_take_goes_on_where_the_first_has_ended() {
+    let studio = Studio::new().await;
+    studio.record_take().await;
+    studio.record_take().await;
+
+    let shown = studio.shown().await;
+    assert_eq!((shown.takes, shown.duration_ms), (2, 2 * TAKE_MS));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_key_shuts_out_whoever_has_the_old_one() {
+    let studio = Studio::new().await;
+    let publication = studio.begin_take(WEDDING).await;
+
+    // The change waits until the connection has ended and its last pictures are recorded.
+    let connection = tokio::spawn(async move { stopped(&publication).await });
+    let changed = studio.control(&studio.ana, StreamAction::SetKey).await.expect("it is set");
+    assert_eq!(changed.duration_ms, TAKE_MS);
+    let told = connection.await.expect("it has ended");
+    assert_refused(told, ErrorCode::Fenced, "has closed this connection");
+
+    let refused = studio.connect(WEDDING).await;
+    assert_refused(refused, ErrorCode::Unauthenticated, "the stream key is wrong");
+    studio.begin_take("new").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_key_of_a_stream_that_has_ended_is_refused() {
+    let studio = Studio::new().await;
+    studio.control(&studio.ana, StreamAction::End).await.expect("it ends");
+
+    let refused = studio.connect(WEDDING).await;
+    assert_refused(refused, ErrorCode::Unauthenticated, "its stream has ended");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_publisher_is_shut_out_while_its_video_is_in_the_trash() {
+    let studio = Studio::new().await;
+    let publication = studio.begin_take(WEDDING).await;
+
+    studio.propose(Command::VideoTrash { video: studio.video }).await;
+    assert_refused(stopped(&publication).await, ErrorCode::Denied, "is in the trash");
+    drop(publication);
+    assert_refused(studio.connect(WEDDING).await, ErrorCode::Denied, "is in the trash");
+
+    studio.propose(Command::VideoRestore { video: studio.video }).await;
+    let _publication = studio.begin_take(WEDDING).await;
+    assert_eq!(studio.shown().await.takes, 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_publisher_is_shut_out_when_the_owner_may_no_longer_upload() {
+    let studio = Studio::new().await;
+    let publication = studio.begin_take(WEDDING).await;
+
+    studio
+        .change_ana(AccountChanges { role: Some(AccountRole::Viewer), ..Default::default() })
+        .await;
+    assert_refused(stopped(&publication).await, ErrorCode::Denied, "may no longer upload");
+    assert_refused(studio.connect(WEDDING).await, ErrorCode::Denied, "may no longer upload");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_the_owner_learns_that_her_quota_has_stopped_a_publisher() {
+    let studio = Studio::new().await;
+    studio.change_ana(AccountChanges { quota_bytes: Some(1), ..Default::default() }).await;
+
+    // The last pictures may come after the connection has ended.
+    let publication = studio.connect(WEDDING).await.expect("nothing is used yet");
+    for input in take() {
+        let _ = publication.push(input).await;
+    }
+    studio.wait_until("the trouble", |stream| stream.trouble.is_some()).await;
+
+    assert!(studio.shown().await.trouble.contains("quota"));
+    assert_eq!(studio.live.get(&studio.ben, WEDDING).await.expect("it is public").trouble, "");
+}
