@@ -12,7 +12,7 @@ pub fn vsctl(tools: &Tools, line: &str) -> Output {
 /// The same for a command that has to succeed.
 #[track_caller]
 pub fn must(tools: &Tools, line: &str) {
-    let _ = vsctl(tools, line).ok();
+    vsctl(tools, line).ok();
 }
 
 #[track_caller]

@@ -206,7 +206,6 @@ impl Output {
     }
 
     /// Requires success.
-    #[must_use]
     #[track_caller]
     pub fn ok(self) -> Self {
         assert_eq!(self.code, 0, "{self}");

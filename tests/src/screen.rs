@@ -23,13 +23,13 @@ impl Screen {
         let mut command = tools.shell_command(&start);
         command.arg(screen.socket()).arg(script).env("SHELL", "/bin/sh");
         command.env("VSCTL_ENDPOINT", tools.endpoint()).env("VSPLAY_ENDPOINT", tools.endpoint());
-        let _ = program::run(&mut command).ok();
+        program::run(&mut command).ok();
         screen
     }
 
     /// Sends text, or keys by the names that tmux has for them, such as `Enter` and `C-w`.
     pub fn press(&self, keys: &[&str]) {
-        let _ = self.tmux(&[&["send-keys", "--"], keys].concat()).ok();
+        self.tmux(&[&["send-keys", "--"], keys].concat()).ok();
     }
 
     /// Waits until all these texts are on the screen together, and returns the screen.

@@ -32,7 +32,7 @@ impl Library {
     #[must_use]
     pub fn start(settings: &[&str]) -> Self {
         let node = Node::start(settings);
-        let _ = node.tools().vsctl(&["cluster", "secure", "--yes"]).ok();
+        node.tools().vsctl(&["cluster", "secure", "--yes"]).ok();
         let tunnel = Tunnel::to(node.addr(), &token_of(node.tools()), b"");
         Self { node, tunnel }
     }
@@ -46,14 +46,10 @@ impl Library {
     #[must_use]
     #[track_caller]
     pub fn add_user(&self, name: &str, role: &str) -> Tools {
-        let _ = typing(
-            self.admin(),
-            &["user", "add", name, "--role", role, "--password-stdin"],
-            PASSWORD,
-        )
-        .ok();
+        typing(self.admin(), &["user", "add", name, "--role", role, "--password-stdin"], PASSWORD)
+            .ok();
         let tools = self.admin().other_user(name);
-        let _ = log_in_as(&tools, name, PASSWORD).ok();
+        log_in_as(&tools, name, PASSWORD).ok();
         tools
     }
 
@@ -83,9 +79,9 @@ impl Library {
 /// Moves a cluster to TLS, and logs the tools of every node in as `admin`.
 #[track_caller]
 pub fn secure(cluster: &Cluster) {
-    let _ = cluster.any_node().vsctl(&["cluster", "secure", "--yes"]).ok();
+    cluster.any_node().vsctl(&["cluster", "secure", "--yes"]).ok();
     for at in cluster.others(0) {
-        let _ = log_in(cluster.tools(at), &token_of(cluster.tools(0))).ok();
+        log_in(cluster.tools(at), &token_of(cluster.tools(0))).ok();
     }
 }
 

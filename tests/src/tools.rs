@@ -219,7 +219,7 @@ impl Tools {
     #[track_caller]
     pub fn download(&self, id: &str, dest: &Path) -> String {
         let mut command = self.command("vsctl");
-        let _ = program::run(command.args(["download", "--force", id]).arg(dest)).ok();
+        program::run(command.args(["download", "--force", id]).arg(dest)).ok();
         sha256(dest)
     }
 
@@ -228,7 +228,7 @@ impl Tools {
     #[track_caller]
     pub fn download_track(&self, id: &str, track: &str) -> PathBuf {
         let name = format!("{id}.{track}");
-        let _ = self.vsctl(&["download", "--force", "--track", track, id, &name]).ok();
+        self.vsctl(&["download", "--force", "--track", track, id, &name]).ok();
         self.home.join(name)
     }
 
@@ -236,7 +236,7 @@ impl Tools {
     #[track_caller]
     pub fn configure(&self, settings: &[(&str, &str)]) {
         for (name, value) in settings {
-            let _ = retry_unavailable(|| self.vsctl(&["settings", "set", name, value])).ok();
+            retry_unavailable(|| self.vsctl(&["settings", "set", name, value])).ok();
         }
     }
 

@@ -241,12 +241,11 @@ impl Scene {
             Cluster::start(if mentions(&[" n2", " n3", "10.0.0.12"]) { 4 } else { 1 }, &[]);
         let tools = cluster.tools(0);
         let home = cluster.tools(0).home();
-        let _ = tools
+        tools
             .shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(",")))
             .ok();
         if mentions(&["token", "login", "invite", "user rm", "cluster secure", "share Wedding"]) {
-            let _ =
-                tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
+            tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
         }
 
         fs::create_dir(home.join("Videos")).expect("the folder is created");
@@ -261,7 +260,7 @@ impl Scene {
             .expect("it is written");
         let large = "ffmpeg -v error -f lavfi -i testsrc2=s=1280x720:r=2 -t 1 -preset ultrafast \
                      -pix_fmt yuv420p large.mp4";
-        let _ = tools.shell(&format!("{large} && touch -d yesterday large.mp4")).ok();
+        tools.shell(&format!("{large} && touch -d yesterday large.mp4")).ok();
 
         Self {
             context: fs::read_to_string(tools.context_file()).expect("there is a context"),

@@ -40,7 +40,7 @@ pub fn folder() -> &'static Path {
             let partial = folder.with_extension(std::process::id().to_string());
             fs::create_dir_all(&partial).expect("the folder is created");
             for script in scripts {
-                let _ = run(bare("bash").arg(script).arg(".").current_dir(&partial)).ok();
+                run(bare("bash").arg(script).arg(".").current_dir(&partial)).ok();
             }
             fs::rename(&partial, &folder).expect("the folder is renamed");
         }

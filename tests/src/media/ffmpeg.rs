@@ -27,7 +27,7 @@ pub struct Decoded {
 /// Runs ffmpeg, which must succeed.
 #[track_caller]
 pub fn ffmpeg(args: &[&str]) {
-    let _ = run(bare("ffmpeg").args(["-nostdin", "-v", "error", "-y"]).args(args)).ok();
+    run(bare("ffmpeg").args(["-nostdin", "-v", "error", "-y"]).args(args)).ok();
 }
 
 /// The streams of a file as ffprobe lists them.

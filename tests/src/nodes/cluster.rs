@@ -373,6 +373,6 @@ impl Cluster {
     /// Requires that `vsctl cluster verify` finds the same state on all members.
     #[track_caller]
     pub fn assert_replicas_agree(&self) {
-        let _ = self.any_node().vsctl(&["cluster", "verify"]).ok();
+        self.any_node().vsctl(&["cluster", "verify"]).ok();
     }
 }

@@ -55,7 +55,7 @@ impl Mount {
     /// Remounts with this option: `ro` or `rw`.
     pub fn remount(&self, option: &str) {
         let mut command = program::bare("mount");
-        let _ = program::run(command.args(["-o", &format!("remount,{option}")]).arg(&self.0)).ok();
+        program::run(command.args(["-o", &format!("remount,{option}")]).arg(&self.0)).ok();
     }
 }
 

@@ -93,16 +93,14 @@ impl S3 {
     #[must_use]
     pub fn get(&self, key: &str) -> Vec<u8> {
         let file = self.server.data_dir().join("got");
-        let _ =
-            self.rclone(&format!("copyto --ignore-times s3:films/{key} {}", file.display())).ok();
+        self.rclone(&format!("copyto --ignore-times s3:films/{key} {}", file.display())).ok();
         fs::read(file).expect("rclone has written it")
     }
 
     pub fn put(&self, key: &str, bytes: &[u8]) {
         let file = self.server.data_dir().join("put");
         fs::write(&file, bytes).expect("the file is written");
-        let _ =
-            self.rclone(&format!("copyto --ignore-times {} s3:films/{key}", file.display())).ok();
+        self.rclone(&format!("copyto --ignore-times {} s3:films/{key}", file.display())).ok();
     }
 
     /// Changes one bit of an object, or changes it back.

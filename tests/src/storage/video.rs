@@ -88,7 +88,7 @@ impl Video {
                 &[&[&self.id, "--headless", "--no-clock", "--report", path], flags].concat(),
             )
         };
-        let _ = retry_unavailable(play).ok();
+        retry_unavailable(play).ok();
         self.assert_played(&report);
     }
 

@@ -60,10 +60,10 @@ fn each_account_has_its_own_lists_and_a_backup_brings_them_back() {
         metrics.contains("\nvsd_positions_waiting 0").then_some(())
     });
     let backup = admin.home().join("backup").display().to_string();
-    let _ = admin.vsctl(&["backup", "create", &backup]).ok();
+    admin.vsctl(&["backup", "create", &backup]).ok();
     let restored = Library::start(&[]);
     let ben = restored.add_user("ben", "viewer");
-    let _ = restored.admin().vsctl(&["backup", "restore", "--yes", &backup]).ok();
+    restored.admin().vsctl(&["backup", "restore", "--yes", &backup]).ok();
     check(&restored, &ben);
 
     let cleo = restored.add_user("cleo", "viewer");

@@ -45,8 +45,8 @@ fn clients_read_the_tree_that_their_account_sees() {
         );
     }
     let as_ben = |args| rclone(&library, &ben, PASSWORD, args);
-    let _ = as_ben("copy :webdav: copy").ok();
-    let _ = as_ben("check --download :webdav: copy").ok();
+    as_ben("copy :webdav: copy").ok();
+    as_ben("check --download :webdav: copy").ok();
     let original = fs::read(admin.home().join("videos").join(ODD_NAME)).expect("the file is there");
     assert_eq!(
         fs::read(ben.home().join("copy").join(ODD_NAME)).expect("the file is there"),
@@ -65,7 +65,7 @@ fn clients_read_the_tree_that_their_account_sees() {
     }
 
     let url = format!("http://ben:{PASSWORD}@{addr}/dav/Films/Tide.mp4");
-    let _ = ben.shell(&format!("mpv --vo=image --no-audio --start=9 --frames=1 {url}")).ok();
+    ben.shell(&format!("mpv --vo=image --no-audio --start=9 --frames=1 {url}")).ok();
     assert!(ben.home().join("00000001.jpg").exists());
 
     assert_eq!(library.ask_with(&token_of(&ben), "GET", "/dav/Films/own.mp4").status, 404);

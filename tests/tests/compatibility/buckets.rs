@@ -14,8 +14,8 @@ fn stored_tiers_and_a_stored_encrypted_backup_can_be_read() {
     let folder = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
     let stored = folder.path();
     let archive = repo::root().join("tests/fixtures/buckets-v1.tar.gz");
-    let _ = program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored)).ok();
-    let _ = s3.rclone(&format!("copy {}/bucket s3:films", stored.display())).ok();
+    program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored)).ok();
+    s3.rclone(&format!("copy {}/bucket s3:films", stored.display())).ok();
     let assert_downloads = |tools: &Tools| {
         for name in TIERS {
             let original = stored.join(name).with_extension("mp4");

@@ -13,7 +13,7 @@ fn a_stored_recording_plays_and_a_stored_stream_goes_on() {
     assert_eq!(tools.items(&["chat", "ls", "Ended"])[0]["text"], "Hello");
 
     let paused = Stream::printed_by(tools, "live rotate-key Paused");
-    let _ = send(&paused.rtmp_url, AS_IT_IS).ok();
+    send(&paused.rtmp_url, AS_IT_IS).ok();
     paused.await_recorded_ms(17_000);
     assert_eq!(paused.end(), STORED_FRAMES + CLIP_FRAMES);
 }

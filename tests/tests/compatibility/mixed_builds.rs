@@ -57,7 +57,7 @@ fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
     store(&cluster, 0);
     upgrade(&mut cluster, 0);
     for leader in ["n2", "n1"] {
-        let _ = cluster.any_node().vsctl(&["cluster", "transfer", leader]).ok();
+        cluster.any_node().vsctl(&["cluster", "transfer", leader]).ok();
         for at in [0, 2] {
             store(&cluster, at);
             // one build stores a sentence for this, the other a code
@@ -66,11 +66,11 @@ fn two_builds_share_a_cluster_and_new_commands_wait_for_the_last_old_node() {
                 .says(&["revision 1"]);
         }
     }
-    let _ = cluster.tools(0).vsctl(&["repair", "pause"]).ok();
-    let _ = cluster.tools(0).vsctl(&["repair", "resume"]).ok();
+    cluster.tools(0).vsctl(&["repair", "pause"]).ok();
+    cluster.tools(0).vsctl(&["repair", "resume"]).ok();
 
     // an old node joins from the snapshot of a new one
-    let _ = cluster.tools(0).vsctl(&["cluster", "snapshot"]).ok();
+    cluster.tools(0).vsctl(&["cluster", "snapshot"]).ok();
     let late = cluster.add_with(|_, node| node.set_program(old.join("vsd")));
     old_vsctl(&cluster, late, "job ls --all --stale").ok().says(&["repair"]);
 
@@ -119,7 +119,7 @@ fn the_previous_vsctl_reads_a_derived_original_also_with_two_of_five_nodes_down(
 
     let old_vsctl = |line: String| {
         let line = format!("{} -e {} {line}", old.display(), tools.endpoint());
-        let _ = tools.shell(&line).ok();
+        tools.shell(&line).ok();
     };
     let assert_downloads = |video: &Video| {
         let copy = video.path.with_extension("copy");
@@ -148,10 +148,10 @@ fn the_previous_vsctl_verifies_a_derived_original_against_the_disk() {
     let old_vsctl = |command: &str, rest: &str| {
         tools.shell(&format!("{} -e {} {command} {} {rest}", old.display(), node.addr(), video.id))
     };
-    let _ = old_vsctl("chunk verify", "").ok();
+    old_vsctl("chunk verify", "").ok();
 
     // The download leaves the whole original in the node's cache.
-    let _ = old_vsctl("download", "copy").ok();
+    old_vsctl("download", "copy").ok();
     let chunks = tools.items(&["chunk", "ls", &video.id]);
     let recipes = chunks.iter().find(|chunk| chunk["track"] == "rest").expect("it has recipes");
     flip_bit(&node, recipes).expect("the chunk is there");
@@ -289,7 +289,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
 
         [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
         await_versions(&upgraded, 8, &[15, 15, 15]);
-        let _ = tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
+        tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
         assert_eq!(await_versions(&upgraded, 15, &[15, 15, 15])["can_go_back"], false);
 
         // Once the log has a new command, the release before takes that for damage.
@@ -319,11 +319,8 @@ fn the_way_back_ends_after_the_delay() {
         "#!/bin/sh\nexec '{}' \"$@\" --set metadata.upgrade_delay=2s\n",
         program::path("vsd").display()
     );
-    let _ = program::run_with(
-        program::bare("install").arg("/dev/stdin").arg(&delayed),
-        script.as_bytes(),
-    )
-    .ok();
+    program::run_with(program::bare("install").arg("/dev/stdin").arg(&delayed), script.as_bytes())
+        .ok();
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
     assert_eq!(await_versions(cluster.tools(0), 15, &[15])["can_go_back"], false);
@@ -412,7 +409,7 @@ fn the_vsctl_of_version_14_restores_and_continues_a_backup_with_earlier_runs() {
     let [node, other] = [(); 2].map(|()| Node::start(&[]));
     let tools = node.tools();
     let old_vsctl = |node: &Node, line: &str| {
-        let _ = tools.shell(&format!("{} -e {} {line}", old.display(), node.addr())).ok();
+        tools.shell(&format!("{} -e {} {line}", old.display(), node.addr())).ok();
     };
     let video = Video::store(tools, &numbered(Clip::Short, 1, &node.work_dir()), &[]);
     add_subtitles(tools, &video.id, "First");

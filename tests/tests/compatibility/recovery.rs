@@ -17,13 +17,13 @@ fn a_stored_snapshot_in_a_tier_is_loaded_and_a_stored_earlier_run_is_restored() 
     let folder = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
     let stored = folder.path();
     let archive = repo::root().join("tests/fixtures/recovery-v15.tar.gz");
-    let _ = program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored)).ok();
-    let _ = s3.rclone(&format!("copy {}/bucket s3:films", stored.display())).ok();
+    program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored)).ok();
+    s3.rclone(&format!("copy {}/bucket s3:films", stored.display())).ok();
 
     let mut node = Node::at(stored.join("node"), &format!("127.0.0.1:{}", free_port()));
     let key = format!("--key-file {}/cold.key", stored.display());
     let load = format!("snapshot load s3://films/tier {} {key}", s3.flags());
-    let _ = program::vsd(&Vec::from_iter(load.split(' ')), &node.data_dir()).ok();
+    program::vsd(&Vec::from_iter(load.split(' ')), &node.data_dir()).ok();
     node.restart();
 
     let tools = node.tools();

@@ -9,6 +9,6 @@ pub(super) fn start(archive: &str) -> Cluster {
         fs::create_dir_all(node.data_dir()).expect("the folder is made");
         let mut tar = program::bare("tar");
         tar.arg("-xzf").arg(repo::root().join("tests/fixtures").join(archive));
-        let _ = program::run(tar.args(["--strip-components=1", "-C"]).arg(node.data_dir())).ok();
+        program::run(tar.args(["--strip-components=1", "-C"]).arg(node.data_dir())).ok();
     })
 }

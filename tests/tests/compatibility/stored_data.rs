@@ -45,9 +45,7 @@ fn unpack(fixture: &Path, name: &str) -> (TempDir, Value) {
     eprintln!("{name} of {}", fixture.display());
     let stored = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
     let archive = fixture.join(name).with_extension("tar.gz");
-    let _ =
-        program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path()))
-            .ok();
+    program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
     let expected = fs::read(fixture.join("expected.json")).expect("the file is readable");
     let expected: Value = serde_json::from_slice(&expected).expect("it is JSON");
     (stored, expected[name].clone())
@@ -86,7 +84,7 @@ fn start(nodes: &mut [Node]) -> Tools {
 #[track_caller]
 fn assert_stops_clean(node: &mut Node) {
     assert_eq!(node.stop(Signal::SIGTERM), 143);
-    let _ = vsd(&["fsck", "--deep"], &node.data_dir()).ok();
+    vsd(&["fsck", "--deep"], &node.data_dir()).ok();
 }
 
 fn text(value: &Value) -> &str {
@@ -199,7 +197,7 @@ fn await_indexed(tools: &Tools, expected: &Value) {
 fn restore_and_upload(tools: &Tools, expected: &Value, work_dir: &Path) -> Vec<String> {
     for shown in videos(expected, "trashed").iter().map(|video| &video["shown"]) {
         let id = text(&shown["id"]);
-        let _ = tools.vsctl(&["video", "restore", id]).ok();
+        tools.vsctl(&["video", "restore", id]).ok();
         assert_eq!(tools.show(id)["status"], "ready");
         assert_eq!(tools.download(id, &work_dir.join("back")), shown["sha256"]);
     }
@@ -278,7 +276,7 @@ fn assert_clusters_can_be_extended(fixtures: &[PathBuf]) {
         assert_reads(&tools, &expected, &work_dir);
         await_indexed(&tools, &expected);
         await_ids_healthy(&tools, &restore_and_upload(&tools, &expected, &work_dir), |_| true);
-        let _ = tools.vsctl(&["cluster", "verify"]).ok();
+        tools.vsctl(&["cluster", "verify"]).ok();
         nodes.iter_mut().for_each(assert_stops_clean);
     }
 }
@@ -310,7 +308,7 @@ fn a_stored_metadata_snapshot_can_be_loaded() {
 
         // it replaces the first node, without the others
         let mut node = Node::at(stored.path().join("loaded"), nodes[0].addr());
-        let _ = vsd(&["snapshot", "load", file], &node.data_dir()).ok();
+        vsd(&["snapshot", "load", file], &node.data_dir()).ok();
         assert_shows(&start(std::slice::from_mut(&mut node)), &expected);
     }
 }
@@ -330,7 +328,7 @@ fn a_stored_node_keeps_its_accounts_its_link_and_its_encrypted_chunks() {
 
     let [ana, ben] = ["ana", "ben"].map(|name| {
         let tools = node.tools().other_user(name);
-        let _ = log_in_as(&tools, name, text(&expected["password"])).ok();
+        log_in_as(&tools, name, text(&expected["password"])).ok();
         tools
     });
     assert_eq!(ana.download(video, &node.work_dir().join("back")), expected["sha256"]);

@@ -36,7 +36,7 @@ fn title(tools: &Tools, id: &str) -> Option<String> {
 #[track_caller]
 fn assert_downloads(tools: &Tools, id: &str, flags: &[&str], to: &Path, hash: &str) {
     let mut command = tools.command("vsctl");
-    let _ = program::run(command.args(["download", "--force"]).args(flags).arg(id).arg(to)).ok();
+    program::run(command.args(["download", "--force"]).args(flags).arg(id).arg(to)).ok();
     assert_eq!(sha256(to), hash);
 }
 
@@ -93,7 +93,7 @@ fn a_minority_serves_stale_reads_and_refuses_changes_until_it_is_healed() {
         cluster.heal();
         let first = wait_for("the minority to answer again", || title(cluster.tools(away), &id));
         assert_eq!(first, title_now, "the first answer is up to date");
-        let _ = rename(cluster.tools(away), &id, "By the healed node").ok();
+        rename(cluster.tools(away), &id, "By the healed node").ok();
         assert_eq!(title(cluster.tools(others[0]), &id).as_deref(), Some("By the healed node"));
     }
     cluster.await_voters();
@@ -275,7 +275,7 @@ fn a_node_without_its_data_directory_returns_as_a_new_node() {
         let output = cluster.tools(replaced).vsctl(&["show", "--stale", "-o", "json", &id]);
         (output.code == 0).then(|| output.json()).filter(|shown| shown["title"] == "Kept")
     });
-    let _ = rename(cluster.tools(replaced), &id, "By the new node").ok();
+    rename(cluster.tools(replaced), &id, "By the new node").ok();
     assert_eq!(title(cluster.tools(leader), &id).as_deref(), Some("By the new node"));
     cluster.assert_raft_safety();
 }
@@ -330,7 +330,7 @@ fn a_clock_that_shows_2030_does_no_harm() {
         let file = numbered(Clip::Short, number, &cluster.work_dir());
         cluster.tools(1).upload(&file, &["--title", &format!("Video {number}")]).id
     });
-    let _ = cluster.tools(1).vsctl(&["rm", &trashed]).ok();
+    cluster.tools(1).vsctl(&["rm", &trashed]).ok();
     let assert_unchanged = |tools: &Tools| {
         assert_eq!(tools.show(&kept)["status"], "ready");
         assert_eq!(tools.show(&trashed)["status"], "trashed");
@@ -346,7 +346,7 @@ fn a_clock_that_shows_2030_does_no_harm() {
     cluster.kill(1);
     let _ = cluster.await_leader_among(&[0, 2]);
     assert_unchanged(cluster.tools(0));
-    let _ = cluster.tools(0).vsctl(&["video", "restore", &trashed]).ok();
+    cluster.tools(0).vsctl(&["video", "restore", &trashed]).ok();
     cluster.restart(1);
     cluster.await_voters();
     assert_eq!(cluster.tools(1).ls(&[]).len(), 2);

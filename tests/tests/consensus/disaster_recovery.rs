@@ -87,7 +87,7 @@ fn one_of_three_nodes_continues_alone_and_the_others_rejoin_with_their_chunks() 
     );
     cluster.restart(2);
     assert_eq!(cluster.tools(2).download(&id, &copy), hash);
-    let _ = cluster.tools(2).vsctl(&["video", "edit", &id, "--title", "After"]).ok();
+    cluster.tools(2).vsctl(&["video", "edit", &id, "--title", "After"]).ok();
     // the node is a quorum by itself now, so there is nothing to recover
     assert_eq!(cluster.terminate(2), 143);
     recover(cluster.node(2), &["--yes"]).fails(6, "VS-E0601");

@@ -94,7 +94,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     let id = cluster.id(at, other).expect("it is listed");
     let _ = tools.upload(&Clip::Short.path(), &["--title", "Safe"]);
     // its death is a change of the leader, too
-    let _ = tools.vsctl(&["cluster", "transfer", &id]).ok();
+    tools.vsctl(&["cluster", "transfer", &id]).ok();
     wait_for("the followers to have its view", || {
         let sees_all_up = |at| {
             cluster
@@ -147,7 +147,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     cluster.terminate(at);
 
     // until repair has placed the video anew, garbage collection must leave the chunks alone
-    let _ = tools.vsctl(&["repair", "pause"]).ok();
+    tools.vsctl(&["repair", "pause"]).ok();
     cluster.node(at).vsd(&["rejoin"]).ok().says(&["is n4 now"]);
     poll_slowly("the new id to be down", || {
         cluster.state("n4", other).filter(|state| state == "down")
@@ -161,7 +161,7 @@ fn the_last_copy_is_given_up_only_on_purpose_and_can_be_taken_back() {
     poll_slowly("garbage collection", || {
         (cluster.node(at).metrics()["vsd_sweep_passes_total"] >= 2.0).then_some(())
     });
-    let _ = tools.vsctl(&["repair", "resume"]).ok();
+    tools.vsctl(&["repair", "resume"]).ok();
     await_healthy(&tools, &[&video]);
     poll_slowly("the video to be ready", || {
         (tools.show(&video.id)["status"] == "ready").then_some(())

@@ -83,7 +83,7 @@ fn an_event_waits_for_a_queue_over_tls_and_the_example_of_the_guide_works() {
 
     let library = Library::start(&[]);
     let tools = library.admin();
-    let _ = tools.shell("echo wrong > wrong; echo guest > right").ok();
+    tools.shell("echo wrong > wrong; echo guest > right").ok();
     let url = format!("amqps://guest@127.0.0.1:{}", port + 3);
     must(
         tools,

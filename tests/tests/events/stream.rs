@@ -69,7 +69,7 @@ fn the_life_of_a_video_is_in_the_stream_and_can_be_resumed() {
     assert_eq!(ask("POST", "views", b"").status, 200);
     assert_eq!(ask("PUT", "position", br#"{"position_ms":6000}"#).status, 200);
     let hostile = "a\"\n\nid: 1\ndata: \u{1b}[2J";
-    let _ = tools.vsctl(&["rename", &id, hostile]).ok();
+    tools.vsctl(&["rename", &id, hostile]).ok();
 
     let first = ask("GET", "thumbnail.jpg", b"").body;
     let second = [&first[..], b"other"].concat();

@@ -152,7 +152,7 @@ fn no_secret_is_in_a_list_a_log_a_snapshot_or_a_backup() {
     let lost = events(tools, "*").pop().expect("there are events");
     node.wipe();
     let snapshot = tools.home().join("snapshot").display().to_string();
-    let _ = program::vsd(&["snapshot", "load", &snapshot], &node.data_dir()).ok();
+    program::vsd(&["snapshot", "load", &snapshot], &node.data_dir()).ok();
     node.restart();
     tools.await_available();
     assert_eq!(

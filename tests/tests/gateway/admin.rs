@@ -89,7 +89,7 @@ fn a_node_joins_gets_a_video_and_leaves() {
     poll_slowly("one replica", || (video.scheme(&tools) == "replicate(1)").then_some(()));
 
     // The drain cannot end while moves are paused.
-    let _ = vsctl(&tools, "rebalance pause").ok();
+    vsctl(&tools, "rebalance pause").ok();
     assert_eq!(api.expect(200, "POST /nodes/n2/drain?dry_run=true")["job"], Value::Null);
     let drained = api.expect(200, "POST /nodes/n2/drain");
     assert_eq!(
@@ -101,7 +101,7 @@ fn a_node_joins_gets_a_video_and_leaves() {
     api.expect(404, "DELETE /nodes/n9");
     api.expect(409, "DELETE /nodes/n2?lost=true");
     let removal = format!("GET /jobs/{}", text(&api.expect(200, "DELETE /nodes/n2")["job"]));
-    let _ = vsctl(&tools, "rebalance resume").ok();
+    vsctl(&tools, "rebalance resume").ok();
     poll_slowly("the removal", || (api.expect(200, &removal)["state"] == "done").then_some(()));
 
     cluster.kill(1);
@@ -125,7 +125,7 @@ fn an_account_is_added_changed_and_removed() {
     );
     api.expect(201, &add);
     api.expect(409, &add);
-    let _ = log_in_as(&ana, "ana", PASSWORD).ok();
+    log_in_as(&ana, "ana", PASSWORD).ok();
     assert_ne!(vsctl(&ana, "job ls").code, 0);
 
     api.expect(400, r#"PATCH /accounts/ana {"rol": "operator"}"#);

@@ -160,7 +160,7 @@ fn a_node_that_cannot_reach_its_advertised_address_takes_uploads_and_plays() {
     let video = await_video(&node, &upload, &file);
     assert!(get(&node, &format!("{video}/master.m3u8")).text().contains("index.m3u8"));
 
-    let _ = vsctl(node.tools(), "repair start").ok();
+    vsctl(node.tools(), "repair start").ok();
     let repair = poll_slowly("repair to count the chunks", || {
         Some(vsctl(node.tools(), "repair status -o json").ok().json())
             .filter(|repair| repair["chunks_healthy"] != 0)

@@ -202,7 +202,7 @@ fn answers_have_the_keys_of_the_openapi_file_and_of_vsctl() {
             path,
         );
         if path.ends_with("/poster") {
-            let _ = node.tools().vsctl(&["track", "rm", "Film", "poster", "--yes"]).ok();
+            node.tools().vsctl(&["track", "rm", "Film", "poster", "--yes"]).ok();
         }
         if method == "DELETE" {
             expect(200, &node, "POST", &format!("{video}/restore"), &[], &[]);

@@ -278,10 +278,10 @@ fn a_connection_may_break_during_a_download() {
     let last = bytes.len() - 1;
     bytes[last] ^= 1;
     fs::write(&part, bytes).expect("the file is written");
-    let _ = tools.vsctl(&["download", &video.id, text(&dest), "--resume"]).ok();
+    tools.vsctl(&["download", &video.id, text(&dest), "--resume"]).ok();
     assert_eq!((sha256(&dest), part.exists()), (sha256(&file), false));
 
-    let _ = tools.vsctl(&["download", &video.id, text(&dest), "--resume"]).ok();
+    tools.vsctl(&["download", &video.id, text(&dest), "--resume"]).ok();
     tools.vsctl(&["download", &video.id, text(&dest)]).fails(6, "VS-E0601");
     tools
         .vsctl(&["download", &video.id, &format!("{}/nowhere/", text(&node.work_dir()))])
@@ -336,22 +336,22 @@ fn an_endpoint_comes_from_flag_environment_context_or_default() {
     };
 
     assert_eq!(origin_of(&[]), ["127.0.0.1:7400", "default"]);
-    let _ = bare_tools(&["context", "add", "home", node.addr()]).ok();
+    bare_tools(&["context", "add", "home", node.addr()]).ok();
     assert_eq!(origin_of(&[]), [node.addr(), "context home"]);
-    let _ = bare_tools(&["ls"]).ok();
-    let _ = bare_tools(&["context", "add", "away", NO_SERVER]).ok();
+    bare_tools(&["ls"]).ok();
+    bare_tools(&["context", "add", "away", NO_SERVER]).ok();
     bare_tools(&["ls", "-C", "away", "--timeout", "1s"]).fails(7, "VS-E0702");
     assert_eq!(origin_of(&["-e", NO_SERVER]), [NO_SERVER, "flag --endpoint"]);
 
     // the second of two endpoints answers
     let endpoints = format!("{NO_SERVER},{}", node.addr());
-    let _ = bare_tools(&["ls", "-e", &endpoints]).ok();
+    bare_tools(&["ls", "-e", &endpoints]).ok();
 
     let mut command = node.tools().command("vsctl");
     let output = run(command.env("VSCTL_ENDPOINT", NO_SERVER).args(["ls", "--timeout", "1s"]));
     output.fails(7, "VS-E0702");
 
-    let _ = bare_tools(&["config", "set", "timeout", "7s"]).ok();
+    bare_tools(&["config", "set", "timeout", "7s"]).ok();
     assert_eq!(bare_tools(&["config", "get", "timeout"]).ok().out(), "7.0s\n");
 
     let path = bare_tools(&["config", "path"]).ok().out();

@@ -33,7 +33,7 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     let files =
         [&format!("in/{release}.mp4"), "in/Heat (1995)/movie.mkv", "in/Up (2009)/movie.mkv"];
     make_files(&node, &files);
-    let _ = tools
+    tools
         .shell(
             "cp in/City* in/copy.mp4 && echo text > in/notes.txt && head -c 999 /dev/zero > \
              in/bad.mkv",
@@ -51,7 +51,7 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     assert_eq!(tools.show(&format!("{release}.mp4"))["id"], city);
     tools.vsctl(&["show", &city[..3]]).says(&[&city]);
 
-    let _ = tools.vsctl(&["tag", &city, "genre=silent", "seen"]).ok();
+    tools.vsctl(&["tag", &city, "genre=silent", "seen"]).ok();
     for search in [&["find", "LIGHTS", "city"][..], &["search", "silent"], &["ls", "bluray"]] {
         assert_eq!(titles(tools, search), ["City Lights (1931)"]);
     }
@@ -65,17 +65,17 @@ fn a_folder_goes_in_is_found_by_its_names_and_comes_out() {
     let assert_file = |path: &str, nth: usize| {
         assert_eq!(sha256(&tools.home().join(path)), sha256(&tools.home().join(files[nth])))
     };
-    let _ = tools.vsctl(&["download", "Heat (1995)", "Up (2009)", "--force"]).ok();
+    tools.vsctl(&["download", "Heat (1995)", "Up (2009)", "--force"]).ok();
     assert_file("Heat (1995)/Heat (1995).mkv", 1);
     assert_file("Up (2009)/Up (2009).mkv", 2);
-    let _ = tools.vsctl(&["download", &city, "movie.mkv"]).ok();
+    tools.vsctl(&["download", &city, "movie.mkv"]).ok();
     assert_file("movie.mkv", 0);
     tools.vsctl(&["download", "Up (2009)"]).fails(6, "VS-E0601").says(&["keep both with `--to"]);
 
-    let _ = tools.vsctl(&["rename", "@last", "Heat (1995)"]).ok();
+    tools.vsctl(&["rename", "@last", "Heat (1995)"]).ok();
     let all = ["download", "--all", "--to", "out", "--folder-tag", "genre"];
-    let _ = tools.vsctl(&all).ok();
-    let _ = tools
+    tools.vsctl(&all).ok();
+    tools
         .shell(
             "cd out && head -c 1000 'Heat (1995) (2).mkv' > 'Heat (1995) (2).mkv.part' && rm \
              *'(2).mkv'",
@@ -124,7 +124,7 @@ fn an_interrupted_upload_prints_the_whole_command_that_resumes_it() {
 
         let interrupted = upload.interrupt();
         assert!(!interrupted.says(&[progress]).err.contains("all bytes are sent"), "{interrupted}");
-        let _ = tools.shell(&format!("vsctl{}", interrupted.after(": vsctl"))).ok();
+        tools.shell(&format!("vsctl{}", interrupted.after(": vsctl"))).ok();
         assert!(tools.sessions(&[]).is_empty(), "it went on with the same session");
     }
 
@@ -157,7 +157,7 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     tools
         .vsctl(&["redundancy", "set", "Twin", "replicate:2", "--dry-run"])
         .says(&["same bytes as Twin: First"]);
-    let _ = tools.vsctl(&["repair", "pause"]).ok();
+    tools.vsctl(&["repair", "pause"]).ok();
     tools
         .vsctl(&["redundancy", "set", "Twin", "replicate:1"])
         .ok()
@@ -173,8 +173,8 @@ fn one_node_says_plainly_what_it_stores_and_what_comes_back() {
     let trashed = tools.shell(&format!("vsctl -e {} trash First", node.addr())).ok();
     trashed.says(&["of disk space come back then"]);
     assert_eq!((titles(tools, &["trash"]), space("trash_bytes")), (vec!["First".into()], stored));
-    let _ = tools.shell(trashed.after("undo: ")).ok();
-    let _ = tools.vsctl(&["edit", "First", "--title", "Back"]).ok();
+    tools.shell(trashed.after("undo: ")).ok();
+    tools.vsctl(&["edit", "First", "--title", "Back"]).ok();
     tools.vsctl(&["purge", "Back", "--yes"]).ok().says(&["come back in about 10m"]);
     assert_eq!(space("unneeded_bytes"), space("chunk_bytes"));
     tools.vsctl(&["status"]).says(&["of purged, moved or derived chunks come back in about 10m"]);
@@ -188,9 +188,9 @@ fn names_and_dates_survive_other_spellings_and_the_trash() {
     let tools = node.tools();
     let of_a_mac = "Cafe\u{301} Straße";
     make_files(&node, &["a.mp4", "b.mp4", "c.mp4"]);
-    let _ = tools.shell("touch -d @1000000000 a.mp4").ok();
+    tools.shell("touch -d @1000000000 a.mp4").ok();
     let id = tools.upload(&tools.home().join("a.mp4"), &["--title", of_a_mac, "--tag", "old"]).id;
-    let _ = tools.vsctl(&["upload", "b.mp4"]).ok();
+    tools.vsctl(&["upload", "b.mp4"]).ok();
     for typed in ["Café Straße", "CAFÉ STRASSE"] {
         assert_eq!(tools.show(typed)["title"], of_a_mac);
         for search in
@@ -199,19 +199,19 @@ fn names_and_dates_survive_other_spellings_and_the_trash() {
             assert_eq!(titles(tools, &["ls", search]), [of_a_mac]);
         }
     }
-    let _ = tools.vsctl(&["download", &id, "back.mp4"]).ok();
+    tools.vsctl(&["download", &id, "back.mp4"]).ok();
     assert_eq!(tools.shell("stat -c %Y back.mp4").out(), "1000000000\n");
 
-    let _ = tools.vsctl(&["rm", &id]).ok();
+    tools.vsctl(&["rm", &id]).ok();
     tools.vsctl(&["upload", "a.mp4", "--title", "Again", "--tag", "new"]).ok().says(&[
         "Again",
         &id,
         "restored from the trash",
     ]);
     tools.vsctl(&["show", "@last"]).ok().says(&["Again  ready", &id, "new old"]);
-    let _ = tools.vsctl(&["rm", &id]).ok();
+    tools.vsctl(&["rm", &id]).ok();
     for (file, title) in [("a.mp4", "Again"), ("b.mp4", "b"), ("a.mp4", "Again"), ("c.mp4", "c")] {
-        let _ = tools.vsctl(&["upload", file]).ok();
+        tools.vsctl(&["upload", file]).ok();
         assert_eq!(tools.show("@last")["title"], title);
     }
 }
@@ -221,7 +221,7 @@ fn a_pipe_gets_every_item_of_a_list() {
     let node = Node::start(&[]);
     let tools = node.tools();
     make_files(&node, &["a.mp4", "b.mp4"]);
-    let _ = tools
+    tools
         .vsctl(&[&["upload", "--on-duplicate", "new"], &["a.mp4", "b.mp4"].repeat(52)[..]].concat())
         .ok();
     for list in [

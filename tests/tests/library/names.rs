@@ -137,9 +137,8 @@ fn names_that_look_like_paths_or_flags_are_only_names() {
             fs::rename(&file, &path).expect("the file is renamed");
         }
         let video = tools.upload(&path, &["--on-duplicate", "new"]);
-        let _ =
-            program::run(tools.command("vsctl").args(["download", &video.id]).current_dir(&folder))
-                .ok();
+        program::run(tools.command("vsctl").args(["download", &video.id]).current_dir(&folder))
+            .ok();
     }
 
     let names: Vec<_> = fs::read_dir(&folder)

@@ -163,8 +163,7 @@ fn a_video_is_uploaded_listed_downloaded_and_played() {
     assert_eq!(tools.download(&video.id, &node.work_dir().join("copy.mp4")), sha256(&file));
     let folder = node.work_dir().join("downloads");
     fs::create_dir(&folder).expect("the folder is created");
-    let _ =
-        program::run(tools.command("vsctl").args(["download", "@last"]).current_dir(&folder)).ok();
+    program::run(tools.command("vsctl").args(["download", "@last"]).current_dir(&folder)).ok();
     assert_eq!(
         sha256(&folder.join(file.file_name().expect("the path has a name"))),
         sha256(&file),
@@ -253,7 +252,7 @@ fn uploading_the_same_bytes_again_returns_the_same_video() {
     assert!(other.id != first.id && other.id != new.id, "other options create another video");
     assert_eq!(tools.ls(&[]).len(), 3);
     // purging one leaves the others
-    let _ = tools.vsctl(&["video", "purge", "--yes", &first.id]).ok();
+    tools.vsctl(&["video", "purge", "--yes", &first.id]).ok();
     assert_eq!(tools.download(&new.id, &node.work_dir().join("copy.mp4")), sha256(&file));
     let new = tools.upload(&file, &[]);
     assert_ne!(new.id, first.id, "a purged video does not return");
@@ -278,10 +277,10 @@ fn a_video_without_its_original_still_plays() {
     let output = tools.vsctl(&["download", &video.id, dest_text]);
     output.fails(5, "VS-E0501");
     assert!(output.err.contains("--track v0") && !dest.exists(), "{output}");
-    let _ = tools.vsctl(&["download", &video.id, dest_text, "--track", "v0"]).ok();
+    tools.vsctl(&["download", &video.id, dest_text, "--track", "v0"]).ok();
     assert_eq!(track(&shown, "v0")["sha256"], sha256(&dest).as_str());
     assert_eq!(decode(&dest, 0, "video").count, decode(&Clip::Standard.path(), 0, "video").count);
-    let _ = tools.vsplay(&["@last", "--headless", "--no-clock"]).ok();
+    tools.vsplay(&["@last", "--headless", "--no-clock"]).ok();
 }
 
 #[test]
@@ -321,7 +320,7 @@ fn a_removed_video_can_be_restored_until_it_is_purged() {
     let plan = tools.vsctl(&["video", "purge", &one.id, "--dry-run"]).ok();
     assert!(plan.out().contains("plan:"), "{plan}");
     assert_eq!(tools.ls(&[]).len(), 2);
-    let _ = tools.vsctl(&["video", "purge", &one.id, "--yes"]).ok();
+    tools.vsctl(&["video", "purge", &one.id, "--yes"]).ok();
     tools.vsctl(&["show", &one.id]).fails(5, "VS-E0501");
     tools.vsctl(&["video", "restore", &one.id]).fails(5, "VS-E0501");
     assert_eq!(tools.ls(&[]).len(), 1);
@@ -352,7 +351,7 @@ fn trashed_videos_are_purged_after_the_configured_time() {
     let stored = tools.upload(&numbered(Clip::Short, 1, &node.work_dir()), &[]);
     let removed = tools.upload(&numbered(Clip::Short, 2, &node.work_dir()), &[]);
 
-    let _ = tools.vsctl(&["settings", "set", "trash.keep", "2s"]).ok();
+    tools.vsctl(&["settings", "set", "trash.keep", "2s"]).ok();
     let settings = tools.vsctl(&["settings", "ls", "-o", "json"]).ok().json();
     let setting = settings["items"]
         .as_array()
@@ -361,7 +360,7 @@ fn trashed_videos_are_purged_after_the_configured_time() {
         .find(|item| item["name"] == "trash.keep");
     assert_eq!(setting.map(|setting| &setting["value_ms"]), Some(&2_000.into()), "{settings}");
 
-    let _ = tools.vsctl(&["rm", &removed.id]).ok();
+    tools.vsctl(&["rm", &removed.id]).ok();
     wait_for("the trash to be emptied", || {
         tools.ls(&["--filter", "status=trashed"]).is_empty().then_some(())
     });
@@ -372,7 +371,7 @@ fn trashed_videos_are_purged_after_the_configured_time() {
         sha256(&node.work_dir().join("short-1.mp4"))
     );
 
-    let _ = tools.vsctl(&["settings", "reset", "trash.keep"]).ok();
+    tools.vsctl(&["settings", "reset", "trash.keep"]).ok();
     tools.vsctl(&["settings", "set", "trash.keep", "soon"]).fails(2, "VS-E0201");
     tools.vsctl(&["settings", "set", "trash.keep", "1ms"]).fails(2, "VS-E0201");
 }
@@ -700,7 +699,7 @@ fn an_old_codec_is_transcoded_frame_by_frame() {
     );
 
     let out = node.work_dir().join("v0.mp4");
-    let _ = tools
+    tools
         .vsctl(&["download", &video.id, out.to_str().expect("the path is UTF-8"), "--track", "v0"])
         .ok();
     let actual = decode(&out, 0, "video");

@@ -125,7 +125,7 @@ impl Owner {
         let mut publisher = program::bare("ffmpeg");
         publisher.args(["-nostdin", "-v", "error", "-i"]).arg(&file);
         publisher.args(["-c", "copy", "-f", "flv", text(&stream["rtmp_url"])]);
-        let _ = program::run(&mut publisher).ok();
+        program::run(&mut publisher).ok();
         poll_slowly("the whole recording", || {
             self.json(&format!("live show {id}"))["duration_ms"]
                 .as_u64()
@@ -257,7 +257,7 @@ impl Owner {
         let run = self.try_command(&create);
         if run.code != 0 {
             self.follow_hint_of(&run);
-            let _ = self.try_command(&create).ok();
+            self.try_command(&create).ok();
         }
         self.command(&format!("backup verify {}", self.backup_folder()));
 

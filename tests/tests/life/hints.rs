@@ -139,14 +139,14 @@ impl Owner {
         let output = self.try_command(restore.trim_end());
         if output.code != 0 {
             self.follow_hint_of(&output);
-            let _ = self.try_command(restore.trim_end()).ok();
+            self.try_command(restore.trim_end()).ok();
         }
     }
 
     /// Types the commands that a failed one has named.
     pub(super) fn follow_hint_of(&self, failed: &Output) {
         for line in commands_in(&failed.err) {
-            let _ = self.try_command(&format!("{line} --yes")).ok();
+            self.try_command(&format!("{line} --yes")).ok();
         }
     }
 }

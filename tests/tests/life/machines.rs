@@ -71,7 +71,7 @@ impl Machines {
             Some(first.vsd(&["admin-token"])).filter(|output| output.code == 0)
         });
         self.admin = first.tools().clone();
-        let _ = log_in(&self.admin, token.out().trim()).ok();
+        log_in(&self.admin, token.out().trim()).ok();
         std::mem::replace(&mut self.nodes, vec![first])
     }
 

@@ -17,7 +17,7 @@ fn a_private_stream_is_for_its_owner_and_her_guests_and_counts_against_her_quota
     let [ana, ben] = ["ana", "ben"].map(|name| library.add_user(name, "uploader"));
     let stream = Stream::create(&ana, "Wedding --private");
     let link = Issued::by(&ana, &["share", &stream.id]);
-    let _ = send(&stream.rtmp_url.replace("rtmp:", "rtmps:"), AS_IT_IS).ok();
+    send(&stream.rtmp_url.replace("rtmp:", "rtmps:"), AS_IT_IS).ok();
     stream.await_recorded_ms(12_000);
 
     assert!(ben.items(&["live", "ls"]).is_empty());
@@ -98,5 +98,5 @@ fn another_machine_may_send_plain_rtmp_only_if_a_setting_allows_it() {
         refused.says(&["Server error: other machines may not send RTMP without TLS"]).code,
         0
     );
-    let _ = send_with("true").ok();
+    send_with("true").ok();
 }

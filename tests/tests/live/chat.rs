@@ -17,7 +17,7 @@ fn messages_stay_with_the_recording_in_search_and_in_a_backup() {
     let node = Node::start(&[]);
     let tools = node.tools();
     let [stream, _] = ["Wedding", "Next-year"].map(|title| Stream::create(tools, title));
-    let _ = send(&stream.rtmp_url, AS_IT_IS).ok();
+    send(&stream.rtmp_url, AS_IT_IS).ok();
     stream.await_recorded_ms(12_000);
     must(tools, "chat post Wedding Marzipan! --name Oma --at 5");
     must(tools, "chat post Wedding Bargains --name Seller");

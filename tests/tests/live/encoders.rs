@@ -12,7 +12,7 @@ use super::stream::{Stream, decoded, publisher};
 fn send_four_seconds(input_args: &str, output_args: &str, url: &str) {
     let folder = program::run(&mut script(&["install", "ffmpeg"])).ok().out();
     let ffmpeg = format!("{}/bin/ffmpeg", folder.trim());
-    let _ = program::run(&mut publisher(
+    program::run(&mut publisher(
         &ffmpeg,
         input_args,
         Clip::Standard,

@@ -32,7 +32,7 @@ fn viewers_miss_nothing_when_the_leader_dies_and_one_slice_when_the_receiver_doe
     stream.until("the notice", |row| row["reconnecting"] == true);
 
     cluster.tools(leader).await_available();
-    let _ = send(&stream.rtmp_url_at(cluster.tools(leader)), AS_IT_IS).ok();
+    send(&stream.rtmp_url_at(cluster.tools(leader)), AS_IT_IS).ok();
     hls.get(&format!("{}.m4s", whole_segments + 5));
     assert!(hls.playlist().contains("#EXT-X-DISCONTINUITY\n"));
     stream.until("all of the second take", |row| row["takes"] == 2 && row["reconnecting"] == true);

@@ -36,7 +36,7 @@ fn wrong_keys_wrong_codecs_and_a_second_publisher_are_told_why_not() {
     let rotated = Stream::printed_by(node.tools(), "live rotate-key Wedding");
     assert_ne!(first.wait().code, 0);
     send(&stream.rtmp_url, AS_IT_IS).says(&["the stream key is wrong"]);
-    let _ = send(&rotated.rtmp_url, AS_IT_IS).ok();
+    send(&rotated.rtmp_url, AS_IT_IS).ok();
     stream.until("the second take", |row| row["takes"] == 2);
 }
 

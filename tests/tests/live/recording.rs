@@ -32,10 +32,10 @@ fn two_takes_of_different_formats_become_one_video_under_the_same_id() {
     assert_eq!(stream.rtmp_url, format!("rtmp://{host}:{port}/live/{}", stream.key));
     assert_eq!(titles(tools, &["--filter", "status=scheduled"]), ["Wedding"]);
 
-    let _ = send(&stream.rtmp_url, ACROSS_24_BITS).ok();
+    send(&stream.rtmp_url, ACROSS_24_BITS).ok();
     stream.until("the pause", |row| row["reconnecting"] == true);
     assert_eq!(node.metrics()["vsd_live_streams{state=\"live\"}"], 1.0);
-    let _ = send(&stream.rtmp_url, OTHER_FORMAT).ok();
+    send(&stream.rtmp_url, OTHER_FORMAT).ok();
     let shown = stream.until("both takes", |row| row["takes"] == 2 && row["reconnecting"] == true);
     assert_eq!(json!([shown["state"], shown["width"]]), json!(["live", 320]));
 
@@ -45,9 +45,7 @@ fn two_takes_of_different_formats_become_one_video_under_the_same_id() {
 
     assert_eq!(stream.end(), CLIP_FRAMES + CLIP_FRAMES / 3);
     assert_eq!(decoded(&tools.download_track(&stream.id, "a0"), "audio") / 48_000, 16);
-    let _ = tools
-        .shell(&format!("ffmpeg -v error -xerror -i {} -f null -", text(&shown["hls_url"])))
-        .ok();
+    tools.shell(&format!("ffmpeg -v error -xerror -i {} -f null -", text(&shown["hls_url"]))).ok();
     wait_for("the port to close", || (!is_open()).then_some(()));
 
     let events = vsctl(tools, "events --since 0").ok();
@@ -66,7 +64,7 @@ fn a_stream_whose_publisher_stays_away_ends_by_itself_and_outlives_its_removal()
     node.vsd(&["serve", "--set", "live.grace=1s"]).says(&["vsctl settings set live.grace"]);
     let [stream, _] = ["Lecture", "Cancelled"].map(|title| Stream::create(tools, title));
 
-    let _ = send(&stream.rtmp_url, AS_IT_IS).ok();
+    send(&stream.rtmp_url, AS_IT_IS).ok();
     stream.until("the end", |row| row["state"] == "ended");
     send(&stream.rtmp_url, AS_IT_IS).says(&["its stream has ended"]);
 
@@ -82,7 +80,7 @@ fn a_recording_downloads_as_one_file_with_its_audio() {
     let node = Node::start(&[]);
     let tools = node.tools();
     let [stream, _] = ["Wedding", "Next-year"].map(|title| Stream::create(tools, title));
-    let _ = send(&stream.rtmp_url, AS_IT_IS).ok();
+    send(&stream.rtmp_url, AS_IT_IS).ok();
     stream.await_recorded_ms(12_000);
     vsctl(tools, "download Wedding").says(&["no finished recording"]);
     vsctl(tools, "video reprocess Wedding").says(&["it is a live stream"]);

@@ -68,7 +68,7 @@ fn vsplay_lists_a_stream_and_follows_it_through_a_pause_with_its_chat() {
     let node = Node::start(&[]);
     let tools = node.tools();
     let stream = Stream::create(tools, "Wedding");
-    let _ = send(&stream.rtmp_url, "-t 4 -c copy").ok();
+    send(&stream.rtmp_url, "-t 4 -c copy").ok();
     stream.await_recorded_ms(3_900);
     Screen::open(tools, 80, 24, "vsplay").shows(&["Live now", "Wedding"]);
 
@@ -79,7 +79,7 @@ fn vsplay_lists_a_stream_and_follows_it_through_a_pause_with_its_chat() {
     screen.shows(&["quite so", "t write"]);
     Screen::open(tools, 120, 30, "vsctl top").shows(&["Wedding"]);
 
-    let _ = send(&stream.rtmp_url, AS_IT_IS).ok();
+    send(&stream.rtmp_url, AS_IT_IS).ok();
     screen.shows(&["0:16"]);
     stream.end();
     screen.shows(&["exit 0"]);

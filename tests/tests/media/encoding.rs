@@ -126,7 +126,7 @@ pub(crate) fn assert_verify_and_fsck_pass(cluster: &mut Cluster) {
     cluster.assert_replicas_agree();
     for at in cluster.all() {
         cluster.kill(at);
-        let _ = vsd(&["fsck", "--deep"], &cluster.node(at).data_dir()).ok();
+        vsd(&["fsck", "--deep"], &cluster.node(at).data_dir()).ok();
     }
 }
 

@@ -227,7 +227,7 @@ fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
     let node = start_node();
     let folder = everyday::folder().join("folder");
     let tools = node.tools();
-    let _ = run(bare("cp").arg("-a").arg(&folder).arg(tools.home())).ok();
+    run(bare("cp").arg("-a").arg(&folder).arg(tools.home())).ok();
     tools
         .vsctl(&["upload", "-r", "folder"])
         .ok()
@@ -247,7 +247,7 @@ fn a_folder_gives_its_films_with_their_subtitles_and_posters() {
         .says(&["00:00:01.000 --> 00:00:02.000\nhello"]);
     tools.vsctl(&["upload", "folder/Alien (1979)/movie.nfo"]).fails(1, "VS-E0102");
 
-    let _ = tools
+    tools
         .shell("cd folder/Brazil* && cp ../*/Alien.en.srt Brazil.de.srt && echo no > Brazil.jpg")
         .ok();
     tools

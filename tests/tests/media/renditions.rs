@@ -134,7 +134,7 @@ fn tracks_come_and_go_while_the_video_plays() {
     thread::scope(|scope| {
         let changing = scope.spawn(change);
         while !changing.is_finished() {
-            let _ = tools.vsplay(&[id, "--headless", "--no-clock"]).ok();
+            tools.vsplay(&[id, "--headless", "--no-clock"]).ok();
             assert!(fetch() == before);
         }
     });

@@ -66,7 +66,7 @@ fn a_removal_waits_for_no_abandoned_upload_and_names_the_one_that_it_waits_for()
     vsctl(tools, &format!("job show {}", text(&job["id"]))).ok().says(&["is making the tracks of"]);
 
     ffmpeg.release();
-    let _ = removal.wait().ok();
+    removal.wait().ok();
     assert_eq!(append(node, &on_leaving_node, SENT_BYTES, &file[SENT_BYTES..]).status, 410);
     vsctl(tools, "status").says(&["1 in flight"]);
 

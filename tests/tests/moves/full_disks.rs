@@ -149,7 +149,7 @@ impl<'a> Library<'a> {
     fn purge(&mut self, cluster: &Cluster, to_percent: f64) {
         while self.disks.fill(cluster.size()) > to_percent {
             let video = self.videos.pop().expect("there are more videos");
-            let _ = self.tools.vsctl(&["video", "purge", &video.id, "--yes"]).ok();
+            self.tools.vsctl(&["video", "purge", &video.id, "--yes"]).ok();
             await_collected(cluster, &self.tools);
         }
     }
@@ -445,7 +445,7 @@ fn a_full_cluster_refuses_uploads_until_videos_are_purged() {
 
     for _ in 0..2 {
         let video = library.videos.pop().expect("there is a video");
-        let _ = tools.vsctl(&["video", "purge", &video.id, "--yes"]).ok();
+        tools.vsctl(&["video", "purge", &video.id, "--yes"]).ok();
     }
     poll_slowly("space for another video", || try_store(number).then_some(()));
     library.videos.push(Video::store(&tools, &path(number), &[]));

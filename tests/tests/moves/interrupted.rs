@@ -119,7 +119,7 @@ fn assert_moves_complete(faults: &[(Target, Fault)]) {
         let id = id.get_or_insert_with(|| cluster.id(added, 0).expect("the node is listed"));
         let total = planned_bytes(&tools, &["--drain", id]);
         let old_epoch = layout(&tools).epoch.0;
-        let _ = tools.vsctl(&["node", "drain", id, "--no-wait"]).ok();
+        tools.vsctl(&["node", "drain", id, "--no-wait"]).ok();
         let epoch = await_layout_after(&tools, old_epoch).epoch.0;
         let leader = cluster.await_leader();
         let receiver = (0..added).rfind(|at| *at != leader).expect("there is another node");

@@ -249,7 +249,7 @@ fn a_player_without_metadata_plays_to_the_end_during_a_migration() {
     tools.configure(&[("drop.delay", "1s"), ("repair.rate", "512KiB/s")]);
     let video = generate(&cluster, &tools, 1, LONG_VIDEO_BYTES, &["--redundancy", "replicate:3"]);
     await_healthy(&tools, &[&video]);
-    let _ = tools.vsctl(&["redundancy", "set", &video.id, "erasure"]).ok();
+    tools.vsctl(&["redundancy", "set", &video.id, "erasure"]).ok();
     let migration_is = |done: fn(u64, u64) -> bool| {
         let job = jobs(&tools, "migrate")?.into_iter().next()?;
         done(job["bytes_done"].as_u64()?, job["bytes_total"].as_u64()?).then_some(())
@@ -284,7 +284,7 @@ fn a_player_without_metadata_plays_to_the_end_during_a_migration() {
     let lost = kill_metadata_quorum(&mut cluster);
     let fetched_before = last_status().expect("there is a status")["bytes_fetched"].as_u64();
     assert!(playing.is_alive(), "the player still runs");
-    let _ = playing.wait().ok();
+    playing.wait().ok();
     video.assert_played(&report);
     let fetched = last_status().expect("there is a status")["bytes_fetched"].as_u64();
     assert!(

@@ -62,7 +62,7 @@ fn a_node_comes_and_goes_while_a_video_is_downloaded() {
         change(&mut cluster, &["--add", "default"], |cluster, _| _ = cluster.add());
         let added = cluster.id(3, 0).expect("the node is listed");
         change(&mut cluster, &["--rm", &added], |_, tools| {
-            let _ = tools.vsctl(&["node", "rm", &added, "--yes"]).ok();
+            tools.vsctl(&["node", "rm", &added, "--yes"]).ok();
         });
         assert_eq!(cluster.state(&added, 0).as_deref(), Some("out"));
 
@@ -98,11 +98,11 @@ fn a_cluster_grows_and_shrinks_while_a_video_is_downloaded() {
         let [weighed, drained, removed] = [3, 4, 5].map(id);
         let half = format!("{weighed}=0.5");
         change(&mut cluster, &["--weight", &half], |_, tools| {
-            let _ = tools.vsctl(&["node", "set", &weighed, "--weight", "0.5"]).ok();
+            tools.vsctl(&["node", "set", &weighed, "--weight", "0.5"]).ok();
         });
 
         change(&mut cluster, &["--drain", &drained], |_, tools| {
-            let _ = tools.vsctl(&["node", "drain", &drained]).ok();
+            tools.vsctl(&["node", "drain", &drained]).ok();
         });
         assert_eq!(cluster.state(&drained, 0).as_deref(), Some("draining"));
         poll_slowly("the drained node to be empty", || {
@@ -112,10 +112,10 @@ fn a_cluster_grows_and_shrinks_while_a_video_is_downloaded() {
         assert_eq!(refused.code, 11, "stripes need five nodes: {refused}");
 
         change(&mut cluster, &["--undrain", &drained], |_, tools| {
-            let _ = tools.vsctl(&["node", "undrain", &drained]).ok();
+            tools.vsctl(&["node", "undrain", &drained]).ok();
         });
         change(&mut cluster, &["--rm", &removed], |_, tools| {
-            let _ = tools.vsctl(&["node", "rm", &removed, "--yes"]).ok();
+            tools.vsctl(&["node", "rm", &removed, "--yes"]).ok();
         });
         assert_eq!(cluster.state(&removed, 0).as_deref(), Some("out"));
 

@@ -367,7 +367,7 @@ fn a_killed_backup_says_what_it_lacks_and_resumes_and_so_does_a_restore() {
     assert_run(&tools, "verify b", 0, &[(&small.id, "ok"), (&large.id, "ok")]);
 
     // This is all that a run leaves on a disk that is full before it begins.
-    let _ = tools.shell("touch b/v-stack/backup.new").ok();
+    tools.shell("touch b/v-stack/backup.new").ok();
     vsctl(&tools, "backup verify b").fails(8, "VS-E0801").says(&["could not write backup.json"]);
     must(&tools, "backup create b");
 
@@ -388,7 +388,7 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     let node = Node::start(&[]);
     let tools = node.tools();
     let subtitled = store_with_sidecars(&node, &["--title", "Film"]);
-    let _ = tools.shell("mkdir b && echo mine > b/Mine.mp4").ok();
+    tools.shell("mkdir b && echo mine > b/Mine.mp4").ok();
     assert_run(tools, "create b --as-files", 0, &[(&subtitled.id, "added")]);
     must(tools, "backup create new --as-files");
     assert_eq!(tools.shell("stat -c %a new").ok().out(), "700\n");
@@ -406,14 +406,14 @@ fn as_files_are_named_by_title_and_overwrite_nothing() {
     let parts: Vec<_> = hashes
         .map(|track| format!("b/Film.fr.vtt.{}.part", &text(&track["sha256"])[..12]))
         .collect();
-    let _ = tools.shell(&format!("mkdir -p {}", parts.join(" "))).ok();
+    tools.shell(&format!("mkdir -p {}", parts.join(" "))).ok();
     let other = store(&node, 9, &[]);
     assert_ne!(vsctl(tools, "backup create b").code, 0);
     must(tools, &format!("purge --yes {}", other.id));
     assert_ne!(vsctl(tools, "backup create b --prune --yes").code, 0);
     assert!(record_of(tools, &other).exists(), "a run with a failure prunes nothing");
     vsctl(tools, "backup verify b").fails(8, "VS-E0801").says(&["2 ok", "could not copy 1 video"]);
-    let _ = tools.shell("rmdir b/*.part").ok();
+    tools.shell("rmdir b/*.part").ok();
     must(tools, "backup create b");
     let with = |word: &str| find(tools, &format!("b -type f -exec grep -l {word} {{}} +"));
     assert_eq!(
@@ -501,9 +501,7 @@ fn the_snapshot_of_a_running_node_can_be_loaded() {
     node.kill();
 
     let mut loaded = Node::at(node.work_dir().join("loaded"), node.addr());
-    let _ =
-        vsd(&["snapshot", "load", file.to_str().expect("the path is UTF-8")], &loaded.data_dir())
-            .ok();
+    vsd(&["snapshot", "load", file.to_str().expect("the path is UTF-8")], &loaded.data_dir()).ok();
     loaded.restart();
     tools.await_available();
     let shown = tools.show(&video.id);
@@ -531,7 +529,7 @@ fn a_backup_of_format_1_is_restored() {
     let node = Node::start(&[]);
     let backup = vs_tests::repo::root().join("tests/fixtures/backup-v1");
     for command in ["verify", "restore"] {
-        let _ = node.tools().vsctl(&["backup".as_ref(), command.as_ref(), backup.as_os_str()]).ok();
+        node.tools().vsctl(&["backup".as_ref(), command.as_ref(), backup.as_os_str()]).ok();
     }
     let shown = node.tools().show("Evening");
     assert_eq!(

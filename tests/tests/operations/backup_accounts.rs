@@ -74,7 +74,7 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
         "2 restored",
     ]);
     assert_eq!(details(new.admin()), details(old.admin()));
-    let _ = log_in_as(&new.admin().other_user("ana"), "ana", PASSWORD).ok();
+    log_in_as(&new.admin().other_user("ana"), "ana", PASSWORD).ok();
     assert_eq!([status(&new, &open), status(&new, &revoked)], [200, 401]);
 
     // In the new library and in the old one, what an admin has done since stays done.
@@ -92,7 +92,7 @@ fn an_admin_gets_accounts_owners_links_views_and_dates_back_and_nothing_that_was
     }
 
     // A removed account stays in the backup until that is pruned.
-    let _ = backup(old.admin(), "create", &folder, &[]).ok();
+    backup(old.admin(), "create", &folder, &[]).ok();
     must(old.admin(), &format!("purge --yes {diary}"));
     backup(old.admin(), "restore", &folder, &["--account", "ben"])
         .ok()
@@ -152,7 +152,7 @@ fn the_backup_of_an_operator_says_that_it_has_no_accounts_and_owners_come_back_w
     vsctl(&ana, &format!("video owner {diary} ben")).fails(4, "VS-E0401");
     vsctl(admin, &format!("video owner {diary} nobody")).fails(5, "VS-E0501");
     must(admin, &format!("video owner {diary} ben"));
-    let _ = backup(admin, "restore", &folder, &[]).ok();
+    backup(admin, "restore", &folder, &[]).ok();
     assert_eq!(access(), json!(["ben", []]));
     assert!(ana.ls(&[]).is_empty());
 

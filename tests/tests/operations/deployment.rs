@@ -43,11 +43,8 @@ fn a_node_has_every_metric_that_alerts_and_dashboards_ask_for() {
         });
     let node = Node::start(&[&settings[0], &settings[1]]);
     let _ = node.tools().upload(&Clip::Short.path(), &[]);
-    let _ = node.tools().vsctl(&["scrub", "start", "--wait"]).ok();
-    let _ = node
-        .tools()
-        .vsctl(&["sink", "add", "hook", &format!("http://127.0.0.1:{}", free_port())])
-        .ok();
+    node.tools().vsctl(&["scrub", "start", "--wait"]).ok();
+    node.tools().vsctl(&["sink", "add", "hook", &format!("http://127.0.0.1:{}", free_port())]).ok();
 
     let files = repo::files()
         .into_iter()

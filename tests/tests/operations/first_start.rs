@@ -29,19 +29,19 @@ fn a_directory_with_chunks_cannot_be_forgotten() {
     let refused = node.vsd(&["serve"]);
     refused.fails(3, "VS-E0301").says(&[&format!("dirs = [{new:?}, {old:?}]")]);
 
-    let _ = node.tools().shell(refused.after("move its data: ")).ok();
+    node.tools().shell(refused.after("move its data: ")).ok();
     // the second file is the spare, which copying again would cut back to its header
-    let _ = node.tools().shell(&format!("truncate -s 9000 {new:?}/*.vsb")).ok();
+    node.tools().shell(&format!("truncate -s 9000 {new:?}/*.vsb")).ok();
     node.vsd(&["serve"]).fails(3, "VS-E0301").says(&["copy nothing"]);
     fs::remove_file(new.join("00000002.vsb")).expect("the file is removed");
-    let _ = node.tools().shell(node.vsd(&["serve"]).after("finish the copy: `")).ok();
+    node.tools().shell(node.vsd(&["serve"]).after("finish the copy: `")).ok();
     node.restart();
     fs::remove_dir_all(old).expect("the old folder is removed");
     video.assert_downloads(node.tools(), &[]);
 
     node.stop(Signal::SIGTERM);
     node.add_setting("storage.dirs=");
-    let _ = node.tools().shell(node.vsd(&["serve"]).after("have copies: ")).ok();
+    node.tools().shell(node.vsd(&["serve"]).after("have copies: ")).ok();
     node.restart();
 
     // The directory was given up, so what is reported is the video whose only chunks it had.
@@ -80,7 +80,7 @@ fn an_unmounted_disk_is_no_new_library_and_clients_notice_one() {
     upload.kill();
 
     node.wipe();
-    let _ = tools.shell(node.vsd(&["serve"]).after("instead: `")).ok();
+    tools.shell(node.vsd(&["serve"]).after("instead: `")).ok();
     node.restart();
     for line in
         ["vsctl ls", "vsplay @last --headless", &format!("vsctl upload {}", video.path.display())]
@@ -133,7 +133,7 @@ fn root_leaves_no_files_of_its_own_to_the_service() {
     let assert_none =
         || assert_eq!(tools.shell("find ../library marker ! -user nobody").ok().out(), "");
 
-    let _ = node.vsd(&["init", "--user", "nobody"]).ok();
+    node.vsd(&["init", "--user", "nobody"]).ok();
     assert_none();
     node.restart();
     node.stop(Signal::SIGTERM);

@@ -119,7 +119,7 @@ fn printed_steps_bring_back_a_replaced_disk_a_node_without_its_key_and_a_wiped_n
         if at == UNLUCKY {
             let [a, b, key] = ["a", "b", "key"].map(|name| node.work_dir().join(name));
             fs::create_dir(&a).and_then(|()| fs::create_dir(&b)).expect("the folders are created");
-            let _ = run(bare(program::path("vsd")).arg("new-key").arg(&key)).ok();
+            run(bare(program::path("vsd")).arg("new-key").arg(&key)).ok();
             node.add_setting(&format!("storage.dirs={},{}", a.display(), b.display()));
             node.add_setting(&format!("storage.key_file={}", key.display()));
         }

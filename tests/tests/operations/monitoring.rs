@@ -142,8 +142,8 @@ fn doctor_finds_what_is_wrong_and_fixes_what_it_may() {
     let folder = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
     let [key, ffmpeg, first, second] =
         ["key", "ffmpeg", "a", "b"].map(|name| folder.path().join(name));
-    let _ = run(bare(program::path("vsd")).arg("new-key").arg(&key)).ok();
-    let _ = run(bare("sh")
+    run(bare(program::path("vsd")).arg("new-key").arg(&key)).ok();
+    run(bare("sh")
         .args(["-c", "mkdir a b && ln -s \"$(command -v ffmpeg)\""])
         .current_dir(folder.path()))
     .ok();
@@ -380,7 +380,7 @@ fn healthcheck_fails_while_the_node_is_frozen_or_dead() {
     node.vsd(&["healthcheck"]).ok().says(&["ready"]);
     // a container must not be restarted for what a restart does not fix
     must(node.tools(), "repair pause");
-    let _ = node.vsd(&["healthcheck"]).ok();
+    node.vsd(&["healthcheck"]).ok();
     node.signal(Signal::SIGSTOP);
     node.vsd(&["healthcheck"]).fails(1, "VS-E0104");
     node.kill();
@@ -449,7 +449,7 @@ fn the_metrics_of_earlier_releases_keep_their_names_and_labels() {
 fn upgraded(settings: &[&str]) -> Cluster {
     Cluster::start_with(1, settings, |_, node| {
         let archive = repo::root().join(PREVIOUS).join("one-node.tar.gz");
-        let _ = run(bare("tar").arg("-xzf").arg(archive).arg("-C").arg(node.work_dir())).ok();
+        run(bare("tar").arg("-xzf").arg(archive).arg("-C").arg(node.work_dir())).ok();
         fs::rename(node.work_dir().join("n1"), node.data_dir()).expect("the folder is renamed");
     })
 }

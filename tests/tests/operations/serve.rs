@@ -103,7 +103,7 @@ fn configuration_errors_name_the_line() {
         assert!(line(" "), "line {place}: {output}");
     }
     run(vsd_command(&["check-config"]).arg(dir.path().join("missing.toml"))).fails(3, "VS-E0301");
-    let _ = check("[upload]\nconcurrency = 2\n").ok();
+    check("[upload]\nconcurrency = 2\n").ok();
     run(vsd_command(&["check-config"]).env("VSD_UPLOAD_CONCURRENCY", "many")).fails(3, "VS-E0301");
     run(vsd_command(&["serve", "--set", "upload.nonsense=1"]).current_dir(&dir))
         .fails(3, "VS-E0301");

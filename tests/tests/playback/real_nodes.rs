@@ -47,7 +47,7 @@ fn every_short_playback_is_counted_although_the_node_stops_right_after_it() {
     let video = Video::store(&tools, &numbered(Clip::Short, 1, &node.work_dir()), &[]);
 
     for _ in 0..PLAYBACKS {
-        let _ = tools.vsplay(&[&video.id, "--headless", "--no-clock"]).ok();
+        tools.vsplay(&[&video.id, "--headless", "--no-clock"]).ok();
     }
     assert_eq!(node.stop(Signal::SIGTERM), 143);
 
@@ -112,7 +112,7 @@ fn one_killed_and_one_frozen_node_of_five_cost_no_stall() {
         .map(|video| wait_for("a status", || status(video)?["bytes_fetched"].as_u64()));
 
     for ((video, player), before) in videos.iter().zip(players).zip(fetched) {
-        let _ = player.wait().ok();
+        player.wait().ok();
         video.assert_played(&video.path.with_extension("report"));
         let last = status(video).expect("there is a status");
         assert_eq!(last["rebuffer_count"], 0, "{last}");

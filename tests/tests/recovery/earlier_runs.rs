@@ -35,7 +35,7 @@ fn a_recovered_library_takes_the_newer_changes_of_its_backup_before_it_writes_th
 
     let mut loaded = Node::at(node.work_dir().join("loaded"), node.addr());
     let snapshot = tools.home().join("snapshot");
-    let _ = vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &loaded.data_dir()).ok();
+    vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &loaded.data_dir()).ok();
     loaded.restart();
     tools.await_available();
 
@@ -79,12 +79,12 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
     let node = &mut library.node;
     node.wipe();
     let snapshot = admin.home().join("snapshot");
-    let _ = vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &node.data_dir()).ok();
+    vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &node.data_dir()).ok();
     node.restart();
     let token =
         poll_slowly("a token", || Some(node.vsd(&["admin-token"])).filter(|it| it.code == 0));
     let new_admin = &admin.other_user("new");
-    let _ = log_in(new_admin, token.out().trim()).ok();
+    log_in(new_admin, token.out().trim()).ok();
 
     must(new_admin, &format!("rename {edited} Since"));
     let restored = vsctl(new_admin, "backup restore ../b").ok();

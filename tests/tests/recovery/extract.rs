@@ -22,7 +22,7 @@ fn the_files_come_out_without_a_library_and_replace_nothing() {
     must(tools, "backup create b");
     node.kill();
 
-    let _ = tools.shell("mkdir out && echo mine > out/Joined.mp4").ok();
+    tools.shell("mkdir out && echo mine > out/Joined.mp4").ok();
     vsctl(tools, "backup extract b --to out").ok().says(&["2 extracted"]);
     vsctl(tools, "backup extract b --to out").ok().says(&["2 present"]);
 
@@ -36,7 +36,7 @@ fn the_files_come_out_without_a_library_and_replace_nothing() {
     assert_eq!(fs::read(mine).ok(), Some(b"mine\n".to_vec()));
 
     // A damaged file is not written, and does not keep the others from coming out.
-    let _ = tools.shell(&format!("truncate -s 9 b/v-stack/files/*/{}", sha256(&video.path))).ok();
+    tools.shell(&format!("truncate -s 9 b/v-stack/files/*/{}", sha256(&video.path))).ok();
     vsctl(tools, "backup extract b --to again").fails(9, "VS-E0901").says(&["damaged"]);
     assert_eq!(tools.shell("find again -type f | wc -l").ok().out(), "2\n");
 }

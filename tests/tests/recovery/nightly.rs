@@ -31,12 +31,12 @@ fn a_node_backs_up_to_its_folder_and_says_why_it_cannot() {
     let schedule = format!("backup schedule {}/usb/films", tools.home().display());
     vsctl(tools, "backup schedule usb/films").fails(2, "VS-E0201").says(&["absolute path"]);
 
-    let _ = tools.shell("mkdir usb").ok();
+    tools.shell("mkdir usb").ok();
     must(tools, &schedule);
     assert_eq!(await_run(tools)["state"], "ok");
     vsctl(tools, "backup verify usb/films").ok().says(&["1 ok"]);
 
-    let _ = tools.shell("mv usb unplugged && mkdir usb").ok();
+    tools.shell("mv usb unplugged && mkdir usb").ok();
     must(tools, &schedule);
     let failed = await_run(tools);
     let error = text(&failed["error"]);

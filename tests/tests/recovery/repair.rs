@@ -49,7 +49,7 @@ fn a_recording_is_repaired_in_place_and_keeps_its_chat() {
     let node = Node::start(&[]);
     let tools = node.tools();
     let stream = Stream::create(tools, "Wedding");
-    let _ = send(&stream.rtmp_url, AS_IT_IS).ok();
+    send(&stream.rtmp_url, AS_IT_IS).ok();
     stream.await_recorded_ms(12_000);
     must(tools, "live end Wedding");
     must(tools, "backup create b");

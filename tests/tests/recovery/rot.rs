@@ -47,11 +47,11 @@ fn a_backup_whose_disk_is_not_mounted_is_not_begun_anew() {
     let node = Node::start(&[]);
     let tools = node.tools();
     store(tools, 1);
-    let _ = tools.shell("mkdir usb").ok();
+    tools.shell("mkdir usb").ok();
     vsctl(tools, "backup create usb/films").ok().says(&["same file system as the data of n1"]);
 
     // The mount point is an empty folder.
-    let _ = tools.shell("mv usb unplugged && mkdir usb").ok();
+    tools.shell("mv usb unplugged && mkdir usb").ok();
     for place in ["usb/films", "./usb/films/"] {
         vsctl(tools, &format!("backup create {place}"))
             .fails(6, "VS-E0601")

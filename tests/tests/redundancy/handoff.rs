@@ -130,7 +130,7 @@ fn an_upload_without_enough_nodes_names_the_missing_ones_and_waits_for_them() {
     let cancelled = upload();
     let session = await_missing_nodes();
     assert!(chunk_count(&cluster, &up) > 0, "some chunks are written");
-    let _ = tools.vsctl(&["session", "cancel", &session]).ok();
+    tools.vsctl(&["session", "cancel", &session]).ok();
     cancelled.wait().fails(6, "VS-E0601");
     await_chunk_count(&cluster, &up, 0);
 

@@ -133,7 +133,7 @@ fn damaged_chunks_are_found_counted_and_repaired() {
             "{found} of {}",
             chunks.len()
         );
-        let _ = node.tools().vsctl(&["chunk", "verify", "--all"]).ok();
+        node.tools().vsctl(&["chunk", "verify", "--all"]).ok();
         assert_eq!(list_chunks(node).len(), chunks.len());
     }
 

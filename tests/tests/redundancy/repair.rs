@@ -63,7 +63,7 @@ fn a_new_node_replaces_one_that_stays_down() {
     let new = cluster.add();
     await_healthy(&tools, &[&replicated, &striped]);
     assert!(!list_chunks(cluster.node(new)).is_empty(), "the new node has chunks");
-    let _ = remove(&tools, &dead_id).ok();
+    remove(&tools, &dead_id).ok();
     poll_slowly("the dead node to be out", || {
         cluster.state(&dead_id, 0).filter(|state| state == "out")
     });

@@ -17,7 +17,7 @@ fn patches() -> Vec<String> {
 fn every_mutant_is_in_a_patch_that_applies() {
     let mut check = Command::new("git");
     check.args(["apply", "--check", "--recount"]).args(patches()).current_dir(repo::root());
-    let _ = program::run(&mut check).ok();
+    program::run(&mut check).ok();
 
     let text: String = patches().iter().filter_map(|name| repo::text(name)).collect();
     for mutant in Mutant::IN_CLUSTER.iter().chain(Mutant::IN_ENGINE) {

@@ -99,7 +99,7 @@ fn programs_that_are_installed_never_get_the_shared_library() {
         compiled="$0/v-stack/rocksdb-$crate-$(uname -m)-gcc$(g++ -dumpfullversion)"
         mkdir -p "$fetched/lib" "$compiled"
         touch "$fetched/complete" "$fetched/lib/librocksdb.so" "$compiled/librocksdb.a""#;
-    let _ = program::run(
+    program::run(
         program::bare("sh").args(["-ec", fill_cache]).arg(cache.path()).current_dir(repo::root()),
     )
     .ok();

@@ -41,7 +41,7 @@ fn a_plain_backup_is_incremental_is_repaired_and_is_one_in_a_folder_when_rclone_
     must(tools, &format!("backup create {place} --verify --prune --yes"));
     assert_eq!(s3.keys("").iter().filter(|key| key.contains(".mp4")).count(), 1);
 
-    let _ = s3.rclone(&format!("copy s3:films/backup {}/copy", tools.home().display())).ok();
+    s3.rclone(&format!("copy s3:films/backup {}/copy", tools.home().display())).ok();
     must(tools, "backup verify copy");
 }
 
@@ -133,7 +133,7 @@ fn a_killed_backup_goes_on_within_its_file_and_leaves_no_unfinished_upload() {
         );
     }
 
-    let _ = s3.rclone("deletefile s3:films/backup/v-stack-backup.json").ok();
+    s3.rclone("deletefile s3:films/backup/v-stack-backup.json").ok();
     must(tools, &create);
 
     proxy.set(Mode::Faulty);

@@ -54,7 +54,7 @@ fn the_bucket_and_its_key_bring_the_library_back() {
         let line = format!("snapshot load s3://films/tier {} --key-file {key}", s3.flags());
         vsd(&Vec::from_iter(line.split(' ')), &node.data_dir())
     };
-    let _ = tools.shell("printf %064d 7 > wrong.key").ok();
+    tools.shell("printf %064d 7 > wrong.key").ok();
     let [wrong, right] =
         ["wrong", "cold"].map(|name| format!("{}/{name}.key", tools.home().display()));
     load(&wrong).fails(3, "VS-E0301").says(&["is encrypted with key"]);

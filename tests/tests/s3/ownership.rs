@@ -55,7 +55,7 @@ fn adding_a_tier_says_what_is_wrong_and_takes_no_prefix_that_is_in_use() {
     let variables = s3.variables();
     node.run_by(&["env", &variables[0], &variables[1]]);
     node.restart();
-    let _ = add("s3://films/tier2", &url).ok();
+    add("s3://films/tier2", &url).ok();
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn a_recovered_library_deletes_nothing_until_it_claims_the_tier_and_then_the_old
 
     let mut loaded = Node::at(node.work_dir().join("loaded"), node.addr());
     let snapshot = tools.home().join("snapshot");
-    let _ = vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &loaded.data_dir()).ok();
+    vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &loaded.data_dir()).ok();
     loaded.restart();
     tools.await_available();
     must(tools, &format!("tier set cold {}", s3.flags()));
@@ -131,7 +131,7 @@ fn a_draft_stays_on_the_nodes_and_its_loss_does_not_hide_its_video_in_the_tier()
 
     let mut loaded = Node::at(node.work_dir().join("loaded"), node.addr());
     let snapshot = tools.home().join("snapshot");
-    let _ = vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &loaded.data_dir()).ok();
+    vsd(&["snapshot", "load", &snapshot.to_string_lossy()], &loaded.data_dir()).ok();
     loaded.restart();
     tools.await_available();
     must(tools, &format!("tier set cold {}", s3.flags()));

@@ -87,7 +87,7 @@ fn a_missing_or_changed_object_damages_its_video_and_a_purge_deletes_the_rest() 
     must(tools, "tier check");
     await_damaged(tools, &videos[0], false);
 
-    let _ = s3.rclone(&format!("deletefile s3:films/{key}")).ok();
+    s3.rclone(&format!("deletefile s3:films/{key}")).ok();
     vsctl(tools, "tier check").fails(8, "VS-E0801");
     await_status(tools, "missing from tier cold");
     await_damaged(tools, &videos[1], false);
@@ -102,7 +102,7 @@ fn a_missing_or_changed_object_damages_its_video_and_a_purge_deletes_the_rest() 
 fn nodes_that_encrypt_at_rest_encrypt_the_tier_and_its_key_can_be_entered_again() {
     let Some(s3) = S3::start() else { return };
     let key_file = s3.credentials_file().with_file_name("storage.key");
-    let _ = program::run(program::bare(program::path("vsd")).arg("new-key").arg(&key_file)).ok();
+    program::run(program::bare(program::path("vsd")).arg("new-key").arg(&key_file)).ok();
     let mut node = Node::start(&[&format!("storage.key_file={}", key_file.display())]);
     let tools = &node.tools().clone();
     s3.add_tier(tools);
@@ -127,8 +127,7 @@ fn nodes_that_encrypt_at_rest_encrypt_the_tier_and_its_key_can_be_entered_again(
     must(tools, &format!("{enter} cold.key"));
     video.assert_reads(tools);
 
-    let _ =
-        s3.rclone(&format!("copy {}/tier-cache s3:films/cache", node.data_dir().display())).ok();
+    s3.rclone(&format!("copy {}/tier-cache s3:films/cache", node.data_dir().display())).ok();
     assert!(s3.keys("cache/").len() == 3 && !s3.reveals("cache/", &video.path));
 }
 

@@ -22,7 +22,7 @@ fn a_bucket_with_versions_is_reported_with_the_rule_that_frees_it() {
 
     // Garage has no versions.
     if s3.name == "minio" {
-        let _ = s3.rclone("backend versioning s3:films Enabled").ok();
+        s3.rclone("backend versioning s3:films Enabled").ok();
     } else {
         proxy.set(Mode::KeepsVersions);
     }

@@ -69,7 +69,7 @@ fn a_crash_needs_no_new_index() {
 fn with_encryption_doctor_warns_until_subtitles_are_left_out() {
     let mut node = Node::start(&[]);
     let key = node.work_dir().join("vsd.key").display().to_string();
-    let _ = node.tools().shell(&format!("vsd new-key {key}")).ok();
+    node.tools().shell(&format!("vsd new-key {key}")).ok();
     let advice = "search.subtitles = false";
 
     for (setting, is_warned) in

@@ -73,7 +73,7 @@ fn whisper_hears_what_espeak_says() {
     let speak =
         "espeak-ng -v en-us -s 130 -w said.wav 'Good morning. The weather is very nice today.'";
     let film = "ffmpeg -v error -f lavfi -i color=s=64x64:d=5 -i said.wav Talk.mp4";
-    let _ = tools.shell(&format!("{speak} && {film}")).ok();
+    tools.shell(&format!("{speak} && {film}")).ok();
     must(tools, "upload Talk.mp4");
 
     // This build of whisper.cpp has no vector instructions, and may outlast the usual time limit.

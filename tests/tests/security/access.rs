@@ -391,7 +391,7 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
         ben.vsctl(change).fails(4, "VS-E0401");
     }
     assert_eq!(library.ask_with(&token_of(&ben), "DELETE", &format!("/videos/{id}")).status, 403);
-    let _ = otto.vsctl(&["rename", id, "Summer"]).ok();
+    otto.vsctl(&["rename", id, "Summer"]).ok();
 
     let chunk = list_chunks(&library.node).pop().expect("the video has chunks");
     let chunk =
@@ -400,7 +400,7 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
         .map(|file| format!("/videos/{id}{file}"))
         .to_vec();
     paths.extend([format!("/watch/{id}"), chunk]);
-    let _ = ana.vsctl(&["video", "viewers", id, "eva"]).ok();
+    ana.vsctl(&["video", "viewers", id, "eva"]).ok();
     for (tools, sees) in [(&ana, true), (&ben, false), (&eva, true), (&otto, true)] {
         assert_eq!(titles(tools), Vec::from_iter(sees.then_some("Summer")));
         for path in &paths {
@@ -422,19 +422,19 @@ fn an_uploader_changes_only_its_own_videos_and_chooses_who_sees_them() {
     let own = ben.upload(&file, &["--private", "--title", "SUMMER"]).id;
     assert_ne!(own, id, "the same bytes do not give the video away");
     assert_eq!(ben.show("Summer")["id"], own, "nor does its title");
-    let _ = ana.vsctl(&["video", "viewers", id, "--everyone"]).ok();
+    ana.vsctl(&["video", "viewers", id, "--everyone"]).ok();
     assert_ne!(
         otto.upload(&file, &["--private"]).id,
         id,
         "an operator's private upload hides no other video"
     );
-    let _ = ana.vsctl(&["video", "viewers", id, "eva"]).ok();
+    ana.vsctl(&["video", "viewers", id, "eva"]).ok();
     assert_eq!(titles(&eva), ["Summer"]);
 
     // what is changed holds for those who are logged in already
-    let _ = library.admin().vsctl(&["user", "set", "ana", "--role", "viewer"]).ok();
+    library.admin().vsctl(&["user", "set", "ana", "--role", "viewer"]).ok();
     ana.vsctl(&["rm", id]).fails(4, "VS-E0401");
-    let _ = library.admin().vsctl(&["user", "rm", "ana", "--yes"]).ok();
+    library.admin().vsctl(&["user", "rm", "ana", "--yes"]).ok();
     ana.vsctl(&["ls"]).fails(4, "VS-E0402");
     assert_eq!(
         titles(&library.add_user("ana", "uploader")),
@@ -477,7 +477,7 @@ fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
         ["/videos", "/metrics"].map(|path| library.ask_with(&token.secret, "GET", path).status)
     };
     assert_eq!((statuses(&reader), statuses(&scraper)), ([200, 403], [403, 200]));
-    let _ = log_in(&program, &reader.secret).ok();
+    log_in(&program, &reader.secret).ok();
     assert_eq!(
         fs::metadata(program.context_file()).expect("it exists").permissions().mode() & 0o777,
         0o600
@@ -493,7 +493,7 @@ fn a_token_does_no_more_than_its_scopes_and_says_why_it_is_refused() {
     }
     assert!(eva.items(&["token", "ls"]).iter().map(|token| &token["user"]).eq(["eva"]));
 
-    let _ = admin.vsctl(&["token", "revoke", &reader.id]).ok();
+    admin.vsctl(&["token", "revoke", &reader.id]).ok();
     program.vsctl(&["ls"]).fails(4, "VS-E0402").says(&["was revoked", "vsctl login"]);
     wait_for("the token to expire", || (statuses(&brief) == [401; 2]).then_some(()));
     let wrong =
@@ -536,24 +536,24 @@ fn a_new_password_and_a_log_out_end_sessions() {
         mistyped.err,
         "nobody learns which names there are"
     );
-    let _ = log_in_as(&phone, "eva", PASSWORD).ok();
+    log_in_as(&phone, "eva", PASSWORD).ok();
 
     let change = |old: &str, new: &str| {
         typing(&laptop, &["user", "passwd", "--password-stdin"], &format!("{old}\n{new}"))
     };
     change("not the password", "a new password").fails(4, "VS-E0402");
     change(PASSWORD, "short").fails(2, "VS-E0201");
-    let _ = change(PASSWORD, "a new password").ok();
+    change(PASSWORD, "a new password").ok();
     phone.vsctl(&["ls"]).fails(4, "VS-E0402");
     log_in_as(&phone, "eva", PASSWORD).fails(4, "VS-E0402");
-    let _ = log_in_as(&phone, "eva", "a new password").ok();
+    log_in_as(&phone, "eva", "a new password").ok();
 
     let session = token_of(&laptop);
     assert_eq!(library.ask_with(&session, "GET", "/videos").status, 200);
-    let _ = laptop.vsctl(&["logout"]).ok();
+    laptop.vsctl(&["logout"]).ok();
     assert_answers(&library.ask_with(&session, "GET", "/videos"), 401, "revoked");
     laptop.vsctl(&["ls"]).fails(4, "VS-E0402").says(&["vsctl login"]);
-    let _ = phone.vsctl(&["ls"]).ok();
+    phone.vsctl(&["ls"]).ok();
 }
 
 #[test]
@@ -619,14 +619,14 @@ fn a_link_gives_one_video_until_it_ends() {
     assert_answers(&library.ask("GET", &link.path()[..30], &[], ""), 401, "cut off");
 
     wait_for("the link to expire", || body(&get(&brief, "")).contains("has expired").then_some(()));
-    let _ = ana.vsctl(&["share", "revoke", &link.id]).ok();
+    ana.vsctl(&["share", "revoke", &link.id]).ok();
     assert_answers(&get(&link, "/master.m3u8"), 401, "was revoked");
     assert!(ana.items(&["share", "ls"]).iter().map(|link| &link["id"]).eq([&with_file.id]));
     for (command, status) in [("rm", 404), ("restore", 200)] {
-        let _ = ana.vsctl(&[command, &shared.id]).ok();
+        ana.vsctl(&[command, &shared.id]).ok();
         assert_eq!(get(&with_file, "/stream").status, status, "after {command}");
     }
-    let _ = library.admin().vsctl(&["user", "rm", "ana", "--yes"]).ok();
+    library.admin().vsctl(&["user", "rm", "ana", "--yes"]).ok();
     assert_eq!(get(&with_file, "/stream").status, 401);
 }
 
@@ -746,7 +746,7 @@ fn guessing_is_limited_by_an_address_that_only_a_configured_proxy_can_name() {
     log_in_as(&eva, "eva", PASSWORD)
         .fails(7, "VS-E0705")
         .says(&["too many wrong passwords", "try again in"]);
-    let _ = eva.vsctl(&["ls"]).ok();
+    eva.vsctl(&["ls"]).ok();
 
     library.restart_with(&["gateway.proxies=127.0.0.0/8"]);
     assert_eq!(attempt(&library, "192.0.2.1", "guess"), 401);
@@ -850,11 +850,11 @@ fn a_quota_counts_the_trash_until_it_is_purged() {
             .clone()
     };
 
-    let _ = admin.vsctl(&["user", "set", "ana", "--quota", &format!("{}B", bytes * 3 / 2)]).ok();
+    admin.vsctl(&["user", "set", "ana", "--quota", &format!("{}B", bytes * 3 / 2)]).ok();
     let id = ana.upload(&first, &[]).id;
     assert_eq!(used(), bytes);
 
-    let _ = ana.vsctl(&["rm", &id]).ok();
+    ana.vsctl(&["rm", &id]).ok();
     ana.try_upload(&second, &[]).fails(11, "VS-E1101").says(&["quota", "vsctl user set"]);
     let of_unknown_size = fs::read(&second).expect("the file is readable");
     let piped = program::run_with(
@@ -863,7 +863,7 @@ fn a_quota_counts_the_trash_until_it_is_purged() {
     );
     piped.fails(11, "VS-E1101").says(&["quota"]);
 
-    let _ = ana.vsctl(&["purge", &id, "--yes"]).ok();
+    ana.vsctl(&["purge", &id, "--yes"]).ok();
     wait_for("the quota to be free", || (used() == 0).then_some(()));
     let _ = ana.upload(&second, &[]);
 }
@@ -883,10 +883,10 @@ fn the_audit_log_has_changes_and_refusals_for_as_long_as_it_is_set() {
     let admin = library.admin().clone();
     let ana = library.add_user("ana", "uploader");
     let id = ana.upload(&Clip::Short.path(), &[]).id;
-    let _ = ana.vsctl(&["rename", &id, "Holiday"]).ok();
+    ana.vsctl(&["rename", &id, "Holiday"]).ok();
     assert_eq!(library.ask_with(&token_of(&ana), "DELETE", &format!("/videos/{id}")).status, 200);
-    let _ = ana.vsctl(&["restore", &id, "--dry-run"]).ok();
-    let _ = ana.vsctl(&["show", &id]).ok();
+    ana.vsctl(&["restore", &id, "--dry-run"]).ok();
+    ana.vsctl(&["show", &id]).ok();
     ana.vsctl(&["audit", "ls"]).fails(4, "VS-E0401");
     assert_eq!(library.ask("GET", "/videos", &[], "").status, 401);
     await_entry(

@@ -53,7 +53,7 @@ fn a_session_works_at_every_node_until_it_is_revoked_or_a_refresh_token_is_used_
     secure(&cluster);
     let admin = cluster.tools(0);
     let [one, other] = &[0, 1].map(|at| Tunnel::to(cluster.node(at).addr(), &token_of(admin), b""));
-    let _ = typing(admin, &["user", "add", "eva", "--password-stdin"], PASSWORD).ok();
+    typing(admin, &["user", "add", "eva", "--password-stdin"], PASSWORD).ok();
     let log_in = || post(one, "login", &json!({"name": "eva", "password": PASSWORD}), 200);
 
     post(one, "login", &json!({"name": "eva", "password": "mistyped"}), 401);
@@ -83,7 +83,7 @@ fn a_session_works_at_every_node_until_it_is_revoked_or_a_refresh_token_is_used_
     must(admin, &format!("token revoke {}", text(&claims_of(&revoked)["sid"])));
     assert_eq!(status_with(&logged_out["access_token"], one, "POST", "/auth/logout"), 204);
     assert_eq!([&revoked, &logged_out, &outdated].map(|it| works(it, one)), [false, false, true]);
-    let _ = typing(admin, &["user", "set", "eva", "--password-stdin"], "another-password").ok();
+    typing(admin, &["user", "set", "eva", "--password-stdin"], "another-password").ok();
     assert!(!works(&outdated, one));
     refresh(&outdated, one, 401);
 }

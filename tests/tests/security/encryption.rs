@@ -31,7 +31,7 @@ fn with_key() -> (TempDir, PathBuf, String) {
 
 /// Adds a key to a file, and returns the setting for that file.
 fn new_key(file: &Path) -> String {
-    let _ = run(bare(program::path("vsd")).arg("new-key").arg(file)).ok();
+    run(bare(program::path("vsd")).arg("new-key").arg(file)).ok();
     format!("storage.key_file={}", file.display())
 }
 
@@ -192,7 +192,7 @@ fn kill_and_resume_an_upload(settings: &[&str], assert_hidden: fn(&Samples, &Nod
     let secret = fs::read_to_string(&key).expect("the key is readable");
     assert!(!node.log().contains(&secret[..64]));
     node.stop(Signal::SIGTERM);
-    let _ = fsck(&node, Some(&key), &[]).ok();
+    fsck(&node, Some(&key), &[]).ok();
 }
 
 #[test]
@@ -326,7 +326,7 @@ fn a_plain_library_is_encrypted_and_then_its_key_is_replaced() {
     [video, second, third].iter().for_each(|video| video.assert_reads(node.tools()));
     node.stop(Signal::SIGTERM);
     samples.assert_hidden(&node);
-    let _ = fsck(&node, Some(&key), &[]).ok();
+    fsck(&node, Some(&key), &[]).ok();
 }
 
 #[test]
@@ -342,7 +342,7 @@ fn damage_is_found_by_fsck_and_scrub_and_repaired_from_nodes_with_other_keys() {
     let largest =
         chunks.iter().max_by_key(|chunk| chunk["bytes"].as_u64()).expect("the node has chunks");
     cluster.terminate(2);
-    let _ = fsck(cluster.node(2), Some(&key), &[]).ok();
+    fsck(cluster.node(2), Some(&key), &[]).ok();
     flip_bit(cluster.node(2), largest).expect("the bit is flipped");
     let found = fsck(cluster.node(2), Some(&key), &[]);
     assert_eq!(found.says(&["damaged"]).code, 1, "{found}");
@@ -361,5 +361,5 @@ fn damage_is_found_by_fsck_and_scrub_and_repaired_from_nodes_with_other_keys() {
     cluster.kill_all(&[0, 1]);
     video.assert_downloads(&tools, &["--stale"]);
     cluster.terminate(2);
-    let _ = fsck(cluster.node(2), Some(&key), &[]).ok();
+    fsck(cluster.node(2), Some(&key), &[]).ok();
 }

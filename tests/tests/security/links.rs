@@ -15,7 +15,7 @@ const ALLOWED: (&str, &str) = ("origin", "https://app.example.org");
 fn with_own_token(user: &Tools, name: &str) -> (Tools, String) {
     let token = Issued::by(user, &["token", "create"]);
     let tools = user.other_user(name);
-    let _ = log_in(&tools, &token.secret).ok();
+    log_in(&tools, &token.secret).ok();
     (tools, token.id)
 }
 
@@ -42,7 +42,7 @@ fn a_link_ends_with_a_revoked_token_and_neither_with_a_log_out_nor_with_a_passwo
     assert_eq!(links.each_ref().map(status), [401, 200, 200]);
 
     must(&ana, "logout");
-    let _ = log_in_as(&ana, "ana", PASSWORD).ok();
+    log_in_as(&ana, "ana", PASSWORD).ok();
     let changed = typing(
         &ana,
         &["user", "passwd", "--password-stdin"],

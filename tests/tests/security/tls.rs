@@ -99,9 +99,9 @@ fn a_first_start_on_a_network_is_encrypted_and_tells_how_to_log_in() {
     let line =
         log.lines().find_map(|line| line.split_once("log in with: ")).expect("the log tells how").1;
     tools.shell(line).ok().says(&["logged in as admin"]);
-    let _ = tools.shell(&format!("vsctl context add home {} --use", tools.endpoint())).ok();
+    tools.shell(&format!("vsctl context add home {} --use", tools.endpoint())).ok();
     let file = numbered(Clip::Short, 1, &node.work_dir());
-    let _ = tools
+    tools
         .shell(&format!("vsctl upload {} && vsplay @last --headless --no-clock", file.display()))
         .ok();
     handshake(tools.endpoint(), &text(&node.data_dir().join("authority.pem")))
@@ -173,7 +173,7 @@ fn try_join(addr: &str, token: Option<&str>) -> Output {
 fn join(cluster: &mut Cluster, token: &Issued) -> usize {
     let setting = format!("node.token_file={}", token.save(cluster.tools(0)));
     let at = cluster.add_with(|_, node| node.add_setting(&setting));
-    let _ = log_in(cluster.tools(at), &token_of(cluster.tools(0))).ok();
+    log_in(cluster.tools(at), &token_of(cluster.tools(0))).ok();
     at
 }
 
@@ -194,15 +194,15 @@ fn a_node_joins_only_with_a_valid_join_token_of_that_cluster() {
         let at = join(&mut cluster, token);
         assert_requires_tls(cluster.node(at).addr());
     }
-    let _ = admin.vsctl(&["token", "revoke", &reusable.id]).ok();
+    admin.vsctl(&["token", "revoke", &reusable.id]).ok();
     wait_for("the token to expire", || {
         admin.items(&["token", "ls"]).iter().all(|token| token["id"] != brief.id).then_some(())
     });
 
-    let _ = admin.vsctl(&["user", "add", "eve", "--role", "admin"]).ok();
+    admin.vsctl(&["user", "add", "eve", "--role", "admin"]).ok();
     let eve = Issued::by(&admin, &["token", "create", "--user", "eve"]).save(&admin);
     let demoted = create(&["--token-file", &eve]);
-    let _ = admin.vsctl(&["user", "set", "eve", "--role", "viewer"]).ok();
+    admin.vsctl(&["user", "set", "eve", "--role", "viewer"]).ok();
     let wrong =
         Token { secret: Secret([7; 32]), ..once.secret.parse().expect("it is a token") }.reveal();
     for (token, why) in [
@@ -249,8 +249,8 @@ fn only_the_certificate_of_a_member_counts_and_a_removed_node_needs_a_new_token(
     let admin = cluster.tools(0).clone();
     let addr = cluster.node(0).addr().to_owned();
     let at = join(&mut cluster, &Issued::by(&admin, &["node", "token"]));
-    let _ = call_as(cluster.node(at), &addr).ok();
-    let _ = admin.vsctl(&["node", "rm", "n2", "--yes"]).ok();
+    call_as(cluster.node(at), &addr).ok();
+    admin.vsctl(&["node", "rm", "n2", "--yes"]).ok();
     call_as(cluster.node(at), &addr).fails(4, "VS-E0401").says(&["n2 was removed"]);
     cluster.kill(at);
 
@@ -309,9 +309,9 @@ fn a_running_cluster_moves_to_tls_under_load_and_then_survives_its_leader() {
                 (is_done() || clients.iter().any(|client| client.is_finished())).then_some(())
             });
         };
-        let _ = admin.vsctl(&["cluster", "secure", "--prepare", "--yes"]).ok();
+        admin.vsctl(&["cluster", "secure", "--prepare", "--yes"]).ok();
         for client in [&reader, &writer] {
-            let _ = log_in(client, &token_of(&admin)).ok();
+            log_in(client, &token_of(&admin)).ok();
         }
         await_turns();
         assert_eq!(
@@ -342,9 +342,7 @@ fn unpack(build: &str, name: &str) -> (TempDir, Value) {
     let fixture = repo::root().join("tests/fixtures").join(build);
     let stored = folder();
     let archive = fixture.join(name).with_extension("tar.gz");
-    let _ =
-        program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path()))
-            .ok();
+    program::run(program::bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
     let expected: Value =
         serde_json::from_str(&text(&fixture.join("expected.json"))).expect("it is JSON");
     (stored, expected[name].clone())
@@ -362,7 +360,7 @@ fn assert_reads_stored(tools: &Tools, expected: &Value) {
     for shown in ready {
         let id = shown["id"].as_str().expect("an id is text");
         assert_eq!(tools.download(id, &tools.home().join("back")), shown["sha256"]);
-        let _ = tools.vsplay(&[id, "--headless", "--no-clock"]).ok();
+        tools.vsplay(&[id, "--headless", "--no-clock"]).ok();
     }
 }
 
@@ -391,13 +389,13 @@ fn a_cluster_of_an_earlier_release_moves_to_tls_and_starts_again() {
     };
 
     start(&mut nodes);
-    let _ = tools.vsctl(&["cluster", "secure", "--yes"]).ok();
+    tools.vsctl(&["cluster", "secure", "--yes"]).ok();
 
     nodes.iter_mut().for_each(Node::kill);
     start(&mut nodes);
     nodes.iter().for_each(|node| assert_requires_tls(node.addr()));
     assert_reads_stored(&tools, &expected);
-    let _ = tools.vsctl(&["cluster", "verify"]).ok();
+    tools.vsctl(&["cluster", "verify"]).ok();
 }
 
 #[test]
@@ -408,7 +406,7 @@ fn a_node_of_an_earlier_release_is_opened_to_a_network_and_keeps_its_way_back() 
         fs::rename(stored.path().join("n1"), node.data_dir()).expect("the folder is moved");
         node.restart();
         assert_requires_tls(tools.endpoint());
-        let _ = log_in(&tools, &text(&node.data_dir().join("admin.token"))).ok();
+        log_in(&tools, &text(&node.data_dir().join("admin.token"))).ok();
         assert_reads_stored(&tools, &expected);
         assert_eq!(
             tools.vsctl(&["cluster", "upgrade", "status", "-o", "json"]).ok().json()["can_go_back"],
@@ -430,7 +428,7 @@ fn whoever_has_the_data_directory_gets_back_in_and_clients_accept_a_new_authorit
         .into_iter()
         .find(|token| token["user"] == "admin")
         .expect("it is listed");
-    let _ = admin.vsctl(&["token", "revoke", lost["id"].as_str().expect("an id is text")]).ok();
+    admin.vsctl(&["token", "revoke", lost["id"].as_str().expect("an id is text")]).ok();
     admin.vsctl(&["user", "ls"]).fails(4, "VS-E0402");
     log_in(&rescuer, &library.node.vsd(&["admin-token"]).ok().out())
         .ok()
@@ -455,8 +453,8 @@ fn whoever_has_the_data_directory_gets_back_in_and_clients_accept_a_new_authorit
     eva.vsctl(&["ls"]).fails(4, "VS-E0403").says(&["no secret was sent", "vsctl context accept"]);
     eva.shell("vsctl context accept").fails(12, "VS-E1201");
     eva.vsplay(&[&id, "--headless", "--no-clock"]).fails(4, "VS-E0403");
-    let _ = eva.shell("vsctl context accept --yes").ok();
-    let _ = eva.vsplay(&[&id, "--headless", "--no-clock"]).ok();
+    eva.shell("vsctl context accept --yes").ok();
+    eva.vsplay(&[&id, "--headless", "--no-clock"]).ok();
 }
 
 #[test]
@@ -470,7 +468,7 @@ fn one_node_of_a_cluster_with_tls_recovers_with_its_accounts_and_another_comes_b
     cluster.terminate(2);
     recover(cluster.node(2)).fails(6, "VS-E0601").says(&["3 of 3 voters"]);
     cluster.kill_all(&[0, 1]);
-    let _ = recover(cluster.node(2)).ok();
+    recover(cluster.node(2)).ok();
     cluster.restart(2);
     assert_requires_tls(cluster.node(2).addr());
     video.assert_reads(&admin);
@@ -506,7 +504,7 @@ fn an_own_certificate_is_for_browsers_and_is_read_again_when_it_changes() {
     assert_eq!(trusted(), [true, false], "its key is not there yet");
     write(&key, &new_key);
     assert_eq!(trusted(), [false, true]);
-    let _ = library.admin().vsctl(&["ls"]).ok();
+    library.admin().vsctl(&["ls"]).ok();
 
     library.node.kill();
     write(&key, &old_key);
@@ -552,7 +550,7 @@ fn a_wrong_clock_is_explained_to_clients_and_does_not_split_the_cluster() {
     cluster.kill(1);
     admin.await_available();
     let program = admin.other_user("program");
-    let _ = log_in(&program, &token).ok();
+    log_in(&program, &token).ok();
     Video::store_when_available(&program, &numbered(Clip::Short, 1, &cluster.work_dir()))
         .assert_reads(&program);
     assert!(admin.items(&["audit", "ls"]).ends_with(&entries), "it does not expire the audit log");

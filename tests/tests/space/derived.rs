@@ -123,7 +123,7 @@ fn an_upload_is_stored_only_with_the_commit_of_its_tracks() {
     assert!(upload.is_alive(), "it has not waited: {}", upload.wait());
 
     ffmpeg.release();
-    let _ = upload.wait().ok();
+    upload.wait().ok();
     assert!(is_derived(&tools.show("@last")));
 }
 

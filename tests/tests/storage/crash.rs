@@ -93,7 +93,7 @@ fn interrupted_sessions_are_listed_resumed_by_another_user_and_cancelled() {
 
     let plan = tools.vsctl(&["session", "cancel", &id_of(&other), "--dry-run"]).ok();
     assert!(plan.out().contains("plan:") && tools.sessions(&[]).len() == 1, "{plan}");
-    let _ = tools.vsctl(&["session", "cancel", &id_of(&other)]).ok();
+    tools.vsctl(&["session", "cancel", &id_of(&other)]).ok();
     assert!(tools.sessions(&[]).is_empty());
     assert_eq!(tools.ls(&[]).len(), 1);
     tools.vsctl(&["session", "cancel", "0000beef"]).fails(5, "VS-E0501");

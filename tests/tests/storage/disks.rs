@@ -170,8 +170,7 @@ fn a_full_disk_can_still_be_read_and_videos_removed() {
         .and_then(|()| fs::create_dir(node.data_dir()))
         .expect("the folder is replaced");
     let Some(mount) = Mount::new(&node.data_dir(), "1700m") else { return };
-    let _ =
-        program::run(program::bare("cp").arg("-a").arg(kept.join(".")).arg(node.data_dir())).ok();
+    program::run(program::bare("cp").arg("-a").arg(kept.join(".")).arg(node.data_dir())).ok();
     node.restart();
     wait_for("the metadata reserve", || {
         (node.metrics()["vsd_meta_reserve_bytes"] > 0.0).then_some(())
@@ -196,8 +195,8 @@ fn a_full_disk_can_still_be_read_and_videos_removed() {
     assert_eq!(get(&node, 1).body, bytes(1));
     assert_eq!(tools.download(&video.id, &node.work_dir().join("copy.mp4")), sha256(&file));
     for _ in 0..20 {
-        let _ = tools.vsctl(&["rm", &video.id]).ok();
-        let _ = tools.vsctl(&["video", "restore", &video.id]).ok();
+        tools.vsctl(&["rm", &video.id]).ok();
+        tools.vsctl(&["video", "restore", &video.id]).ok();
     }
     tools.try_upload(&numbered(Clip::Short, 2, &node.work_dir()), &[]).fails(11, "VS-E1101");
     node.kill();

@@ -107,7 +107,7 @@ fn a_stopped_node_is_clean_and_checking_changes_nothing() {
     let listed = records(&node, 1);
     assert_eq!(dir["chunks"].as_u64(), Some(listed.len() as u64));
     let hash = listed[0]["hash"].as_str().expect("the hash is text");
-    let _ = vsd(&["inspect", "chunk", &hash[..8]], &node.data_dir()).ok();
+    vsd(&["inspect", "chunk", &hash[..8]], &node.data_dir()).ok();
     assert_eq!(snapshot(&node.data_dir()), before, "nothing has changed");
 
     let fixed = fsck(&node, &["--deep", "--fix", "--json"]).ok();
@@ -134,7 +134,7 @@ fn a_damaged_payload_is_found_by_a_deep_check_and_reported_with_its_video() {
     let hash = bad["hash"].as_str().expect("the hash is text");
     let offset = bad["offset"].as_u64().expect("the offset is a number");
     flip_bit_at(&superblock(&node, 1), offset + RECORD_HEADER + 1000);
-    let _ = fsck(&node, &[]).ok();
+    fsck(&node, &[]).ok();
 
     let output = fsck(&node, &["--deep"]);
     assert_eq!(output.code, 1, "{output}");
@@ -223,7 +223,7 @@ fn traces_of_a_crash_are_normal_and_damage_is_fixed_where_possible() {
     flip_bit_at(&path, 30);
     let fixed = fsck(&node, &["--fix", "--json"]).ok();
     assert_eq!(kinds(&fixed, "mended"), ["header_copy"], "{fixed}");
-    let _ = fsck(&node, &["--deep"]).ok();
+    fsck(&node, &["--deep"]).ok();
 
     node.restart();
     assert_eq!(node.tools().download(&video, &node.work_dir().join("copy.mp4")), sha256(&file));
@@ -243,7 +243,7 @@ fn missing_chunks_and_metadata_are_found() {
         "{output}"
     );
     fs::rename(node.work_dir().join("aside"), superblock(&node, 1)).expect("the file is renamed");
-    let _ = fsck(&node, &[]).ok();
+    fsck(&node, &[]).ok();
 
     let state = node.data_dir().join("meta/state/g1");
     let tables = fs::read_dir(&state)

@@ -22,7 +22,7 @@ fn store(cluster: &Cluster, number: u64) -> Video {
 }
 
 fn purge(tools: &Tools, video: &Video) {
-    let _ = tools.vsctl(&["video", "purge", &video.id, "--yes"]).ok();
+    tools.vsctl(&["video", "purge", &video.id, "--yes"]).ok();
 }
 
 /// Waits until every node has completed two passes over its chunks.
@@ -93,7 +93,7 @@ fn chunks_that_another_video_uses_are_kept() {
 fn a_removed_file_can_be_uploaded_again_at_any_time() {
     let (mut cluster, tools) = cluster();
     let mut video = store(&cluster, 1);
-    let _ = tools.vsctl(&["rm", &video.id]).ok();
+    tools.vsctl(&["rm", &video.id]).ok();
     await_gc_passes(&cluster);
     let again = Video::store(&tools, &video.path, &[]);
     assert_eq!(again.id, video.id, "it was in the trash");

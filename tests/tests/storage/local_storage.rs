@@ -20,7 +20,7 @@ fn chunk_files_that_are_removed_under_a_running_node_are_written_again_or_report
     let mut node = Node::start(&[]);
     let tools = node.tools().clone();
     let video = store(&node, 1);
-    let _ = tools.shell("mkdir moved && mv ../library/chunks/*.vsb moved").ok();
+    tools.shell("mkdir moved && mv ../library/chunks/*.vsb moved").ok();
     poll_slowly("the rescue", || {
         tools.vsctl(&["status"]).out().find("the chunks were written again")
     });
@@ -29,12 +29,12 @@ fn chunk_files_that_are_removed_under_a_running_node_are_written_again_or_report
     video.assert_downloads(&tools, &[]);
     // files that were only moved are intact
     node.kill();
-    let _ = tools.shell("rm ../library/chunks/*.vsb && mv moved/* ../library/chunks").ok();
+    tools.shell("rm ../library/chunks/*.vsb && mv moved/* ../library/chunks").ok();
     node.restart();
     video.assert_downloads(&tools, &[]);
 
     node.signal(Signal::SIGSTOP);
-    let _ = tools.shell("rm -r ../library/chunks").ok();
+    tools.shell("rm -r ../library/chunks").ok();
     node.signal(Signal::SIGCONT);
     poll_slowly("the loss", || tools.vsctl(&["status"]).out().find("the chunks count as damaged"));
     tools.vsctl(&["scrub", "start", "--wait"]).fails(8, "VS-E0801").says(&["0 repaired"]);
@@ -55,15 +55,15 @@ fn a_damaged_state_is_rebuilt_from_snapshot_and_log() {
     ];
     for (nth, damage) in damages.iter().enumerate() {
         let title = format!("Title {nth}");
-        let _ = tools.vsctl(&["rename", &video.id, &title]).ok();
+        tools.vsctl(&["rename", &video.id, &title]).ok();
         node.kill();
-        let _ = tools.shell(&format!("cd ../library/meta/state && {damage}")).ok();
+        tools.shell(&format!("cd ../library/meta/state && {damage}")).ok();
         if nth == 0 {
             tools.shell("vsd snapshot save saved --data-dir ../library").ok().says(&["1 video"]);
         }
         node.restart();
         assert_eq!(tools.show(&video.id)["title"], title, "{damage}");
-        let _ = tools.vsctl(&["cluster", "snapshot"]).ok();
+        tools.vsctl(&["cluster", "snapshot"]).ok();
     }
     assert_eq!(
         node.log().matches("rebuilding the metadata state").count(),
@@ -73,11 +73,11 @@ fn a_damaged_state_is_rebuilt_from_snapshot_and_log() {
 
     // a lost log is an error, and never an abort
     node.kill();
-    let _ = tools.shell("cd ../library/meta/raft && echo x > CURRENT").ok();
+    tools.shell("cd ../library/meta/raft && echo x > CURRENT").ok();
     for _ in 0..5 {
         node.vsd(&["serve"]).fails(3, "VS-E0302").says(&["vsd rejoin"]);
     }
-    let _ = tools.shell("rm -r ../library/meta").ok();
+    tools.shell("rm -r ../library/meta").ok();
     node.vsd(&["serve", "--bootstrap"])
         .fails(3, "VS-E0302")
         .says(&["its chunks are untouched", "vsd snapshot load"]);
@@ -101,7 +101,7 @@ fn a_snapshot_that_finds_no_space_does_not_stop_the_node() {
     wait_for("two attempts", || is_repeated().then_some(()));
     tools.configure(&[("trash.keep", "1d")]);
     mount.remount("size=10m");
-    let _ = snapshot.wait().ok();
+    snapshot.wait().ok();
     node.assert_alive();
 }
 
@@ -117,7 +117,7 @@ fn node_on(mount: impl Fn(&Path) -> Option<Mount>) -> Option<(Node, Mount, [u64;
     node.restart();
     let purged = store(&node, 1).id;
     let dead = node.tools().show(&purged)["asset"].as_u64().expect("it has an asset");
-    let _ = node.tools().vsctl(&["purge", &purged, "--yes"]).ok();
+    node.tools().vsctl(&["purge", &purged, "--yes"]).ok();
     // chunks of an asset that was never allocated stay for a day
     Some((node, mount, [900_000, dead]))
 }
@@ -148,7 +148,7 @@ fn fill_and_compact(
     let kept: Vec<_> = (0..count).take_while(put).step_by(4).collect();
 
     let used = || {
-        let _ = program::run(program::bare("sync").arg("-f").arg(mount.path())).ok();
+        program::run(program::bare("sync").arg("-f").arg(mount.path())).ok();
         mount.space().0
     };
     let before = used();
@@ -158,7 +158,7 @@ fn fill_and_compact(
         (node.metrics()["vsd_chunks"] == kept.len() as f64).then_some(())
     });
 
-    let _ = node.tools().vsctl(&["compact", "start"]).ok();
+    node.tools().vsctl(&["compact", "start"]).ok();
     let has_ended = |dir: &serde_json::Value| dir["state"] == "idle";
     poll_slowly("compaction", || {
         node.tools().items(&["compact", "status"]).pop().filter(has_ended)

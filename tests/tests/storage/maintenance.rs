@@ -44,7 +44,7 @@ fn a_scrub_finds_a_flipped_bit_and_a_new_put_repairs_the_chunk() {
     assert_eq!(of_video[0]["segment"], 0, "in play order");
     let all_chunks = items(&node, &["chunk", "ls", "--limit", "10000"]);
     assert!(all_chunks.iter().map(|chunk| chunk["hash"].as_str()).is_sorted(), "sorted by hash");
-    let _ = tools.vsctl(&["chunk", "verify", &video.id]).ok();
+    tools.vsctl(&["chunk", "verify", &video.id]).ok();
     let scrubbed = tools.vsctl(&["scrub", "start", "--wait"]).ok();
     assert!(scrubbed.out().contains("all intact"), "{scrubbed}");
 
@@ -96,8 +96,8 @@ fn a_scrub_finds_a_flipped_bit_and_a_new_put_repairs_the_chunk() {
         .expect("the node answers");
     assert_eq!(answer.status, 201, "a damaged chunk does not count as stored");
     assert!(items(&node, &["chunk", "ls", "--damaged"]).is_empty());
-    let _ = tools.vsctl(&["chunk", "verify", "--all"]).ok();
-    let _ = tools.vsctl(&["scrub", "start", "--wait"]).ok();
+    tools.vsctl(&["chunk", "verify", "--all"]).ok();
+    tools.vsctl(&["scrub", "start", "--wait"]).ok();
     assert_eq!(metric(&node, "vsd_damaged_chunks"), 0.0);
 }
 
@@ -212,13 +212,13 @@ fn compaction_is_started_paused_and_stopped() {
     let plan = node.tools().vsctl(&["compact", "start", "--dry-run"]).ok();
     assert!(plan.out().starts_with("plan: no superblock"), "{plan}");
     assert!(items(&node, &["compact", "start", "--dry-run"]).is_empty());
-    let _ = node.tools().vsctl(&["compact", "pause"]).ok();
+    node.tools().vsctl(&["compact", "pause"]).ok();
     let _ = node.stop(Signal::SIGTERM);
     node.restart();
     assert_eq!(state(&node), "paused");
-    let _ = node.tools().vsctl(&["compact", "stop"]).ok();
+    node.tools().vsctl(&["compact", "stop"]).ok();
     assert_eq!(state(&node), "stopped");
-    let _ = node.tools().vsctl(&["compact", "start", "--garbage-percent", "5"]).ok();
+    node.tools().vsctl(&["compact", "start", "--garbage-percent", "5"]).ok();
     wait_for("a run without work", || (state(&node) == "idle").then_some(()));
     node.tools().vsctl(&["compact", "start", "--garbage-percent", "0"]).fails(2, "VS-E0201");
 }

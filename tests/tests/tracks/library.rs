@@ -52,7 +52,7 @@ impl Library {
     pub(super) fn ffmpeg(&self, args: &str, name: &str) {
         let mut command = bare("ffmpeg");
         command.current_dir(self.tools().home()).args(["-nostdin", "-v", "error", "-y"]);
-        let _ = run(command.args(args.split_whitespace()).arg(self.path(name))).ok();
+        run(command.args(args.split_whitespace()).arg(self.path(name))).ok();
     }
 
     /// A short video with audio. Its bytes depend on its name.

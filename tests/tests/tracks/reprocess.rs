@@ -38,7 +38,7 @@ fn assert_original_is_whole(tools: &Tools, video: &str) {
 fn videos_of_an_earlier_release_get_their_details_and_playable_audio() {
     let stored = TempDir::with_prefix("vs-test-").expect("a temporary folder is created");
     let archive = repo::root().join("tests/fixtures/old-tracks.tar.gz");
-    let _ = run(bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
+    run(bare("tar").arg("-xzf").arg(archive).arg("-C").arg(stored.path())).ok();
     let mut node = Node::at(stored.path().join("home"), FIXTURE_ADDR);
     fs::rename(stored.path().join("n1"), node.data_dir()).expect("the folder is renamed");
     let ffmpeg = HeldFfmpeg::new();
@@ -117,7 +117,7 @@ fn assert_whole_without_old_chunks(node: &mut Node, video: &Video) {
     poll_slowly("garbage collection", || (node.metrics()["vsd_chunks"] <= needed).then_some(()));
 
     assert_eq!(node.stop(Signal::SIGTERM), 143);
-    let _ = vsd(&["fsck", "--deep"], &node.data_dir()).ok();
+    vsd(&["fsck", "--deep"], &node.data_dir()).ok();
     node.restart();
     video.assert_downloads(node.tools(), &[]);
 }

@@ -42,7 +42,7 @@ fn subtitles_are_read_in_their_encoding_and_the_upload_names_it() {
 
     // One letter is too little for any detector.
     library.write("short.srt", KOI8_U.encode(&subrip("ґ")).0);
-    let _ = vsctl(library.tools(), "track add Codepage short.srt --encoding koi8-u").ok();
+    vsctl(library.tools(), "track add Codepage short.srt --encoding koi8-u").ok();
     let added = library.tracks("Codepage", "subtitle").pop().expect("it was added");
     assert!(library.subtitles("Codepage", &added).ends_with("\nґ\n"));
     assert_eq!(vsctl(library.tools(), "upload Codepage.mp4 --encoding klingon").code, 2);
