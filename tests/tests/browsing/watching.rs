@@ -86,6 +86,7 @@ fn positions_reach_other_nodes_and_wait_for_a_quorum() {
     report(3_000);
     await_stored(cluster.node(0));
     assert_eq!(cluster.tools(1).show("film")["position_ms"], 3_000);
+    assert!(cluster.node(0).metrics()["vsd_position_commits_total"] >= 1.0);
 
     cluster.kill_all(&[1, 2]);
     report(7_000);

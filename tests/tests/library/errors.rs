@@ -37,7 +37,8 @@ fn unknown_and_ambiguous_videos_are_errors() {
         &["video", "purge", "--yes"],
         &["video", "edit", "--title", "x"],
     ];
-    for (command, unknown) in commands.iter().zip([UNKNOWN, "No Such Video", "zzzz"].repeat(2)) {
+    let unknown_names = [UNKNOWN, "No Such Video", "zzzz"].into_iter().cycle();
+    for (command, unknown) in commands.iter().zip(unknown_names) {
         let output = tools.vsctl(&[command, &[unknown][..]].concat());
         output.fails(5, "VS-E0501");
         assert!(output.err.contains(unknown), "it names what was not found: {output}");

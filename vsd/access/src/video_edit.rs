@@ -45,12 +45,15 @@ impl AccessService {
 
         // The edit may change the title by which the caller has named the video.
         let video = &before.id.to_string();
+
+        // The first subject of a call is the one in the audit log, so it names the final viewers.
+        call.audit(match &viewers {
+            NewViewers::Everyone => format!("{video} everyone"),
+            NewViewers::Chosen(names) => format!("{video} private {}", names.join(",")),
+        });
+
         let has_more_to_add = match &viewers {
-            NewViewers::Everyone => {
-                // The first subject of a call is the one in the audit log.
-                call.audit(format!("{video} everyone"));
-                true
-            }
+            NewViewers::Everyone => true,
             NewViewers::Chosen(names) => {
                 let staying = present_viewers(&state.view(), &before, names)?;
                 let has_more_to_add = staying != *names;

@@ -1,6 +1,7 @@
 //! Counts the bytes of each video that this gateway has sent since it started.
 
 use std::{
+    cmp::Reverse,
     collections::HashMap,
     sync::{
         Arc, Mutex,
@@ -10,7 +11,8 @@ use std::{
 
 use vs_core::{id::VideoId, sync::lock};
 
-/// Beyond this, the video that was served least is forgotten.
+/// Beyond this, the half that was served least is forgotten. If only one made room, two new videos
+/// would keep replacing each other.
 const COUNTED_VIDEOS_MAX: usize = 10_000;
 
 #[derive(Debug, Default)]
@@ -21,10 +23,9 @@ impl ServedBytes {
     pub(crate) fn counter_of(&self, video: VideoId) -> Arc<AtomicU64> {
         let mut counters = lock(&self.0);
         if counters.len() >= COUNTED_VIDEOS_MAX && !counters.contains_key(&video) {
-            let least = counters.iter().min_by_key(|(_, bytes)| bytes.load(Relaxed));
-            if let Some((&least, _)) = least {
-                counters.remove(&least);
-            }
+            let mut most_first = Vec::from_iter(counters.drain());
+            most_first.sort_by_cached_key(|(_, bytes)| Reverse(bytes.load(Relaxed)));
+            counters.extend(most_first.into_iter().take(COUNTED_VIDEOS_MAX / 2));
         }
         counters.entry(video).or_default().clone()
     }
@@ -43,10 +44,12 @@ mod tests {
     }
 
     #[test]
-    fn the_video_that_was_served_least_makes_room() {
+    fn the_videos_that_were_served_least_make_room() {
         let served = ServedBytes::default();
         for number in 0..COUNTED_VIDEOS_MAX {
-            served.counter_of(video(number)).fetch_add(if number == 7 { 1 } else { 2 }, Relaxed);
+            served
+                .counter_of(video(number))
+                .fetch_add(if number % 2 == 1 { 1 } else { 2 }, Relaxed);
         }
 
         served.counter_of(video(COUNTED_VIDEOS_MAX)).fetch_add(3, Relaxed);

@@ -7,7 +7,7 @@ use vsd_core_state::{
     access::caller::Caller,
     meta::{AccessCommand, AccountChanges, table::TlsStage},
 };
-use vsd_library::testing::TempLibrary;
+use vsd_library::{library::describe::viewer_names, testing::TempLibrary};
 use vsd_meta::testing::propose_accepted;
 
 use super::*;
@@ -52,7 +52,7 @@ impl Household {
         };
         let call = call_of(Caller::Anybody);
         service.choose_viewers(&call, "Party", chosen(&["ana", "ben"])).await.expect("accepted");
-        Self { service, call, library }
+        Self { service, call: call_of(Caller::Anybody), library }
     }
 
     async fn edit(&self, edit: Edit, viewers: NewViewers) -> Result<(), Failure> {
@@ -62,8 +62,8 @@ impl Household {
     /// Who sees the video with this title.
     async fn viewers(&self, title: &str) -> Vec<String> {
         let video = self.library.find(&Caller::Anybody, title).await.expect("it is there");
-        let everyone = ["ana", "ben", "cem"].map(str::to_owned);
-        present_viewers(&self.service.meta.local().view(), &video, &everyone).expect("they exist")
+        let Some(ids) = &video.access.viewers else { return vec!["everyone".to_owned()] };
+        viewer_names(&self.service.meta.local().view(), ids).expect("readable").names
     }
 }
 
@@ -80,34 +80,50 @@ fn invalid_edit() -> Edit {
     retitle(&"x".repeat(100_000))
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn an_edit_changes_the_video_and_its_viewers() {
     let household = Household::new().await;
 
     household.edit(retitle("Feast"), chosen(&["ana", "cem"])).await.expect("accepted");
 
     assert_eq!(household.viewers("Feast").await, ["ana", "cem"]);
+    let audited = household.call.audit_subject().expect("it is in the audit log");
+    assert!(audited.ends_with("private ana,cem"), "{audited}");
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
+async fn an_edit_opens_a_video_and_closes_it_again() {
+    let household = Household::new().await;
+
+    household.edit(Edit::default(), NewViewers::Everyone).await.expect("accepted");
+    assert_eq!(household.viewers("Party").await, ["everyone"]);
+
+    household.edit(Edit::default(), chosen(&["cem"])).await.expect("accepted");
+    assert_eq!(household.viewers("Party").await, ["cem"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_refused_edit_has_taken_access_and_given_none() {
     let household = Household::new().await;
 
-    household.edit(invalid_edit(), chosen(&["ana", "cem"])).await.expect_err("too long");
+    let refused =
+        household.edit(invalid_edit(), chosen(&["ana", "cem"])).await.expect_err("too long");
 
+    assert_eq!(refused.code, ErrorCode::Invalid);
     assert_eq!(household.viewers("Party").await, ["ana"]);
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn a_refused_edit_does_not_open_a_video_to_everyone() {
     let household = Household::new().await;
 
-    household.edit(invalid_edit(), NewViewers::Everyone).await.expect_err("too long");
+    let refused = household.edit(invalid_edit(), NewViewers::Everyone).await.expect_err("too long");
 
+    assert_eq!(refused.code, ErrorCode::Invalid);
     assert_eq!(household.viewers("Party").await, ["ana", "ben"]);
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn an_edit_of_another_revision_changes_nothing() {
     let household = Household::new().await;
     let edit = Edit { if_revision: 99, ..retitle("Feast") };

@@ -22,7 +22,7 @@ const JOB_COLUMNS: [&str; 5] = ["Job", "State", "Progress", "Kind", "Description
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
     let operations = &gateway.operations;
     let (overview, of_node, jobs) =
-        tokio::join!(operations.overview(&call), gateway.node_checks(&call), gateway.open_jobs(),);
+        tokio::join!(operations.overview(&call), gateway.node_checks(&call), gateway.open_jobs());
     let Overview { safety, mut checks, status, repair } = overview?;
     checks.extend(of_node);
     let cluster = gateway.node.meta.cluster_state();

@@ -10,7 +10,8 @@ use tokio::{
 use tokio_util::task::AbortOnDropHandle;
 use vs_core::error::{ErrorCode, Failure};
 use vs_wire::v1::{StreamAction, StreamState};
-use vsd_core_state::meta::{AccountChanges, Command, table::AccountRole};
+use vsd_core_state::meta::{AccountChanges, table::AccountRole};
+use vsd_library::library::change::Change;
 
 use super::studio::{Studio, TAKE_MS, TIMEOUT, WEDDING, assert_refused, take};
 use crate::{publication::Publication, rtmp};
@@ -90,13 +91,15 @@ async fn the_key_of_a_stream_that_has_ended_is_refused() {
 async fn a_publisher_is_shut_out_while_its_video_is_in_the_trash() {
     let studio = Studio::new().await;
     let publication = studio.begin_take(WEDDING).await;
+    let id = studio.video.to_string();
+    let change = |change| studio.library.change(&studio.ana, &id, change, false);
 
-    studio.propose(Command::VideoTrash { video: studio.video }).await;
+    change(Change::Trash).await.expect("a stream can be trashed");
     assert_refused(stopped(&publication).await, ErrorCode::Denied, "is in the trash");
     drop(publication);
     assert_refused(studio.connect(WEDDING).await, ErrorCode::Denied, "is in the trash");
 
-    studio.propose(Command::VideoRestore { video: studio.video }).await;
+    change(Change::Restore).await.expect("it comes back");
     let _publication = studio.begin_take(WEDDING).await;
     assert_eq!(studio.shown().await.takes, 2);
 }

@@ -5,7 +5,7 @@ use vsd_core_state::access::caller::Caller;
 
 use super::{
     corpus::RankingCase,
-    shelf::{Shelf, titles, typed, videos},
+    support::{TempSearch, titles, typed, videos},
 };
 
 const BEN: &str = "Ben turns five";
@@ -13,33 +13,33 @@ const COAST: &str = "Coast S02E01";
 const AMELIE: &str = "Amélie";
 
 /// Three videos in which somebody says `happy`. The last is the newest.
-async fn happy_videos() -> Shelf {
-    let shelf = Shelf::new().await;
-    shelf.add("Coast/Season 2/S02E01", &["Is the birthday child happy?"]).await;
-    shelf.add("Family/Ben turns five", &["Happy birthday to you!"]).await;
-    shelf.add("Films/Amélie", &["She is happy.", "Birthday plans"]).await;
-    shelf.catch_up().await;
-    shelf
+async fn happy_videos() -> TempSearch {
+    let node = TempSearch::new().await;
+    node.add("Coast/Season 2/S02E01", &["Is the birthday child happy?"]).await;
+    node.add("Family/Ben turns five", &["Happy birthday to you!"]).await;
+    node.add("Films/Amélie", &["She is happy.", "Birthday plans"]).await;
+    node.catch_up().await;
+    node
 }
 
 /// The titles that `vsctl ls WORD` has.
-async fn listed(shelf: &Shelf, word: &str) -> Vec<String> {
+async fn listed(node: &TempSearch, word: &str) -> Vec<String> {
     let request = v1::ListVideosRequest {
         words: vec![word.to_owned()],
         newest_first: true,
         ..Default::default()
     };
-    let page = shelf.library.scan(&Caller::Anybody, request).await.expect("it answers");
+    let page = node.library.scan(&Caller::Anybody, request).await.expect("it answers");
     page.items.into_iter().map(|video| video.title).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn first_matches_are_those_of_the_table() {
-    let shelf = Shelf::filled().await;
+    let node = TempSearch::filled().await;
 
     let mut wrong = Vec::new();
     for case in RankingCase::all() {
-        let page = shelf.page(typed(case.typed())).await;
+        let page = node.page(typed(case.typed())).await;
         assert_eq!(page.notice, "", "{}", case.typed());
 
         let first = videos(&page).first().copied();
@@ -52,14 +52,14 @@ async fn first_matches_are_those_of_the_table() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_match_in_subtitles_has_its_best_moment_apart_from_the_others() {
-    let shelf = Shelf::with_wedding().await;
+    let node = TempSearch::with_wedding().await;
     let moment = |start_ms, excerpt: &str| v1::Moment {
         start_ms,
         excerpt: excerpt.to_owned(),
         track: "s0".to_owned(),
     };
 
-    let page = shelf.page(typed("cake")).await;
+    let page = node.page(typed("cake")).await;
     let video = videos(&page)[0];
     assert_eq!(video.best_moment.as_deref(), Some(&moment(3_000, "Cake for all")));
     assert_eq!(video.further_moments, [moment(7_000, "More cake")]);
@@ -67,55 +67,60 @@ async fn a_match_in_subtitles_has_its_best_moment_apart_from_the_others() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_folder_narrows_the_matches() {
-    let shelf = happy_videos().await;
+    let node = happy_videos().await;
     let request = v1::FindRequest { folder: "Coast".to_owned(), ..typed("happy") };
-    assert_eq!(titles(&shelf.page(request).await), [COAST]);
+    assert_eq!(titles(&node.page(request).await), [COAST]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_filter_narrows_the_matches() {
-    let shelf = happy_videos().await;
+    let node = happy_videos().await;
     let request = v1::FindRequest { filter: "title~turns".to_owned(), ..typed("happy") };
-    assert_eq!(titles(&shelf.page(request).await), [BEN]);
+    assert_eq!(titles(&node.page(request).await), [BEN]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_order_replaces_the_ranking() {
-    let shelf = happy_videos().await;
-    assert_eq!(shelf.found("happy birthday").await[0], BEN);
+    let node = happy_videos().await;
+    assert_eq!(node.found("happy birthday").await[0], BEN);
 
-    for sort in ["title", "-created_at"] {
+    node.add("Family/Zoo", &["Happy birthday, tiger"]).await;
+    node.catch_up().await;
+
+    for (sort, order) in
+        [("title", [AMELIE, BEN, COAST, "Zoo"]), ("-created_at", ["Zoo", AMELIE, BEN, COAST])]
+    {
         let request = v1::FindRequest { sort: sort.to_owned(), ..typed("happy birthday") };
-        assert_eq!(titles(&shelf.page(request).await), [AMELIE, BEN, COAST], "{sort}");
+        assert_eq!(titles(&node.page(request).await), order, "{sort}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_second_page_goes_on_where_the_first_has_ended() {
-    let shelf = happy_videos().await;
+    let node = happy_videos().await;
 
-    let first = shelf.page(v1::FindRequest { limit: 2, ..typed("happy") }).await;
-    let second = shelf.page(v1::FindRequest { limit: 2, offset: 2, ..typed("happy") }).await;
+    let first = node.page(v1::FindRequest { limit: 2, ..typed("happy") }).await;
+    let second = node.page(v1::FindRequest { limit: 2, offset: 2, ..typed("happy") }).await;
     assert_eq!((first.entries.len(), first.total), (2, 3));
-    assert_eq!([titles(&first), titles(&second)].concat(), shelf.found("happy").await);
+    assert_eq!([titles(&first), titles(&second)].concat(), node.found("happy").await);
 }
 
 /// Scripts pipe such a list into `vsctl rm`.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_plain_list_has_neither_near_matches_nor_those_in_subtitles() {
-    let shelf = Shelf::filled().await;
+    let node = TempSearch::filled().await;
     for word in ["puffins", "nosferato", "amelie"] {
-        assert!(!shelf.found(word).await.is_empty(), "{word}");
-        assert!(listed(&shelf, word).await.is_empty(), "{word}");
+        assert!(!node.found(word).await.is_empty(), "{word}");
+        assert!(listed(&node, word).await.is_empty(), "{word}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn search_finds_all_that_a_plain_list_does() {
-    let shelf = Shelf::filled().await;
+    let node = TempSearch::filled().await;
     for part in ["e", "ightho", "'", "_47", ".mkv"] {
-        let ranked = shelf.found(part).await;
-        let plain = listed(&shelf, part).await;
+        let ranked = node.found(part).await;
+        let plain = listed(&node, part).await;
         assert!(!plain.is_empty() && plain.iter().all(|title| ranked.contains(title)), "{part}");
     }
 }

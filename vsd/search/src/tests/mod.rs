@@ -3,5 +3,5 @@
 mod corpus;
 mod index;
 mod matches;
-mod shelf;
+mod support;
 mod visibility;

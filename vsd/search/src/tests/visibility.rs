@@ -17,11 +17,11 @@ use vsd_core_state::{
     },
 };
 
-use super::shelf::{Shelf, titles, typed};
+use super::support::{TempSearch, titles, typed};
 
 /// Two videos that speak of a present, and a viewer who sees both so far.
 struct Household {
-    shelf: Shelf,
+    node: TempSearch,
     surprise: VideoId,
     ana: Caller,
 }
@@ -29,12 +29,12 @@ struct Household {
 impl Household {
     #[boxed]
     async fn new() -> Self {
-        let shelf = Shelf::new().await;
-        let ana = add_viewer(&shelf).await;
-        shelf.add("Open/Walk", &["A present for the dog"]).await;
-        let surprise = shelf.add("Plans/Surprise", &["The present is a bicycle"]).await;
-        shelf.catch_up().await;
-        Self { shelf, surprise, ana }
+        let node = TempSearch::new().await;
+        let ana = add_viewer(&node).await;
+        node.add("Open/Walk", &["A present for the dog"]).await;
+        let surprise = node.add("Plans/Surprise", &["The present is a bicycle"]).await;
+        node.catch_up().await;
+        Self { node, surprise, ana }
     }
 
     fn only_ana(&self) -> Option<BTreeSet<AccountId>> {
@@ -42,7 +42,7 @@ impl Household {
     }
 
     async fn page(&self, request: v1::FindRequest) -> v1::BrowseResponse {
-        self.shelf.search.find(&self.ana, request).await.expect("it answers")
+        self.node.search.find(&self.ana, request).await.expect("it answers")
     }
 
     /// Requires that Ana finds nothing of the surprise between these two commands.
@@ -50,7 +50,7 @@ impl Household {
     async fn assert_hidden_between(&self, hide: Command, show: Command) {
         assert_eq!(self.page(typed("present")).await.total, 2);
 
-        self.shelf.propose(hide).await;
+        self.node.propose(hide).await;
         for text in ["bicycle", "surprise", "surprize", "rpris"] {
             let page = self.page(typed(text)).await;
             assert_eq!((page.entries.len(), page.total), (0, 0), "{text}");
@@ -59,25 +59,25 @@ impl Household {
         assert_eq!(titles(&page), ["Walk"]);
         assert_eq!((page.total, page.is_total_open), (1, false));
 
-        self.shelf.propose(show).await;
+        self.node.propose(show).await;
         assert_eq!(titles(&self.page(typed("bicycle")).await), ["Surprise"]);
     }
 }
 
-async fn add_viewer(shelf: &Shelf) -> Caller {
+async fn add_viewer(node: &TempSearch) -> Caller {
     let hash = Hash::of(b"secret");
     let secure =
         AccessCommand::Secure { authority: hash, replaces: None, goal: TlsStage::Accepting };
-    shelf.propose(secure.into()).await;
+    node.propose(secure.into()).await;
     let admin = AccessCommand::AdminToken { account: AccountId::from_random([0; 16]), hash };
-    shelf.propose(admin.into()).await;
+    node.propose(admin.into()).await;
 
     let id = AccountId::from_random([1; 16]);
     let changes = AccountChanges::default();
     let add = AccessCommand::AccountAdd { account: id, name: "ana".to_owned(), changes };
-    shelf.propose(add.into()).await;
+    node.propose(add.into()).await;
 
-    let state = shelf.library.node.meta.local();
+    let state = node.library.node.meta.local();
     let account = state.view().account(id).expect("readable").expect("added");
     let token = TokenRecord::new(Hash::of(b"ana"), Grant::Session, Some(id), "");
     Caller::Token(Box::new(TokenHolder { token, account }))

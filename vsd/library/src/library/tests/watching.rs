@@ -136,6 +136,7 @@ async fn positions_are_stored_at_most_once_a_second_and_the_last_one_wins() {
         assert_eq!(report(&library, &anybody(), at("film", position_ms)).await.0, position_ms);
     }
     while metric(&library, "vsd_positions_waiting") > 0 {
+        assert!(began.elapsed() < Duration::from_secs(120), "the positions are never stored");
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
 

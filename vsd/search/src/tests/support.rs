@@ -38,12 +38,12 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 const CONCERT: u8 = 255;
 
 /// No indexer runs in the background: the index changes only when a test lets it catch up.
-pub(super) struct Shelf {
+pub(super) struct TempSearch {
     pub(super) search: Arc<SearchService>,
     pub(super) library: TempLibrary,
 }
 
-impl Shelf {
+impl TempSearch {
     /// One without videos and without an index.
     #[boxed]
     pub(super) async fn new() -> Self {
@@ -65,22 +65,22 @@ impl Shelf {
     /// An indexed library of one video, `Wedding`.
     #[boxed]
     pub(super) async fn with_wedding() -> Self {
-        let shelf = Self::new().await;
-        shelf.add("Wedding", &["Hello", "Cake for all", "Music", "More cake"]).await;
-        shelf.catch_up().await;
-        shelf
+        let node = Self::new().await;
+        node.add("Wedding", &["Hello", "Cake for all", "Music", "More cake"]).await;
+        node.catch_up().await;
+        node
     }
 
     /// An indexed library of all videos of the corpus.
     #[boxed]
     pub(super) async fn filled() -> Self {
-        let shelf = Self::new().await;
+        let node = Self::new().await;
         for (path, cues) in VIDEOS {
-            shelf.add(path, cues).await;
+            node.add(path, cues).await;
         }
-        shelf.add_concert().await;
-        shelf.catch_up().await;
-        shelf
+        node.add_concert().await;
+        node.catch_up().await;
+        node
     }
 
     /// Adds a video as if `PATH.mp4` had been uploaded with these cues.
