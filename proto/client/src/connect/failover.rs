@@ -300,11 +300,17 @@ impl CallFailures {
     }
 
     fn timed_out(&mut self, waited: Duration) -> CallError {
-        let failure = Failure::new(
-            ErrorCode::Timeout,
-            format!("no answer within {}", human_duration(waited)),
-        );
-        self.last = Some(failure.hint("allow more time with `--timeout 2min`"));
+        // The last attempt gets only the time that is left, which may be a few milliseconds. An
+        // earlier timeout explains more, above all one in which a node says what it waited for.
+        let has_timed_out = self.last.as_ref().is_some_and(|last| last.code == ErrorCode::Timeout);
+        if !has_timed_out {
+            let failure = Failure::new(
+                ErrorCode::Timeout,
+                format!("no answer within {}", human_duration(waited)),
+            );
+            self.last = Some(failure.hint("allow more time with `--timeout 2min`"));
+        }
+
         self.may_have_applied = true;
         CallError::TimedOut
     }
@@ -335,4 +341,23 @@ impl CallFailures {
 
 fn with_unknown_outcome(failure: Failure, is_unknown: bool) -> Failure {
     if is_unknown { failure.because("whether the request took effect is unknown") } else { failure }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// What is reported when the deadline ends the attempt after an `earlier` answer.
+    fn reported_after(earlier: ErrorCode) -> String {
+        let last = Some(Failure::new(earlier, "the earlier answer"));
+        let mut failures = CallFailures { last, ..CallFailures::default() };
+        failures.timed_out(Duration::from_millis(68));
+        failures.last().to_string()
+    }
+
+    #[test]
+    fn the_deadline_does_not_hide_what_a_node_waited_for() {
+        assert!(reported_after(ErrorCode::Timeout).contains("the earlier answer"));
+        assert!(reported_after(ErrorCode::NotLeader).contains("no answer within 68ms"));
+    }
 }
