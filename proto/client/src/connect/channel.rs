@@ -239,13 +239,15 @@ pub async fn call<T>(
     match timeout(deadline, response).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
         Ok(Err(status)) => Err(failure_from_status(&status)),
-        Err(_) => {
-            let waited = vs_core::unit::human_duration(deadline);
-            Err(Failure::new(ErrorCode::Timeout, format!("no answer within {waited}"))
-                .because("whether the request took effect is unknown")
-                .hint("allow more time with `--timeout 2min`"))
-        }
+        Err(_) => Err(no_answer(deadline).because("whether the request took effect is unknown")),
     }
+}
+
+/// The failure of a call that was given up after this time.
+pub(super) fn no_answer(waited: Duration) -> Failure {
+    let waited = vs_core::unit::human_duration(waited);
+    Failure::new(ErrorCode::Timeout, format!("no answer within {waited}"))
+        .hint("allow more time with `--timeout 2min`")
 }
 
 #[cfg(test)]

@@ -13,12 +13,11 @@ use tracing::debug;
 use vs_core::{
     error::{ErrorCode, Failure},
     sync::lock,
-    unit::human_duration,
 };
 use vs_wire::{CallId, failure_from_status, is_from_node, leader_from_status};
 
 use super::{
-    channel::Client,
+    channel::{Client, no_answer},
     connector::Connector,
     retry::{CallError, RetryAction, RetryState},
     rpc::{AnyResponse, Message, PreparedCall, Rpc},
@@ -304,11 +303,7 @@ impl CallFailures {
         // earlier timeout explains more, above all one in which a node says what it waited for.
         let has_timed_out = self.last.as_ref().is_some_and(|last| last.code == ErrorCode::Timeout);
         if !has_timed_out {
-            let failure = Failure::new(
-                ErrorCode::Timeout,
-                format!("no answer within {}", human_duration(waited)),
-            );
-            self.last = Some(failure.hint("allow more time with `--timeout 2min`"));
+            self.last = Some(no_answer(waited));
         }
 
         self.may_have_applied = true;
