@@ -51,6 +51,12 @@ export async function press(page, name) {
 
 /**
  * @param {Page} page
+ * @param {string} name
+ */
+export const openMenu = (page, name) => page.getByText('Menu').press('Enter').then(() => press(page, name));
+
+/**
+ * @param {Page} page
  * @param {string} invitation
  */
 export async function accept(page, invitation) {

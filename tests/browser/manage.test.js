@@ -1,37 +1,11 @@
 // Editing, selecting, the trash and people. Each page on the way is checked by axe-core in both themes.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { PASSWORD, PHONE, accept, copyVideo, logIn, press, subtitles, write } from './household.js';
-import { Node, clock, inRepo, remux, until } from './nodes.js';
+import { PASSWORD, PHONE, accept, copyVideo, logIn, openMenu, press, subtitles, write } from './household.js';
+import { inspect } from './inspect.js';
+import { Node, clock, remux, until } from './nodes.js';
 import { menu, scenario, visit } from './players.js';
 
 /** @typedef {import('playwright-core').Page} Page */
-
-const AXE = readFileSync(inRepo('tests/browser/node_modules/axe-core/axe.min.js'), 'utf8');
-const FOR_TERMINALS = /vsctl|VS-E|`|\b[0-9a-f]{8}\b|replicate\(/;
-
-/**
- * Waits for the page with this heading, and checks what every page must keep to.
- *
- * @param {Page} page
- * @param {string} heading
- */
-async function inspect(page, heading) {
-  await page.getByRole('heading', { name: heading, level: 1 }).waitFor();
-  await page.waitForLoadState();
-  await page.evaluate(AXE);
-
-  for (const [colorScheme, runOnly] of [['dark', ['color-contrast', 'link-in-text-block']], ['light', undefined]]) {
-    await page.emulateMedia({ colorScheme });
-    const found = await page.evaluate(async (runOnly) => {
-      const { violations } = await axe.run({ runOnly, preload: false, resultTypes: ['violations'] });
-      return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
-    }, runOnly);
-    assert.deepEqual(found, [], `${heading}, ${colorScheme}`);
-  }
-  assert.doesNotMatch(await page.locator('body').innerText(), FOR_TERMINALS);
-  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), page.viewportSize().width, `the width of ${heading}`);
-}
 
 /**
  * @param {Page} page
@@ -45,12 +19,6 @@ async function withAll(page, action) {
 }
 
 /**
- * @param {Page} page
- * @param {string} name
- */
-const openMenu = (page, name) => page.getByText('Menu').press('Enter').then(() => press(page, name));
-
-/**
  * Returns the invitation.
  *
  * @param {Page} page
@@ -58,7 +26,7 @@ const openMenu = (page, name) => page.getByText('Menu').press('Enter').then(() =
 async function inviteBen(page) {
   await openMenu(page, 'People');
   await inspect(page, 'People');
-  await page.getByLabel('Name').fill('Ben');
+  await page.getByLabel('Name', { exact: true }).fill('Ben');
   await press(page, 'Invite');
   await inspect(page, 'Invitation');
   await page.getByText('opens only on the machine').waitFor();
@@ -232,7 +200,7 @@ scenario('an admin manages videos and people on a phone, and a viewer meets no d
     await searchWhatIsSaid(bens, node);
 
     await openMenu(page, 'People');
-    await page.getByText('ben', { exact: true }).tap();
+    await page.locator('summary').getByText('ben', { exact: true }).tap();
     await press(page, 'Remove');
     await page.getByRole('heading', { name: 'Remove ben?' }).waitFor();
     await press(page, 'Remove');

@@ -33,7 +33,7 @@ export class Provider {
       clients: [{ client_id: 'v-stack', client_secret: CLIENT_SECRET, redirect_uris: [`${site}/auth/oidc/callback`] }],
       jwks: { keys: keys.map(({ kid, privateKey }) => ({ ...privateKey.export({ format: 'jwk' }), kid })) },
       pkce: { required: () => true },
-      claims: { profile: ['preferred_username'], groups: ['groups'] },
+      claims: { profile: ['preferred_username', 'name'], groups: ['groups'] },
       findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, ...this.people[sub] }) }),
     });
     // Its own pages would load a font from the internet.

@@ -47,7 +47,7 @@ scenario('people sign on as their subject, with the role of their group, also af
   let node = await libraryOf(provider, [newKey('RS256')]);
   await node.vsctl('user', 'add', 'eva', '--role', 'admin');
   provider.people = {
-    1: { preferred_username: 'Eva', groups: ['staff', 'vs-uploaders'] },
+    1: { preferred_username: 'Eva', name: 'Éva Nagy', groups: ['staff', 'vs-uploaders'] },
     2: { preferred_username: 'guest', groups: ['staff'] },
   };
 
@@ -55,6 +55,12 @@ scenario('people sign on as their subject, with the role of their group, also af
   await signOn(page, node, '1');
   assert.equal(page.url(), `${node.url}/browse/folders`);
   assert.deepEqual(await accounts(node), ['admin admin', 'eva admin', 'eva-2 uploader']);
+
+  await node.vsctl('folder', 'viewers', 'Lessons', 'group:sso:staff');
+  await node.vsctl('upload', await clock('lesson.mp4', 1), '--folder', 'Lessons');
+  const seen = async () => (await (await page.request.get(`${node.url}/videos`)).json()).items.length;
+  assert.equal(await seen(), 1);
+  assert.match(await page.locator('header').textContent(), /Log out Éva Nagy/);
 
   await signOn(page, node, '2');
   await page.getByRole('alert').getByText('has no role').waitFor();
@@ -68,9 +74,12 @@ scenario('people sign on as their subject, with the role of their group, also af
   await node.vsctl('backup', 'create', 'backup');
   node = await libraryOf(provider, provider.keys);
   await node.vsctl('backup', 'restore', 'backup');
-  provider.people[1] = { preferred_username: 'renamed', groups: ['vs-viewers'] };
+  assert.match(await node.vsctl('ls', '--as', 'eva-2'), /lesson/);
+
+  provider.people[1] = { preferred_username: 'renamed', groups: ['vs-editors'] };
   await signOn(page, node, '1');
-  assert.deepEqual(await accounts(node), ['admin admin', 'eva admin', 'eva-2 viewer']);
+  assert.deepEqual(await accounts(node), ['admin admin', 'eva admin', 'eva-2 editor']);
+  assert.equal(await seen(), 0, 'she has left the staff');
   provider.stop();
 }));
 
@@ -81,11 +90,20 @@ scenario('doctor finds a library that asks nobody to log in, a wrong client secr
 
   assert.match(await doctor(node), /nobody is asked to log in/);
 
+  // The discovery document has moved, and does not list one of our scopes.
+  const answer = provider.answer;
+  const discovery = await (await fetch(`${provider.issuer}/.well-known/openid-configuration`)).json();
+  provider.answer = (request, response) => {
+    if (request.url.startsWith('/.well-known/')) return response.writeHead(301, { location: '/moved' }).end();
+    if (request.url !== '/moved') return answer(request, response);
+    response.end(JSON.stringify({ ...discovery, scopes_supported: ['openid', 'profile'] }));
+  };
+  assert.match(await doctor(node), /does not list the scope groups/);
+
   writeFileSync(SECRET_FILE, 'mistyped');
   assert.match(await doctor(node), /the provider refuses this library/);
 
   // A proxy in front of the provider can block one path, and then says nothing about the secret.
-  const answer = provider.answer;
   provider.answer = (request, response) =>
     request.url === '/token' ? response.writeHead(400).end('<h1>Blocked</h1>') : answer(request, response);
   assert.match(await doctor(node), /\/token has answered 400 Bad Request/);

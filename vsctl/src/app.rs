@@ -373,6 +373,11 @@ impl App {
         }
     }
 
+    /// Whether [`Self::confirm`] would ask a person.
+    pub(crate) fn asks(&self) -> bool {
+        self.can_prompt && !self.yes && !self.dry_run
+    }
+
     /// Asks the user to confirm, unless `--yes` is set.
     ///
     /// # Errors

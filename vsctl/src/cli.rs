@@ -9,7 +9,7 @@ use crate::{
     bench,
     commands::{
         about,
-        access::{audit, login, share, token, user},
+        access::{audit, group, login, share, token, user},
         backup, chunk, cluster, config, context, doctor, download,
         events::{sink, stream},
         folder, job, layout, live, logs, ls, maintenance, node, rebalance, redundancy, repair,
@@ -101,6 +101,8 @@ pub(crate) enum Commands {
     #[command(subcommand)]
     User(user::UserCommand),
     #[command(subcommand)]
+    Group(group::GroupCommand),
+    #[command(subcommand)]
     Token(token::TokenCommand),
     #[command(subcommand)]
     Audit(audit::AuditCommand),
@@ -161,7 +163,12 @@ impl Commands {
             | Self::Session(session::SessionCommand::Resume(_)) => true,
             Self::Chunk(chunk::ChunkCommand::Verify(_)) | Self::Lab(_) | Self::Bench(_) => true,
             // These may wait for a person.
-            Self::Mv(_) | Self::Folder(folder::FolderCommand::Rename { .. }) => true,
+            Self::Mv(_)
+            | Self::Folder(
+                folder::FolderCommand::Rename { .. } | folder::FolderCommand::Viewers(_),
+            )
+            | Self::Video(video::VideoCommand::Viewers(_))
+            | Self::Group(group::GroupCommand::Rm { .. }) => true,
             Self::Login(_) | Self::User(_) | Self::Cluster(cluster::ClusterCommand::Secure(_)) => {
                 true
             }
@@ -233,6 +240,7 @@ impl Commands {
             Self::Logout(login::LogoutArgs {}) => login::logout(app).await,
             Self::Share(args) => share::run(args, app).await,
             Self::User(command) => user::run(command, app).await,
+            Self::Group(command) => group::run(command, app).await,
             Self::Token(command) => token::run(command, app).await,
             Self::Audit(command) => audit::run(command, app).await,
             Self::Video(command) => video::run(command, app).await,

@@ -119,6 +119,7 @@ fn complete_videos(current: &OsStr, statuses: Vec<i32>) -> Vec<CompletionCandida
             page_token: String::new(),
             statuses,
             words: Vec::new(),
+            ..Default::default()
         };
         let page = client.meta().list_videos(request).await.ok()?.into_inner();
         Some(page.items.into_iter().map(|video| (video.id, video.title)))

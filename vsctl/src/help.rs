@@ -13,7 +13,7 @@ const GROUPS: &[(&str, &[&str])] = &[
             "rm", "trash", "restore",
         ],
     ),
-    ("Accounts", &["login", "user", "share"]),
+    ("Accounts", &["login", "user", "group", "share"]),
     ("Cluster", &["status", "top", "doctor", "df", "backup", "node", "cluster", "job"]),
 ];
 /// Commands that the overview only names, by line.

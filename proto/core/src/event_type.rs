@@ -78,8 +78,10 @@ event_types! {
     JobCancelled = "job.cancelled", "it was cancelled";
 
     AccountAdded = "account.added", "an account was added";
-    AccountChanged = "account.changed", "its role, password or quota has changed";
+    AccountChanged = "account.changed", "its role, password, quota, folders, groups or display name have changed";
     AccountRemoved = "account.removed", "it was removed";
+    GroupAdded = "group.added", "a group of accounts was added";
+    GroupRemoved = "group.removed", "it was removed";
 
     TierDown = "tier.down", "the store of a tier cannot be used";
     TierUp = "tier.up", "it works again";

@@ -121,6 +121,26 @@ uuid_id!(
     AccountId
 );
 uuid_id!(
+    /// A group of accounts.
+    GroupId
+);
+uuid_id!(
+    /// An account or a group, as the viewers of videos and folders name them.
+    PrincipalId
+);
+
+impl From<AccountId> for PrincipalId {
+    fn from(account: AccountId) -> Self {
+        Self(account.0)
+    }
+}
+
+impl From<GroupId> for PrincipalId {
+    fn from(group: GroupId) -> Self {
+        Self(group.0)
+    }
+}
+uuid_id!(
     /// An uploaded video.
     VideoId
 );

@@ -69,6 +69,9 @@ pub const PIECES_VERSION: u32 = 14;
 /// The command version that remembers failed reads and backups, keeps snapshots in tiers, and
 /// repairs a video without losing its added tracks.
 pub const RECOVERY_VERSION: u32 = 15;
+/// The command version that has groups, editors, display names and accounts that are limited to
+/// folders.
+pub const GROUPS_VERSION: u32 = 16;
 /// Longest message beside a video, in characters.
 pub const MESSAGE_CHARS_MAX: usize = 500;
 

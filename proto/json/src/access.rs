@@ -1,4 +1,4 @@
-//! Accounts.
+//! Accounts, groups, and who sees a video.
 
 use schemars::JsonSchema;
 use vs_wire::v1;
@@ -17,5 +17,49 @@ row! {
         used_bytes: u64 = account.used_bytes,
         created_at: Option<Timestamp> = timestamp(account.created_at_ms),
         issuer: Option<String> = non_empty(&account.issuer),
+        display_name: Option<String> = non_empty(&account.display_name),
+        /// Null unless it sees only these folders, its own videos, and those that name it.
+        only: Option<Vec<String>> = account.only.clone().map(|only| only.paths),
+        groups: Vec<String> = account.groups.clone(),
+    }
+}
+
+row! {
+    /// A group of accounts.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "Group")]
+    pub struct GroupRow(group: &v1::Group) {
+        /// It begins with `sso:` if single sign-on reports the group.
+        name: String = group.name.clone(),
+        /// Only an admin gets them.
+        members: Vec<String> = group.members.clone(),
+        created_at: Option<Timestamp> = timestamp(group.created_at_ms),
+    }
+}
+
+row! {
+    /// Who sees a video.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "SeenBy")]
+    pub struct AudienceRow(audience: &v1::Audience) {
+        summary: String = audience.summary.clone(),
+        accounts: Vec<AccountAccessRow> =
+            audience.accounts.iter().map(AccountAccessRow::new).collect(),
+        /// How many links play it.
+        links: u64 = audience.links,
+    }
+}
+
+row! {
+    /// Whether one account sees a video, and why.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "AccountAccess")]
+    pub struct AccountAccessRow(access: &v1::AccountAccess) {
+        name: String = access.name.clone(),
+        display_name: Option<String> = non_empty(&access.display_name),
+        sees: bool = access.sees,
+        /// owner, operator, video, folder or open if it does; otherwise trash, video, folder or limit.
+        cause: String = access.cause.clone(),
+        reason: String = access.reason.clone(),
     }
 }

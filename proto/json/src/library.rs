@@ -63,7 +63,10 @@ row! {
         path: String = FolderPath::of_tag(path).to_string(),
         /// How many videos it covers now.
         videos: u64 = effect.videos,
-        warnings: Vec<String> = effect.warnings.clone(),
+        warnings: Vec<String> = {
+            let shortfall = effect.shortfall.iter().map(|shortfall| &shortfall.what);
+            effect.warnings.iter().chain(shortfall).cloned().collect()
+        },
     }
 }
 

@@ -8,6 +8,7 @@ use vs_core::manifest::TrackKind;
 use vs_wire::v1::{self, SessionState, VideoStatus};
 
 use super::{
+    access::AudienceRow,
     cell::keyed_row,
     values::{Timestamp, node_name, non_empty, row, scheme_name, timestamp},
 };
@@ -138,6 +139,11 @@ row! {
         notices: Vec<String> = session.notices.clone(),
         /// Whether the library had this file already.
         deduplicated: bool = session.deduplicated,
+        /// Whether the upload was answered with a video that was there before. Before cluster
+        /// version 16 it is the same as `deduplicated`.
+        is_existing_video: bool = session.deduplicated && !session.is_added,
+        /// Whether that is a video of another account.
+        is_of_another: bool = session.is_of_another,
     }
 }
 
@@ -183,6 +189,8 @@ row! {
         warnings: Vec<String> = detail.warnings.clone(),
         #[serde(flatten)]
         place: PlaceInLibrary = PlaceInLibrary::new(&video),
+        /// Null unless the library has accounts, and the caller may change the video.
+        audience: Option<AudienceRow> = detail.audience.as_ref().map(AudienceRow::new),
     }
 }
 

@@ -44,6 +44,8 @@ const SNAPSHOT: &str =
 const BACKUP: &str = "vsctl rename $ID 'Big Buck Bunny' && vsctl backup create films";
 const LIVE: &str = "export VSD_NODE_DATA_DIR=$DATA_DIR VSD_NODE_LISTEN=$N1";
 const AS_ANA: &str = "echo $PASSWORD | vsctl login $N1 --user ana --password-stdin --yes";
+const FAMILY: &str =
+    "for name in ana ben cem tom; do vsctl user add $name; done; vsctl group add adults";
 
 /// How a command begins, what a reader has done before, and how it ends. The first match counts;
 /// any other just succeeds.
@@ -82,6 +84,13 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl restore", "vsctl rm $ID", End::Succeeds),
     ("vsctl login 192.168.1.20:7400 --user", "", End::AsksForPassword),
     ("vsctl login", "exec < admin.token", End::Succeeds),
+    ("vsctl user set tom --only Kids,Family", FAMILY, End::Succeeds),
+    ("vsctl user add tom", "vsctl user rm tom", End::Succeeds),
+    ("vsctl group add adults", "vsctl group rm adults", End::Succeeds),
+    ("vsctl video viewers diary", "vsctl upload diary.mp4", End::Succeeds),
+    ("vsctl video viewers Heat tom", "vsctl rename $ID Heat", End::Succeeds),
+    ("vsctl video viewers Heat group", "vsctl group add adults", End::Succeeds),
+    ("vsctl upload -r Media", "mkdir -p Media/Films && cp film.mkv Media/Films", End::Succeeds),
     ("vsctl user add", "", End::AsksForPassword),
     ("vsctl user rm ana", "vsctl user add ana", End::Succeeds),
     ("vsctl user passwd", AS_ANA, End::AsksForPassword),
@@ -97,7 +106,11 @@ const CASES: &[(&str, &str, End)] = &[
     ("vsctl node rm n3 --lost", "", End::Refused(6)),
     ("vsctl node rm ID --lost", "ID=n3", End::Refused(6)),
     ("vsctl video owner ID", "vsctl user add name --role uploader", End::Succeeds),
-    ("vsctl video owner diary", "vsctl user add ben --role uploader ", End::Succeeds),
+    (
+        "vsctl video owner diary",
+        "vsctl user add ben --role uploader && vsctl upload diary.mp4",
+        End::Succeeds,
+    ),
     ("vsctl node add", "", End::RunsOn),
     ("vsctl job watch", "ID=$(vsctl job ls --all -q | head -1)", End::RunsOn),
     ("vsctl track add @last transcript", "", End::Refused(6)),
@@ -244,7 +257,15 @@ impl Scene {
         tools
             .shell(&format!("vsctl context add here {} --use", cluster.endpoints().join(",")))
             .ok();
-        if mentions(&["token", "login", "invite", "user rm", "cluster secure", "share Wedding"]) {
+        if mentions(&[
+            "token",
+            "login",
+            "invite",
+            "user rm",
+            "cluster secure",
+            "share Wedding",
+            "--only",
+        ]) {
             tools.shell("vsctl cluster secure --yes && vsctl token create > admin.token").ok();
         }
 
@@ -402,6 +423,7 @@ test_pages! {
     s3: "man/guide/s3.md",
     search: "man/guide/search.md",
     security: "man/guide/security.md",
+    sharing: "man/guide/sharing.md",
     single_sign_on: "man/guide/single-sign-on.md",
     space: "man/guide/space.md",
     upgrade: "man/guide/upgrade.md",

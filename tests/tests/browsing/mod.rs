@@ -1,5 +1,6 @@
 //! Folders, series and what was watched, on every surface that shows them.
 
+mod family;
 mod folder_access;
 mod folders;
 pub(crate) mod household;
@@ -7,3 +8,4 @@ mod terminal;
 mod watch_folder;
 mod watching;
 mod webdav;
+mod who_sees;

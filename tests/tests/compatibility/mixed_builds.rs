@@ -16,6 +16,7 @@ use vs_tests::{
     media::{Clip, numbered},
     program,
     s3::{S3, move_to},
+    secured::Library,
     sha256,
     storage::{Video, await_chunk_count, await_healthy, flip_bit, generate, is_derived, jobs},
     wait::poll_slowly,
@@ -221,7 +222,7 @@ fn await_versions(tools: &Tools, cluster: u32, nodes: &[u32]) -> Value {
 #[track_caller]
 fn try_to_go_back(cluster: &mut Cluster, at: usize, old: &Path) -> Output {
     poll_slowly("the node to know the version", || {
-        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&15.0)).then_some(())
+        (cluster.node(at).metrics().get("vsd_cluster_version") == Some(&16.0)).then_some(())
     });
     cluster.terminate(at);
     cluster.node_mut(at).set_program(old.to_owned());
@@ -257,7 +258,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         }))];
         switch(&mut cluster, 0, &new);
         let upgraded = cluster.tools(0).clone();
-        assert_eq!(await_versions(&upgraded, 8, &[15, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[16, 8, 8])["raised_at"], Value::Null);
         upgraded
             .vsctl(&["cluster", "upgrade", "status"])
             .ok()
@@ -270,7 +271,7 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         videos.push(store(1));
 
         [1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        let status = await_versions(&upgraded, 8, &[15, 15, 15]);
+        let status = await_versions(&upgraded, 8, &[16, 16, 16]);
         assert!(status["can_go_back"] == true && status["raised_at"].is_string(), "{status}");
         videos.push(store(2));
         // all that the new release writes, the old one must read
@@ -281,16 +282,16 @@ fn an_upgrade_rolls_through_and_back_while_a_video_is_read_until_it_is_finished(
         await_progress(&[&reads], &reader);
 
         [2, 1].into_iter().for_each(|at| switch(&mut cluster, at, &old));
-        assert_eq!(await_versions(&upgraded, 8, &[15, 8, 8])["raised_at"], Value::Null);
+        assert_eq!(await_versions(&upgraded, 8, &[16, 8, 8])["raised_at"], Value::Null);
         switch(&mut cluster, 0, &old);
         videos.push(store(3));
         assert_eq!(tools.show(&videos[2].id)["title"], "Renamed");
         cluster.assert_replicas_agree();
 
         [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-        await_versions(&upgraded, 8, &[15, 15, 15]);
+        await_versions(&upgraded, 8, &[16, 16, 16]);
         tools.vsctl(&["cluster", "upgrade", "finish", "--yes"]).ok();
-        assert_eq!(await_versions(&upgraded, 15, &[15, 15, 15])["can_go_back"], false);
+        assert_eq!(await_versions(&upgraded, 16, &[16, 16, 16])["can_go_back"], false);
 
         // Once the log has a new command, the release before takes that for damage.
         poll_slowly("a probe", || jobs(cluster.tools(1), "probe")?.pop());
@@ -323,8 +324,8 @@ fn the_way_back_ends_after_the_delay() {
         .ok();
     cluster.node_mut(0).set_program(delayed);
     cluster.restart(0);
-    assert_eq!(await_versions(cluster.tools(0), 15, &[15])["can_go_back"], false);
-    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 15"]);
+    assert_eq!(await_versions(cluster.tools(0), 16, &[16])["can_go_back"], false);
+    try_to_go_back(&mut cluster, 0, &old).fails(13, "VS-E1301").says(&["the cluster needs 16"]);
     video.assert_reads(cluster.tools(0));
 }
 
@@ -377,7 +378,7 @@ fn version_14_shares_a_cluster_and_can_come_back_until_the_upgrade_is_finished()
 
     // All that a new leader writes, the old nodes must read, and compute the same state from.
     switch(&mut cluster, 0, &new);
-    await_versions(cluster.tools(0), 14, &[15, 14, 14]);
+    await_versions(cluster.tools(0), 14, &[16, 14, 14]);
     poll_slowly("n1 to lead", || (vsctl(tools, "cluster transfer n1").code == 0).then_some(()));
     s3.add_tier(tools);
     move_to(tools, &video, "cold");
@@ -392,9 +393,9 @@ fn version_14_shares_a_cluster_and_can_come_back_until_the_upgrade_is_finished()
     cluster.assert_replicas_agree();
     video.assert_downloads(tools, &[]);
     [0, 1, 2].into_iter().for_each(|at| switch(&mut cluster, at, &new));
-    await_versions(tools, 14, &[15, 15, 15]);
+    await_versions(tools, 14, &[16, 16, 16]);
     must(tools, "cluster upgrade finish --yes");
-    await_versions(tools, 15, &[15, 15, 15]);
+    await_versions(tools, 16, &[16, 16, 16]);
 
     must(tools, "tier snapshot cold");
     assert_ne!(try_to_go_back(&mut cluster, 1, &old).code, 0);
@@ -428,4 +429,27 @@ fn the_vsctl_of_version_14_restores_and_continues_a_backup_with_earlier_runs() {
     must(tools, "backup create b");
     must(tools, "backup verify b");
     assert_eq!(tools.items(&["backup", "ls", "b"]).len(), 3);
+}
+
+#[test]
+#[ignore = "needs earlier builds; run by `make mixed`"]
+fn a_limited_account_that_the_vsctl_of_version_14_saves_or_restores_comes_back_closed() {
+    let old = programs_named_by("VS_VERSION_14_PROGRAMS").join("vsctl");
+    let new = program::path("vsctl");
+    let library = Library::start(&[]);
+    let admin = library.admin();
+    must(admin, "user add tom --only Kids");
+    let _ = admin.upload(&numbered(Clip::Short, 1, admin.home()), &["--folder", "Films"]);
+
+    for (number, (saves, restores)) in [(&old, &old), (&old, &new), (&new, &old)].iter().enumerate()
+    {
+        let backup = admin.home().join(format!("backup-{number}"));
+        admin.shell(&format!("{} backup create {}", saves.display(), backup.display())).ok();
+        let restored = Library::start(&[]);
+        let tools = restored.admin();
+        tools.shell(&format!("{} backup restore {}", restores.display(), backup.display())).ok();
+
+        assert_eq!(tools.ls(&[]).len(), 1);
+        assert_eq!(tools.ls(&["--as", "tom"]).len(), 0, "{number}");
+    }
 }

@@ -137,6 +137,16 @@ fn an_account_is_added_changed_and_removed() {
         "{listed}"
     );
 
+    api.expect(201, r#"POST /groups {"name": "adults"}"#);
+    api.expect(200, r#"PATCH /groups/adults {"add": ["ana"]}"#);
+    let groups = api.expect(200, "GET /groups");
+    assert_eq!(items(&groups["items"]), cluster.tools(0).items(&["group", "ls"]));
+
+    let video = cluster.tools(0).upload(&Clip::Short.path(), &[]).id;
+    api.expect(200, &format!(r#"PUT /videos/{video}/viewers {{"viewers": ["group:adults"]}}"#));
+    api.expect(201, &format!(r#"POST /shares {{"video": "{video}"}}"#));
+    api.expect(200, "GET /shares");
+
     api.expect(409, "DELETE /accounts/admin");
     api.expect(400, "DELETE /accounts/ana?dry_run=true");
     api.expect(204, "DELETE /accounts/ana");
@@ -218,6 +228,9 @@ fn neither_a_trusted_site_nor_the_port_without_tls_administers() {
         "POST /accounts",
         "PATCH /accounts/a",
         "DELETE /accounts/a",
+        "POST /groups",
+        "PATCH /groups/a",
+        "DELETE /groups/a",
     ] {
         assert_eq!(refusals(route), [true; 3], "{route}");
     }

@@ -130,10 +130,13 @@ pub(super) fn routes(api: &Value) -> Vec<(String, &str, &Value)> {
 /// A body that a route of JSON accepts. `None` if it needs accounts, or an upload that is open.
 fn sample_body(node: &Node, method: &str, path: &str) -> Option<Vec<u8>> {
     let json = match (method, path) {
-        (_, "/folders/viewers" | "/uploads/{id}/finish") => return None,
+        (_, "/folders/viewers" | "/videos/{id}/viewers" | "/uploads/{id}/finish") => return None,
         _ if path.starts_with("/auth/") || path.starts_with("/.well-known/") => return None,
         // `admin.rs` compares these with the file, on a cluster with accounts.
-        _ if ["/nodes/", "/jobs/", "/accounts"].iter().any(|start| path.starts_with(start)) => {
+        _ if ["/nodes/", "/jobs/", "/accounts", "/groups", "/shares"]
+            .iter()
+            .any(|start| path.starts_with(start)) =>
+        {
             return None;
         }
         (_, "/videos/{id}/redundancy") => r#"{"redundancy":"auto"}"#,

@@ -67,7 +67,11 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
     let admin = &library.admin().clone();
     let [edited, deleted, _] = [1, 2, 3].map(|number| store(admin, number).id);
     must(admin, "mv tiny-3 Family");
+    must(admin, "user add tom");
+    must(admin, "group add adults --members tom");
     must(admin, "cluster snapshot --save snapshot");
+    must(admin, "user set tom --only Kids");
+    must(admin, "group set adults --remove tom");
     for id in [&edited, &deleted] {
         must(admin, &format!("video viewers {id} --nobody"));
     }
@@ -93,6 +97,8 @@ fn what_was_hidden_after_the_snapshot_is_hidden_again() {
         "tiny-2 had left the library",
         "viewers of 1 folder",
     ]);
+    let tom = &new_admin.items(&["user", "ls"])[1];
+    assert_eq!([&tom["only"], &tom["groups"]], [&json!(["Kids"]), &json!([])]);
     assert_eq!(new_admin.show(&edited)["title"], "Since");
     for id in [&edited, &deleted] {
         assert_eq!(new_admin.show(id)["viewers"], json!([]));
@@ -107,6 +113,8 @@ fn an_earlier_run_resets_only_the_named_video_and_asks_before_more_people_see_it
     let [named, other, purged] = [1, 2, 3].map(|number| store(admin, number).id);
     add_subtitles(admin, &named, "Removed");
     let link = Issued::by(admin, &["share", &named]);
+    must(admin, "group add adults");
+    must(admin, &format!("video viewers {other} group:adults"));
     must(admin, "backup create b");
 
     for id in [&named, &other] {
@@ -130,7 +138,10 @@ fn an_earlier_run_resets_only_the_named_video_and_asks_before_more_people_see_it
     assert_eq!(state(&named), json!(["Mistake", []]));
 
     vsctl(admin, &format!("{restore} --yes")).ok().says(&["1 reset"]);
-    assert_eq!([state(&named), state(&other)], [json!(["tiny-1", null]), json!(["Mistake", null])]);
+    assert_eq!(
+        [state(&named), state(&other)],
+        [json!(["tiny-1", null]), json!(["Mistake", ["group:adults"]])]
+    );
     assert_eq!(subtitle_words(admin, &named), words(["Removed"]));
 
     // Without names, it resets nothing. What was pruned or ended is in no run.
@@ -138,6 +149,9 @@ fn an_earlier_run_resets_only_the_named_video_and_asks_before_more_people_see_it
     vsctl(admin, &format!("backup restore b {purged} --at {first}")).fails(5, "VS-E0501");
     assert_eq!(admin.items(&["user", "ls"]).len(), 1);
     assert_eq!(library.ask("GET", link.path(), &[], "").status, 401);
+
+    must(admin, &format!("backup restore b {other} --at {first}"));
+    assert_eq!(state(&other), json!(["tiny-2", ["group:adults"]]));
 
     vsctl(admin, "backup restore b --at 2001-01-01").fails(5, "VS-E0501").says(&["backup ls b"]);
     assert_eq!(vsctl(admin, "backup restore b --at yesterday").code, 2);

@@ -673,7 +673,7 @@ fn a_browser_logs_in_and_out_and_other_sites_cannot_use_its_session() {
         library.ask("GET", "/status", &[page, cookie], ""),
         refused,
     ];
-    assert_answers(&pages[0], 200, "Log out eva");
+    assert_answers(&pages[0], 200, "Log out <bdi>eva");
     assert_answers(&pages[1], 403, "ask the person who runs");
     assert!(pages[0].header("cache-control").is_some_and(|caching| caching.contains("private")));
     for page in pages {

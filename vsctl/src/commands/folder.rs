@@ -6,7 +6,7 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     library::folder::FolderPath,
-    text::{counted, sanitize},
+    text::{counted, sanitize, shell_quote},
 };
 use vs_json::{
     library::{FolderRow, FolderViewersRow, RenamedFolderRow},
@@ -14,7 +14,10 @@ use vs_json::{
 };
 use vs_wire::v1::{self, Shelf};
 
-use super::listing::browse;
+use super::{
+    access::{lists::list_item, seen_by},
+    listing::browse,
+};
 use crate::{
     app::App,
     completion, output,
@@ -39,11 +42,11 @@ Examples:
   vsctl folder rename Clips Family/Clips
   vsctl folder rename Shows/Cost Shows/Coast --dry-run
 
-Viewers and links follow it, and the old path keeps its viewers too. It asks
-first if that changes who sees a video.";
+Viewers, links and limited accounts follow it, and the old path keeps its
+viewers too. It asks first if that changes who sees a video.";
 const VIEWERS_AFTER_HELP: &str = "\
 Examples:
-  vsctl folder viewers Family ana,ben
+  vsctl folder viewers Family ana,group:adults
   vsctl folder viewers Family --everyone
 
 This also holds for subfolders, and for videos that are added later. A video
@@ -87,8 +90,8 @@ pub(crate) enum FolderCommand {
 pub(crate) struct ViewersArgs {
     /// The folder; it need not have videos yet
     path: String,
-    /// Only these accounts
-    #[arg(value_delimiter = ',', group = "audience")]
+    /// Only these accounts, and groups as group:NAME
+    #[arg(value_delimiter = ',', value_parser = list_item(), group = "audience")]
     names: Vec<String>,
     /// Only the owner of each video
     #[arg(long, group = "audience")]
@@ -147,6 +150,18 @@ async fn ls(path: &str, is_recursive: bool, app: &App) -> anyhow::Result<()> {
 async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
     RENAMED_FOLDERS.check(&app.style)?;
     let request = v1::RenameFolderRequest { from, to, may_widen: false, dry_run: app.dry_run };
+    if app.asks() {
+        let plan = v1::RenameFolderRequest { may_widen: true, dry_run: true, ..request.clone() };
+        let left = app.query_long_running(plan, rpc!(library.rename_folder)).await?.left;
+        if left > 0 {
+            let videos = counted(left, "video");
+            app.confirm(&format!(
+                "the folder would be split in two, since {videos} of other accounts would stay; go on?"
+            ))
+            .await?;
+        }
+    }
+
     let renamed = asking_if_wider(app, async |may_widen| {
         let request = v1::RenameFolderRequest { may_widen, ..request.clone() };
         app.mutate_long_running(request, rpc!(library.rename_folder)).await
@@ -160,33 +175,52 @@ async fn rename(from: String, to: String, app: &App) -> anyhow::Result<()> {
         let left = counted(renamed.left, "video");
         app.print_message(&format!("! left in the old folder: {left} of other accounts"));
     }
+    seen_by::print_for_folder(&request.to, app).await;
     output::data(&app.style, &RENAMED_FOLDERS, &RenamedFolderRow::new(&request.to, &renamed))
 }
 
 async fn set_viewers(args: ViewersArgs, app: &App) -> anyhow::Result<()> {
     FOLDER_VIEWERS.check(&app.style)?;
-    let audience = if args.everyone {
-        "every account".to_owned()
-    } else if args.nobody {
-        "the owners of its videos only".to_owned()
-    } else {
-        format!("the owners of its videos and {}", args.names.join(", "))
-    };
-
     let request = v1::SetFolderViewersRequest {
         folder: args.path.clone(),
         viewers: (!args.everyone).then_some(v1::Viewers { names: args.names }),
-        dry_run: app.dry_run,
+        dry_run: true,
     };
-    let effect = app.mutate(request, rpc!(library.set_folder_viewers)).await?;
 
-    let videos = counted(effect.videos, "video");
-    let what = sanitize(&format!("{} ({videos}) visible to {audience}", args.path));
-    app.print_change(&format!("make {what}"), &format!("made {what}"));
-    for warning in &effect.warnings {
+    let mut effect = app.query(request.clone(), rpc!(library.set_folder_viewers)).await?;
+    if !app.dry_run {
+        if let Some(shortfall) = &effect.shortfall {
+            confirm_shortfall(shortfall, &args.path, app).await?;
+        }
+        let request = v1::SetFolderViewersRequest { dry_run: false, ..request };
+        effect = app.mutate(request, rpc!(library.set_folder_viewers)).await?;
+    }
+
+    let what =
+        sanitize(&format!("the viewers of {} ({})", args.path, counted(effect.videos, "video")));
+    app.print_change(&format!("set {what}"), &format!("set {what}"));
+    seen_by::print_for_folder(&args.path, app).await;
+    for warning in effect.warnings.iter().chain(effect.shortfall.iter().map(|it| &it.what)) {
         app.print_message(&format!("! {}", sanitize(warning)));
     }
     output::data(&app.style, &FOLDER_VIEWERS, &FolderViewersRow::new(&args.path, &effect))
+}
+
+/// Asks before viewers are set of whom some would not see the folder.
+async fn confirm_shortfall(
+    shortfall: &v1::Shortfall,
+    path: &str,
+    app: &App,
+) -> Result<(), Failure> {
+    let asked = app.confirm(&sanitize(&format!("{}; go on?", shortfall.what))).await;
+    asked.map_err(|failure| match &shortfall.move_to {
+        Some(to) => failure.hint(sanitize(&format!(
+            "it works outside that folder: add `--yes`, and then run `vsctl folder rename {} {}`",
+            shell_quote(path),
+            shell_quote(to)
+        ))),
+        None => failure,
+    })
 }
 
 /// Runs `vsctl mv`.
@@ -211,6 +245,9 @@ pub(crate) async fn mv(MvArgs { ids, folder }: MvArgs, app: &App) -> anyhow::Res
             &sanitize(&format!("moved {} to {}", video.title, video.folder())),
         );
     }
+    let ids: Vec<_> = moved.videos.iter().map(|video| video.id.clone()).collect();
+    seen_by::print_for_videos(&ids, app).await;
+
     if !app.style.is_plain() {
         let rows: Vec<_> = moved.videos.iter().map(VideoRow::new).collect();
         output::list(&app.style, &VIDEOS, &rows, None)?;

@@ -11,6 +11,7 @@ use vs_client::{cli::OutputFormat, rpc};
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     limit::PAGE_ITEMS_MAX,
+    text::sanitize,
 };
 use vs_json::{
     filter::{Filter, Sort},
@@ -49,7 +50,7 @@ const WATCH_INTERVAL: Duration = Duration::from_secs(2);
 #[derive(Args, Debug, Default)]
 #[command(after_help = AFTER_HELP)]
 pub(crate) struct LsArgs {
-    /// Only videos with all these words in title, description, tags or file name
+    /// Only videos with all these words in title, text, tags or file name
     #[arg(value_name = "WORD")]
     pub(super) words: Vec<String>,
     /// List only videos for which all of these hold
@@ -65,7 +66,7 @@ pub(crate) struct LsArgs {
     /// Sort by this key; -KEY for the greatest first
     #[arg(long, value_name = "[-]KEY", allow_hyphen_values = true)]
     pub(super) sort: Option<String>,
-    /// List at most this many [default: 100; in a pipe all, unless it is JSON or YAML]
+    /// At most so many [default: 100; all in a pipe, but for JSON and YAML]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
     /// Continue from the previous page's `next` token
@@ -77,6 +78,9 @@ pub(crate) struct LsArgs {
     /// Draw the poster of each video
     #[arg(long, conflicts_with = "watch")]
     pub(super) posters: bool,
+    /// For admins: list what this account sees
+    #[arg(long = "as", value_name = "NAME", conflicts_with = "list")]
+    as_account: Option<String>,
 }
 
 impl LsArgs {
@@ -103,11 +107,12 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
 
     VIDEOS.check(&app.style)?;
     let query = args.to_query(app)?;
+    let account = args.as_account.as_deref();
     if args.watch {
-        return watch(&query, app).await;
+        return watch(&query, account, app).await;
     }
 
-    let listed = query.fetch(|request| fetch_page(request, app)).await?;
+    let listed = query.fetch(|request| fetch_page_as(request, account, app)).await?;
     app.print_staleness(listed.age_ms);
     let next = listed.next.map(|token| token.to_text());
     let rows: Vec<_> = listed.items.iter().map(VideoRow::new).collect();
@@ -120,7 +125,9 @@ pub(crate) async fn run(args: LsArgs, app: &App) -> anyhow::Result<Exit> {
 
     if listed.items.is_empty() && app.style.format == OutputFormat::Table && args.filter.is_empty()
     {
-        if args.words.is_empty() && !args.folder.is_empty() {
+        if let Some(account) = account {
+            app.print_message(&format!("{} sees no such video", sanitize(account)));
+        } else if args.words.is_empty() && !args.folder.is_empty() {
             app.print_message("no video is in this folder; see `vsctl folder ls`");
         } else if args.words.is_empty() {
             app.print_message("no videos yet; upload one: `vsctl upload FILE`");
@@ -148,11 +155,11 @@ async fn print_list(VideoList(shelf): VideoList, args: &LsArgs, app: &App) -> an
 
 /// Redraws the list on a terminal. Otherwise writes the changed videos, or the whole list again if
 /// the format is a document.
-async fn watch(query: &Query, app: &App) -> anyhow::Result<Exit> {
+async fn watch(query: &Query, account: Option<&str>, app: &App) -> anyhow::Result<Exit> {
     let redraw = app.style.is_for_people() && io::stdout().is_terminal();
     let mut known: Option<HashMap<String, VideoRow>> = None;
     loop {
-        let videos = query.fetch(|request| fetch_page(request, app)).await?.items;
+        let videos = query.fetch(|request| fetch_page_as(request, account, app)).await?.items;
         let items: Vec<_> = videos.iter().map(VideoRow::new).collect();
 
         let mut changed = Vec::new();
@@ -188,6 +195,26 @@ async fn fetch_page(
         rpc!(meta.list_videos),
     )
     .await
+}
+
+/// A page of what this account sees, or else the caller.
+async fn fetch_page_as(
+    request: v1::ListVideosRequest,
+    account: Option<&str>,
+    app: &App,
+) -> Result<v1::ListVideosResponse, Failure> {
+    let Some(account) = account else { return fetch_page(request, app).await };
+    if account.is_empty() {
+        return Err(Failure::new(ErrorCode::Invalid, "`--as` needs the name of an account"));
+    }
+
+    let request = v1::ListVideosRequest { as_account: account.to_owned(), ..request };
+    let page = fetch_page(request, app).await?;
+    if page.as_account != account {
+        let what = "this node cannot list what another account sees";
+        return Err(Failure::new(ErrorCode::NotSupported, what).hint("upgrade its vsd"));
+    }
+    Ok(page)
 }
 
 /// Every video that matches, newest first.

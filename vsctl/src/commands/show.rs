@@ -1,6 +1,6 @@
 //! `vsctl show`: one video in detail.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use clap::Args;
 use clap_complete::ArgValueCompleter;
@@ -53,13 +53,41 @@ pub(crate) async fn run(args: ShowArgs, app: &App) -> anyhow::Result<Exit> {
 
     VIDEO.check(&app.style)?;
     let video = app.resolve_video(&args.id).await?;
-    let request = v1::GetVideoRequest { video, consistency: app.consistency(), measure: true };
+    let request = v1::GetVideoRequest {
+        video,
+        consistency: app.consistency(),
+        measure: true,
+        with_audience: true,
+    };
     let mut detail = app.query(request, rpc!(meta.get_video)).await?;
     app.print_staleness(detail.age_ms);
 
     let video = detail.video.take().unwrap_or_default();
     output::item(&app.style, &VIDEO, &VideoDetailRow::new(&detail, video), render_text)?;
     Ok(Exit::Ok)
+}
+
+/// Who sees the video, and why. Accounts that have the same reason share a line.
+fn audience_lines(audience: &Value) -> Vec<String> {
+    const NAMES_MAX: usize = 10;
+
+    let mut by_reason: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for account in audience["accounts"].as_array().into_iter().flatten() {
+        let is_kept_out = account["sees"] != true;
+        by_reason
+            .entry((is_kept_out, text(account, "reason")))
+            .or_default()
+            .push(text(account, "name"));
+    }
+
+    let mut lines = vec![format!("  seen by     {}", text(audience, "summary"))];
+    for ((is_kept_out, reason), mut names) in by_reason {
+        let others = names.split_off(names.len().min(NAMES_MAX)).len();
+        names.extend((others > 0).then(|| format!("{others} more")));
+        let verdict = if is_kept_out { "no " } else { "yes" };
+        lines.push(format!("    {verdict}       {}: {reason}", names.join(", ")));
+    }
+    lines
 }
 
 fn render_text(video: &Value, style: &Style) -> String {
@@ -95,7 +123,9 @@ fn render_text(video: &Value, style: &Style) -> String {
     }
     let truncation = truncation_note(number(video, "duration_ms"), number(video, "missing_ms"));
     lines.extend(truncation.map(|note| format!("  incomplete  {note}")));
-    if let Some(viewers) = video["viewers"].as_array() {
+    if video["audience"].is_object() {
+        lines.extend(audience_lines(&video["audience"]));
+    } else if let Some(viewers) = video["viewers"].as_array() {
         let names = if viewers.is_empty() {
             String::new()
         } else {
@@ -286,7 +316,7 @@ mod tests {
                     created_at tracks description tags file_name revision note purge_at asset \
                     sha256 source redundancy width height missing_ms file_modified_at \
                     last_viewed_at owner viewers hidden_tracks recorded_at chapters warnings \
-                    folder series season episode year private position_ms watched";
+                    folder series season episode year private position_ms watched audience";
         assert_keys(&VIDEO, &row, keys);
         let row = serde_json::to_value(row).unwrap();
         assert_eq!(row["redundancy"]["degraded"], 1);

@@ -6,13 +6,14 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    library::folder::FOLDER_TAG,
     text::sanitize,
 };
 use vs_json::{filter::parse_time_ms, video::VideoRow};
 use vs_wire::v1;
 
 use super::{
-    access::{owner, viewers},
+    access::{owner, seen_by, viewers},
     folder::asking_if_wider,
     ls, reprocess, show,
     space::reclaim_time,
@@ -229,6 +230,9 @@ async fn edit(args: EditArgs, app: &App) -> anyhow::Result<Exit> {
             video.revision
         );
         app.print_change(&format!("change {edited}"), &format!("changed {edited}"));
+        if set_tags.iter().map(|tag| &tag.key).chain(&args.untag).any(|key| key == FOLDER_TAG) {
+            seen_by::print_for_videos(std::slice::from_ref(&video.id), app).await;
+        }
         Ok(video)
     })
     .await
@@ -246,8 +250,13 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
             0 => String::new(),
             at_ms => format!(", gone for good {}", human::when(&app.style, at_ms)),
         };
+        let sooner = if may_purge(&video, app).await {
+            format!("; sooner: vsctl purge {id}")
+        } else {
+            String::new()
+        };
         let space = reclaim_line(&video, app, |size, _| {
-            format!("{size} of disk space come back then; sooner: vsctl purge {id}")
+            format!("{size} of disk space come back then{sooner}")
         });
         app.print_change(
             &format!("move {title} ({id}) to the trash"),
@@ -256,6 +265,18 @@ pub(crate) async fn rm(args: RmArgs, app: &App) -> anyhow::Result<Exit> {
         Ok(video)
     })
     .await
+}
+
+/// An editor trashes the videos of other accounts, and may not purge them.
+async fn may_purge(video: &v1::Video, app: &App) -> bool {
+    if video.owner.is_empty() {
+        return true;
+    }
+    let identity = app.query(v1::GetIdentityRequest {}, rpc!(access.get_identity)).await;
+    let is_editors = |token: &v1::TokenInfo| token.scopes.iter().any(|scope| scope == "edit");
+
+    let token = identity.ok().and_then(|identity| identity.token);
+    token.filter(is_editors).is_none_or(|token| token.account == video.owner)
 }
 
 async fn restore(args: RestoreArgs, app: &App) -> anyhow::Result<Exit> {

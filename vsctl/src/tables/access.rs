@@ -1,8 +1,8 @@
-//! Accounts, tokens, links and entries of the audit log.
+//! Accounts, groups, tokens, links and entries of the audit log.
 
 use serde_json::Value;
 use vs_json::{
-    access::AccountRow,
+    access::{AccountRow, GroupRow},
     values::{Timestamp, node_name, non_empty, timestamp},
 };
 use vs_wire::v1;
@@ -25,7 +25,28 @@ pub(crate) static ACCOUNTS: Schema = Schema {
         Column::bytes("used_bytes", "USED"),
         Column::bytes("quota_bytes", "QUOTA"),
         Column::text("issuer", "PROVIDER").wide(),
+        Column::text("display_name", "SHOWN AS").wide(),
+        Column::custom("groups", "GROUPS", |account, _| comma_separated(account, "groups")).wide(),
         Column::time("created_at", "CREATED"),
+        Column::custom("only", "SEES", show_limit),
+    ],
+};
+
+fn show_limit(account: &Value, _: &Style) -> String {
+    match account["only"].as_array() {
+        None => "no limit".to_owned(),
+        Some(folders) if folders.is_empty() => "only what names it".to_owned(),
+        Some(_) => format!("only {}", comma_separated(account, "only")),
+    }
+}
+
+pub(crate) static GROUPS: Schema = Schema {
+    id: "name",
+    keys: keys::<GroupRow>,
+    columns: &[
+        Column::text("name", "NAME"),
+        Column::custom("members", "MEMBERS", |group, _| comma_separated(group, "members")),
+        Column::time("created_at", "CREATED").wide(),
     ],
 };
 

@@ -1,30 +1,48 @@
-//! Manages accounts, and who sees a video.
+//! Manages accounts, and who owns a video.
+
+use std::collections::BTreeSet;
 
 use vs_core::{
     error::{ErrorCode, Failure},
     id::AccountId,
+    library::folder::FolderPath,
+    text::counted,
 };
 use vs_wire::v1;
 use vsd_base::{
     boxed,
-    call::Call,
+    call::{Call, CommandOrigin},
+    metrics::Metrics,
     rpc::{find_account, previous_response},
     system::wall_ms,
 };
-use vsd_core_state::meta::{
-    AccessCommand, AccountChanges, View,
-    table::{AccountRecord, VideoRecord},
+use vsd_core_state::{
+    access::caller::Caller,
+    meta::{
+        AccessCommand, AccountChanges, NewLimit, View,
+        table::{
+            AccountRecord, AccountRole, Directory, GroupRecord, Reason, Rejection, Subject,
+            VideoRecord, accounts::LIMIT_FOLDERS_MAX,
+        },
+    },
 };
 use vsd_library::library::find::{asset_of, find_own_video};
 use vsd_meta::Meta;
 
 use crate::{
     change::change,
-    passwords::hash_password,
+    names::{display_name, name_of_new},
+    passwords::hash_of_new_password,
+    service::AccessService,
     tokens::{link_plays, open_links_of, token_in_use},
 };
 
-pub(crate) fn to_wire(account: &AccountRecord) -> v1::Account {
+fn to_wire(account: &AccountRecord, groups: &[GroupRecord]) -> v1::Account {
+    let own_groups = groups.iter().filter(|group| account.groups.contains(&group.id));
+    let mut groups: Vec<_> = own_groups.map(|group| group.name.clone()).collect();
+    groups.sort();
+    let paths = |only: &BTreeSet<FolderPath>| only.iter().map(FolderPath::to_string).collect();
+
     v1::Account {
         name: account.name.clone(),
         role: account.role.to_string(),
@@ -34,15 +52,35 @@ pub(crate) fn to_wire(account: &AccountRecord) -> v1::Account {
         created_at_ms: account.created_ms,
         open_links: Vec::new(),
         issuer: account.external_id.as_ref().map(|id| id.issuer.clone()).unwrap_or_default(),
+        display_name: account.display_name.clone().unwrap_or_default(),
+        only: account.only.as_ref().map(|only| v1::Folders { paths: paths(only) }),
+        groups,
+        warnings: Vec::new(),
     }
 }
 
 /// All accounts, by name.
 #[boxed]
 pub async fn list(meta: &Meta) -> Result<Vec<v1::Account>, Failure> {
-    let mut accounts = meta.read().await?.view().accounts()?;
+    let state = meta.read().await?;
+    let groups = state.view().groups()?;
+
+    let mut accounts = state.view().accounts()?;
     accounts.sort_by(|a, b| a.name.cmp(&b.name));
-    Ok(accounts.iter().map(to_wire).collect())
+    Ok(accounts.iter().map(|account| to_wire(account, &groups)).collect())
+}
+
+/// Adds how many accounts and groups there are. It adds nothing if they cannot be read.
+pub fn metrics(view: &View<'_>, to: &mut Metrics) {
+    let (Ok(accounts), Ok(groups)) = (view.accounts(), view.groups()) else { return };
+
+    let with_role = |role| accounts.iter().filter(|account| account.role == role).count() as u64;
+    let by_role = AccountRole::ALL.iter().map(|role| (role, with_role(*role)));
+    to.by("role", "cluster_accounts", "The accounts of the library.", by_role);
+
+    let limited = accounts.iter().filter(|account| account.only.is_some()).count() as u64;
+    to.total("cluster_limited_accounts", "The accounts that are limited to folders.", limited);
+    to.total("cluster_groups", "The groups of accounts.", groups.len() as u64);
 }
 
 /// What is done with an account.
@@ -53,68 +91,179 @@ pub enum AccountAction {
     Remove,
 }
 
-/// Adds, changes or removes an account, and returns it as it is afterwards.
-#[boxed]
-pub async fn change_account(
-    meta: &Meta,
-    call: &Call,
-    action: AccountAction,
-    request: v1::AccountRequest,
-) -> Result<v1::Account, Failure> {
-    let v1::AccountRequest { name, role, password, quota_bytes, dry_run } = request;
-    if password.is_some() && !call.may_set_password() {
-        return Err(
-            Failure::new(ErrorCode::Conflict, "passwords need TLS").hint("vsctl cluster secure")
-        );
-    }
+impl AccessService {
+    /// Adds, changes or removes an account, and returns it as it is afterwards.
+    #[boxed]
+    pub async fn change_account(
+        &self,
+        call: &Call,
+        action: AccountAction,
+        request: v1::AccountRequest,
+    ) -> Result<v1::Account, Failure> {
+        let subject = audit_subject(&request);
+        let mut changes = self.changes_of(call, &request).await?;
+        let sets_password = changes.password_hash.is_some();
+        let sets_limit = changes.limit.is_some();
+        let makes_editor = changes.role == Some(AccountRole::Editor);
 
-    // The audit log names what changes, but never the password itself.
-    let details = [
-        role.clone(),
-        password.as_ref().map(|_| "password".to_owned()),
-        quota_bytes.map(|bytes| format!("quota {bytes}")),
-    ];
-    let subject = details
-        .into_iter()
-        .flatten()
-        .fold(name.clone(), |text, detail| format!("{text}, {detail}"));
+        let mut state = self.meta.read().await?;
+        let mut name = request.name;
+        if let Some(previous) = previous_response(&state.view(), call)? {
+            previous.into_result()?;
+        } else {
+            let command = if action == AccountAction::Add {
+                name = name_of_new(&state.view(), &name, &mut changes)?;
+                let account = AccountId::from_random(rand::random());
+                AccessCommand::AccountAdd { account, name: name.clone(), changes }
+            } else {
+                let AccountRecord { id: account, name: known, .. } =
+                    find_account(&state.view(), &name)?;
+                name = known;
+                if action == AccountAction::Remove {
+                    AccessCommand::AccountRemove { account }
+                } else {
+                    AccessCommand::AccountSet {
+                        account,
+                        changes,
+                        by_token: token_in_use(&call.caller),
+                    }
+                }
+            };
+            state = change(&self.meta, call, command, subject, request.dry_run).await?;
+        }
 
-    let sets_password = password.is_some();
-    let password_hash = match password {
-        Some(password) => Some(hash_password(password).await?),
-        None => None,
-    };
-    let changes = AccountChanges {
-        role: role.map(|role| role.parse()).transpose()?,
-        password_hash,
-        quota_bytes,
-    };
-
-    let mut state = meta.read().await?;
-    if let Some(previous) = previous_response(&state.view(), call)? {
-        previous.into_result()?;
-    } else {
-        let known = find_account(&state.view(), &name).map(|account| account.id);
-        let by_token = token_in_use(&call.caller);
-        let command = match action {
-            AccountAction::Add => AccessCommand::AccountAdd {
-                account: AccountId::from_random(rand::random()),
-                name: name.to_ascii_lowercase(),
-                changes,
-            },
-            AccountAction::Set => AccessCommand::AccountSet { account: known?, changes, by_token },
-            AccountAction::Remove => AccessCommand::AccountRemove { account: known? },
+        let Some(account) = state.view().account_called(&name)? else {
+            return Ok(v1::Account { name, ..Default::default() });
         };
-        state = change(meta, call, command, subject, dry_run).await?;
+        let mut answer = to_wire(&account, &state.view().groups()?);
+        // Whoever knew the old password may have made links, so the answer lists the open ones.
+        if sets_password {
+            answer.open_links = open_links_of(&state.view(), account.id)?;
+        }
+        if makes_editor {
+            answer.warnings.extend(warning_of_folder_links(&state.view(), &account)?);
+        }
+        if sets_limit && !request.dry_run {
+            answer.warnings.extend(self.warnings_of_limit(account).await?);
+        }
+        Ok(answer)
     }
 
-    let Some(account) = state.view().account_named(&name)? else {
-        return Ok(v1::Account { name, ..Default::default() });
-    };
-    // Whoever knew the old password may have made links, so the answer lists the open ones.
-    let open_links =
-        if sets_password { open_links_of(&state.view(), account.id)? } else { Vec::new() };
-    Ok(v1::Account { open_links, ..to_wire(&account) })
+    /// Gives the caller's account a new password, if the caller knows the current one.
+    #[boxed]
+    pub async fn change_own_password(
+        &self,
+        call: &Call,
+        request: v1::ChangePasswordRequest,
+    ) -> Result<v1::Account, Failure> {
+        let Some(holder) = call.caller.holder() else {
+            return Err(Failure::new(ErrorCode::Unauthenticated, "this needs a log-in"));
+        };
+        let name = holder.account.name.clone();
+        self.logins.passwords.verify(&self.meta, call, &name, request.current).await?;
+
+        let change =
+            v1::AccountRequest { name, password: Some(request.password), ..Default::default() };
+        let call = call.with_origin(CommandOrigin::Anonymous);
+        self.change_account(&call, AccountAction::Set, change).await
+    }
+
+    async fn changes_of(
+        &self,
+        call: &Call,
+        request: &v1::AccountRequest,
+    ) -> Result<AccountChanges, Failure> {
+        let password_hash = match &request.password {
+            Some(password) => Some(hash_of_new_password(call, password.clone()).await?),
+            None => None,
+        };
+
+        let limit = match (&request.only, request.everything) {
+            (Some(_), true) => {
+                let what = "an account cannot be limited to folders and see everything";
+                return Err(Failure::new(ErrorCode::Invalid, what));
+            }
+            (Some(only), false) => {
+                Some(NewLimit::Only(self.folders_meant(call, &only.paths).await?))
+            }
+            (None, true) => Some(NewLimit::Everything),
+            (None, false) => None,
+        };
+
+        Ok(AccountChanges {
+            role: request.role.as_ref().map(|role| role.parse()).transpose()?,
+            password_hash,
+            quota_bytes: request.quota_bytes,
+            display_name: request.display_name.as_deref().map(display_name),
+            limit,
+        })
+    }
+
+    /// The folders as the library spells them.
+    async fn folders_meant(
+        &self,
+        call: &Call,
+        typed: &[String],
+    ) -> Result<BTreeSet<FolderPath>, Failure> {
+        if typed.len() > LIMIT_FOLDERS_MAX {
+            let too_many =
+                Reason::TooMany { what: Subject::LimitFolders, limit: LIMIT_FOLDERS_MAX };
+            return Err(Rejection::from(too_many).into());
+        }
+
+        let mut folders = BTreeSet::new();
+        for path in typed {
+            folders.insert(self.library.target_folder(&call.caller, path).await?);
+        }
+        Ok(folders)
+    }
+
+    /// A warning for each folder of its limit in which an account sees nothing.
+    async fn warnings_of_limit(&self, account: AccountRecord) -> Result<Vec<String>, Failure> {
+        let name = account.name.clone();
+        let folders = account.only.clone().unwrap_or_default();
+        let caller = Caller::looking_as(account);
+
+        let mut warnings = Vec::new();
+        for folder in folders {
+            if self.library.find_folder(&caller, &folder).await?.is_none() {
+                warnings.push(format!(
+                    "{name} sees no video in {folder}: it is empty or mistyped, or has other viewers"
+                ));
+            }
+        }
+        Ok(warnings)
+    }
+}
+
+/// The link of an uploader to a folder plays only its own videos, and that of an editor all it sees.
+fn warning_of_folder_links(
+    view: &View<'_>,
+    editor: &AccountRecord,
+) -> Result<Option<String>, Failure> {
+    let links = open_links_of(view, editor.id)?;
+    let to_folders = links.iter().filter(|link| !link.folder.is_empty()).count();
+    Ok((to_folders > 0).then(|| {
+        format!(
+            "{} has {}; an editor's links to folders also play the videos of other accounts",
+            editor.name,
+            counted(to_folders, "folder link")
+        )
+    }))
+}
+
+/// The audit log names what changes, but never the password itself.
+fn audit_subject(request: &v1::AccountRequest) -> String {
+    let details = [
+        request.role.clone(),
+        request.password.as_ref().map(|_| "password".to_owned()),
+        request.quota_bytes.map(|bytes| format!("quota {bytes}")),
+        request.only.as_ref().map(|only| format!("only {}", only.paths.join(","))),
+        request.everything.then(|| "everything".to_owned()),
+        request.display_name.as_ref().map(|_| "display name".to_owned()),
+    ];
+    let details = details.into_iter().flatten();
+    details.fold(request.name.clone(), |text, detail| format!("{text}, {detail}"))
 }
 
 /// Gives a video to another account.
@@ -161,7 +310,9 @@ fn warnings_of_new_owner(
 
     let rules = view.folder_rules()?;
     let folder = video.folder();
-    if rules.viewers(&folder, video.access.owner) != rules.viewers(&folder, Some(owner.id)) {
+    let directory = Directory::default();
+    let viewers_of = |video: &VideoRecord| rules.viewers(view, &directory, &folder, &video.access);
+    if viewers_of(video)? != viewers_of(&given)? {
         warnings.push(format!(
             "other accounts then see it, since its owners have set different viewers for {folder}"
         ));
@@ -172,30 +323,4 @@ fn warnings_of_new_owner(
         warnings.push(format!("{} is then over the quota, and cannot upload", owner.name));
     }
     Ok(warnings)
-}
-
-/// Makes a video private to some accounts, or visible to all.
-#[boxed]
-pub(crate) async fn set_viewers(
-    meta: &Meta,
-    call: &Call,
-    request: v1::SetViewersRequest,
-) -> Result<v1::SetViewersResponse, Failure> {
-    let state = meta.read().await?;
-    let video = find_own_video(&state.view(), &call.caller, &request.video)?;
-    let viewers = request
-        .viewers
-        .iter()
-        .map(|name| Ok(find_account(&state.view(), name)?.id))
-        .collect::<Result<_, Failure>>()?;
-
-    let audience = if request.private {
-        format!("private {}", request.viewers.join(","))
-    } else {
-        "everyone".to_owned()
-    };
-    let command =
-        AccessCommand::ViewersSet { video: video.id, viewers: request.private.then_some(viewers) };
-    change(meta, call, command, format!("{} {audience}", video.id), request.dry_run).await?;
-    Ok(v1::SetViewersResponse { title: video.naming().title })
 }

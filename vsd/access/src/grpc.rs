@@ -10,6 +10,7 @@ use vsd_base::rpc::{Reply, reply, split};
 use crate::{
     accounts::{self, AccountAction},
     audit,
+    groups::{self, GroupAction},
     service::AccessService,
     tokens,
 };
@@ -57,17 +58,41 @@ impl Access for AccessService {
 
     async fn add_account(&self, request: Request<v1::AccountRequest>) -> Reply<v1::Account> {
         let (call, request) = split(request)?;
-        reply(accounts::change_account(&self.meta, &call, AccountAction::Add, request).await)
+        reply(self.change_account(&call, AccountAction::Add, request).await)
     }
 
     async fn set_account(&self, request: Request<v1::AccountRequest>) -> Reply<v1::Account> {
         let (call, request) = split(request)?;
-        reply(accounts::change_account(&self.meta, &call, AccountAction::Set, request).await)
+        reply(self.change_account(&call, AccountAction::Set, request).await)
     }
 
     async fn remove_account(&self, request: Request<v1::AccountRequest>) -> Reply<v1::Account> {
         let (call, request) = split(request)?;
-        reply(accounts::change_account(&self.meta, &call, AccountAction::Remove, request).await)
+        reply(self.change_account(&call, AccountAction::Remove, request).await)
+    }
+
+    async fn list_groups(
+        &self,
+        request: Request<v1::ListGroupsRequest>,
+    ) -> Reply<v1::ListGroupsResponse> {
+        let (call, _) = split(request)?;
+        let items = groups::list(&self.meta, &call.caller).await;
+        reply(items.map(|items| v1::ListGroupsResponse { items }))
+    }
+
+    async fn add_group(&self, request: Request<v1::GroupRequest>) -> Reply<v1::Group> {
+        let (call, request) = split(request)?;
+        reply(groups::change_group(&self.meta, &call, GroupAction::Add, request).await)
+    }
+
+    async fn set_group(&self, request: Request<v1::GroupRequest>) -> Reply<v1::Group> {
+        let (call, request) = split(request)?;
+        reply(groups::change_group(&self.meta, &call, GroupAction::Set, request).await)
+    }
+
+    async fn remove_group(&self, request: Request<v1::GroupRequest>) -> Reply<v1::Group> {
+        let (call, request) = split(request)?;
+        reply(groups::change_group(&self.meta, &call, GroupAction::Remove, request).await)
     }
 
     async fn create_token(&self, request: Request<v1::CreateTokenRequest>) -> Reply<v1::TokenInfo> {
@@ -94,7 +119,7 @@ impl Access for AccessService {
         request: Request<v1::SetViewersRequest>,
     ) -> Reply<v1::SetViewersResponse> {
         let (call, request) = split(request)?;
-        reply(accounts::set_viewers(&self.meta, &call, request).await)
+        reply(AccessService::set_viewers(self, &call, request).await)
     }
 
     async fn set_owner(

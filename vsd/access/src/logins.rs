@@ -1,6 +1,6 @@
 //! The ways in which people prove who they are. The gate and the pages share their limits and caches.
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use moka::future::Cache;
 use vs_core::{error::Failure, hash::Hash, id::AccountId, token::Secret};
@@ -12,8 +12,11 @@ use vsd_base::{
     system::{as_millis, wall_ms},
 };
 use vsd_core_state::meta::{
-    AccessCommand,
-    table::{AccountRecord, Grant, Reason, Rejection, TokenRecord},
+    AccessCommand, ExternalProfile, View,
+    table::{
+        AccountRecord, AccountRole, Grant, GroupRecord, Reason, Rejection, TokenRecord,
+        groups::{GROUPS_MAX, REPORTED_GROUPS_MAX},
+    },
 };
 use vsd_meta::Meta;
 
@@ -79,10 +82,7 @@ impl Logins {
         let person = claims.person(&provider.config)?;
 
         // Videos play without a quorum, so nothing is written unless the token has news.
-        let is_current = |known: &AccountRecord| {
-            known.role == person.role || known.role_issued_s > Some(person.issued_s)
-        };
-        let known = meta.local().view().account_of(&person.id)?.filter(is_current);
+        let known = account_if_current(&meta.local().view(), &person)?;
         let account = match known {
             Some(account) => account,
             None => self.store(meta, &person).await?,
@@ -114,15 +114,17 @@ impl Logins {
         Ok(secret)
     }
 
-    /// Adds the person's account, or updates its role.
+    /// Adds the person's account, or updates its role, its display name and its groups.
     async fn store(&self, meta: &Meta, person: &Person) -> Result<AccountRecord, Failure> {
         let new = AccountId::from_random(rand::random());
+        let (role, profile) = storable(&meta.local().view(), person)?;
         let login = AccessCommand::ExternalLogin {
             account: new,
             name: person.name.clone(),
             external_id: person.id.clone(),
             issued_s: person.issued_s,
-            role: person.role,
+            role,
+            profile,
         };
         let state = meta.change_as_node(login).await?;
 
@@ -138,4 +140,52 @@ impl Logins {
         self.passwords.metrics(to);
         self.registrations.metrics(to);
     }
+}
+
+/// What this cluster can store of a person.
+fn storable(
+    view: &View<'_>,
+    person: &Person,
+) -> Result<(AccountRole, Option<ExternalProfile>), Failure> {
+    if !view.upgrade()?.has_groups() {
+        let role =
+            if person.role == AccountRole::Editor { AccountRole::Uploader } else { person.role };
+        return Ok((role, None));
+    }
+
+    let mut groups = person.groups.clone();
+    if let Some(all) = groups.as_mut().filter(|all| all.len() > REPORTED_GROUPS_MAX) {
+        tracing::warn!(
+            name = person.name,
+            groups = all.len(),
+            "a person of oidc.issuer has too many groups"
+        );
+        // Videos and folders can name only those that the library knows, so these are kept first.
+        let known: BTreeSet<_> = view.groups()?.into_iter().map(|group| group.name).collect();
+        let by_use = all.intersection(&known).chain(all.difference(&known));
+        *all = by_use.take(REPORTED_GROUPS_MAX).cloned().collect();
+    }
+    Ok((person.role, Some(ExternalProfile { display_name: person.display_name.clone(), groups })))
+}
+
+/// The person's account, unless the token has news for it.
+fn account_if_current(view: &View<'_>, person: &Person) -> Result<Option<AccountRecord>, Failure> {
+    let Some(account) = view.account_of(&person.id)? else { return Ok(None) };
+    let (role, profile) = storable(view, person)?;
+
+    let mut has_news = account.role != account.role_within_limit(role);
+    if let Some(reported) = profile.and_then(|profile| profile.groups) {
+        let groups = view.groups()?.into_iter().filter(GroupRecord::is_of_provider);
+        let (own, others): (Vec<_>, Vec<_>) =
+            groups.partition(|it| account.groups.contains(&it.id));
+
+        // A group for which there is no room is no news.
+        let has_room = own.len() + others.len() < GROUPS_MAX;
+        has_news |= own.iter().any(|group| !reported.contains(&group.name))
+            || others.iter().any(|group| reported.contains(&group.name))
+            || (has_room && own.len() < reported.len());
+    }
+
+    let is_older = account.role_issued_s > Some(person.issued_s);
+    Ok((!has_news || is_older).then_some(account))
 }

@@ -18,6 +18,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
     sync::lock,
+    text::fold,
     token::Secret,
 };
 use vsd_base::{
@@ -102,8 +103,9 @@ impl Passwords {
         name: &str,
         password: String,
     ) -> Result<AccountRecord, Failure> {
-        let name = name.trim().to_ascii_lowercase();
-        let account = meta.freshest().await.view().account_named(&name)?;
+        let account = meta.freshest().await.view().account_called(name.trim())?;
+        // All ways to write the name of an account share its limit of wrong passwords.
+        let name = account.as_ref().map_or_else(|| fold(name.trim()), |it| it.name.clone());
         // An unknown name is not logged, since it may be a password in the wrong field.
         call.audit(if account.is_some() { &name } else { "an unknown name" });
 
@@ -218,6 +220,15 @@ pub(crate) async fn hash_password(password: String) -> Result<String, Failure> {
         .await
         .flatten()
         .ok_or_else(|| Failure::new(ErrorCode::Internal, "cannot hash the password"))
+}
+
+/// The same for a password that a caller sets, which it may do only over TLS.
+pub(crate) async fn hash_of_new_password(call: &Call, password: String) -> Result<String, Failure> {
+    if !call.may_set_password() {
+        let failure = Failure::new(ErrorCode::Conflict, "passwords need TLS");
+        return Err(failure.hint("vsctl cluster secure"));
+    }
+    hash_password(password).await
 }
 
 fn salted_hash(password: &str) -> Option<String> {

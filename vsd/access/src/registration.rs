@@ -11,15 +11,15 @@ use std::{
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::AccountId,
     sync::lock,
     unit::human_duration,
 };
-use vs_wire::v1;
 use vsd_base::{boxed, call::Call, metrics::Metrics, rpc::find_account};
 use vsd_core_state::{
     access::limits::{RateLimit, address_group},
     meta::{
-        View,
+        AccessCommand, AccountChanges, View,
         table::{
             AccountRecord, Reason, Rejection, SettingName,
             accounts::{ACCOUNTS_MAX, FIRST_ACCOUNT},
@@ -30,8 +30,7 @@ use vsd_core_state::{
 use vsd_meta::Meta;
 
 use crate::{
-    accounts::{AccountAction, change_account},
-    invitations::Invitation,
+    change::change, invitations::Invitation, names::name_of_new, passwords::hash_of_new_password,
 };
 
 /// Failed attempts count too, since each takes a hash and tells whether a name is taken.
@@ -95,15 +94,9 @@ impl Registrations {
             return Err(denied("this library has no room for more accounts"));
         }
 
-        let name = name.trim().to_ascii_lowercase();
-        if name == FIRST_ACCOUNT {
-            return Err(Rejection::from(Reason::AccountExists { name }).into());
-        }
-        let request = v1::AccountRequest { name, password: Some(password), ..Default::default() };
-        let added = change_account(meta, call, AccountAction::Add, request).await?;
-
+        let added = add_registered(meta, call, name.trim(), password).await?;
         self.open.fetch_add(1, Relaxed);
-        find_account(&meta.local().view(), &added.name)
+        Ok(added)
     }
 
     /// Sets the password of the account that the invitation is for.
@@ -148,4 +141,24 @@ impl Registrations {
             counts.map(|(via, count)| (via, count.load(Relaxed))),
         );
     }
+}
+
+/// Adds the account of somebody who registers, as a viewer.
+async fn add_registered(
+    meta: &Meta,
+    call: &Call,
+    typed: &str,
+    password: String,
+) -> Result<AccountRecord, Failure> {
+    let password_hash = Some(hash_of_new_password(call, password).await?);
+    let mut changes = AccountChanges { password_hash, ..AccountChanges::default() };
+    let name = name_of_new(&meta.read().await?.view(), typed, &mut changes)?;
+    if name == FIRST_ACCOUNT {
+        return Err(Rejection::from(Reason::AccountExists { name }).into());
+    }
+
+    let account = AccountId::from_random(rand::random());
+    let add = AccessCommand::AccountAdd { account, name: name.clone(), changes };
+    let state = change(meta, call, add, format!("{name}, password"), false).await?;
+    find_account(&state.view(), &name)
 }

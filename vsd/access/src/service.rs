@@ -2,15 +2,12 @@
 
 use std::{sync::Arc, time::Duration};
 
-use vs_core::{
-    error::{ErrorCode, Failure},
-    hash::Hash,
-    token::Secret,
-};
+use prost::Message;
+use vs_core::{codec, error::Failure, hash::Hash, token::Secret};
 use vs_wire::v1::{self, create_token_request::Grant};
 use vsd_base::{
     boxed,
-    call::{Call, CommandOrigin},
+    call::Call,
     system::as_millis,
     web_address::{LinkBase, WebAddress},
 };
@@ -19,7 +16,6 @@ use vsd_library::Library;
 use vsd_meta::Meta;
 
 use crate::{
-    accounts::{AccountAction, change_account},
     logins::Logins,
     switch,
     tokens::{self, secret_hash},
@@ -57,6 +53,39 @@ impl AccessService {
             label,
             ..Default::default()
         };
+        Ok((tokens::create(&self.meta, &self.library, call, request).await?, secret))
+    }
+
+    /// Makes a link for a form. The same `nonce` gives the same link again, so that a page which is
+    /// reloaded does not make a second one.
+    #[boxed]
+    pub async fn issue_once(
+        &self,
+        call: &Call,
+        nonce: &str,
+        grant: Grant,
+        lifetime: Option<Duration>,
+        label: String,
+    ) -> Result<(v1::TokenInfo, Secret), Failure> {
+        let maker = call.caller.holder().map(|holder| holder.token.hash);
+        let mut request = v1::CreateTokenRequest {
+            lifetime_ms: lifetime.map(as_millis),
+            grant: Some(grant),
+            label,
+            ..Default::default()
+        };
+
+        // Only the same session can come to the same secret, and only with the same options.
+        let form =
+            Hash::of(&[&codec::encode(&(maker, nonce))[..], &request.encode_to_vec()].concat());
+        let derived = self.meta.tls().cluster_secret(&format!("link of the form {form}"))?;
+        let secret = Secret(std::array::from_fn(|at| derived.as_ref()[at]));
+
+        let state = self.meta.read().await?;
+        if let Some(known) = state.view().token(secret.hash())? {
+            return Ok((tokens::to_wire(&state.view(), &known)?, secret));
+        }
+        request.secret_sha256 = secret.hash().0.to_vec();
         Ok((tokens::create(&self.meta, &self.library, call, request).await?, secret))
     }
 
@@ -123,25 +152,6 @@ impl AccessService {
             .login(&self.meta, call, &request.name, request.password, hash, "vsctl")
             .await?;
         self.identity(call, Some(hash))
-    }
-
-    /// Gives the caller's account a new password, if the caller knows the current one.
-    #[boxed]
-    pub async fn change_own_password(
-        &self,
-        call: &Call,
-        request: v1::ChangePasswordRequest,
-    ) -> Result<v1::Account, Failure> {
-        let Some(holder) = call.caller.holder() else {
-            return Err(Failure::new(ErrorCode::Unauthenticated, "this needs a log-in"));
-        };
-        let name = holder.account.name.clone();
-        self.logins.passwords.verify(&self.meta, call, &name, request.current).await?;
-
-        let change =
-            v1::AccountRequest { name, password: Some(request.password), ..Default::default() };
-        let call = call.with_origin(CommandOrigin::Anonymous);
-        change_account(&self.meta, &call, AccountAction::Set, change).await
     }
 }
 

@@ -21,7 +21,9 @@ use vsd_core_state::{
     },
     meta::{
         AccessCommand, View,
-        table::{AccountRecord, Grant, Reason, Rejection, Scope, TokenRecord, VideoRecord},
+        table::{
+            AccountRecord, AccountRole, Grant, Reason, Rejection, Scope, TokenRecord, VideoRecord,
+        },
     },
 };
 use vsd_library::{
@@ -230,8 +232,11 @@ async fn folder_to_share(
     typed: &str,
 ) -> Result<FolderPath, Failure> {
     // The link reaches what its account may share, so the token that makes it must be able to too.
-    let is_operator = own_account(caller)?.role >= Scope::Operate.lowest_role();
-    caller.require(Need::Scope(if is_operator { Scope::Operate } else { Scope::Upload }))?;
+    caller.require(Need::Scope(match own_account(caller)?.role {
+        AccountRole::Operator | AccountRole::Admin => Scope::Operate,
+        AccountRole::Editor => Scope::Edit,
+        AccountRole::Viewer | AccountRole::Uploader => Scope::Upload,
+    }))?;
 
     let typed = FolderPath::parse(typed)?;
     if typed.is_top() {

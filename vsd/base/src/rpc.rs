@@ -11,7 +11,9 @@ use vs_core::{
 use vs_wire::{CallId, status_from_failure};
 use vsd_core_state::meta::{
     View,
-    table::{self, AccountRecord, ClientId, ClusterTime},
+    table::{
+        self, AccountRecord, ClientId, ClusterTime, GroupRecord, Principals, groups::GROUP_PREFIX,
+    },
 };
 
 use crate::{
@@ -58,11 +60,46 @@ pub async fn answer<T>(result: impl Future<Output = Result<T, Failure>>) -> Repl
 
 /// The account with this name, or the error that there is none.
 pub fn find_account(view: &View<'_>, name: &str) -> Result<AccountRecord, Failure> {
-    let found = view.account_named(name)?;
-    found.ok_or_else(|| {
+    let mut found = view.accounts_called(name)?;
+    if found.len() > 1 {
+        let mut names: Vec<_> = found.into_iter().map(|account| account.name).collect();
+        names.sort();
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            format!("several accounts are shown as `{name}`"),
+        )
+        .hint(format!("write one of their names: {}", names.join(", "))));
+    }
+
+    found.pop().ok_or_else(|| {
         Failure::new(ErrorCode::NotFound, format!("no account `{name}`"))
             .hint("`vsctl user ls` lists the accounts, and `vsctl user add` creates one")
     })
+}
+
+/// The group with this name, which may begin with `group:`.
+pub fn find_group(view: &View<'_>, name: &str) -> Result<GroupRecord, Failure> {
+    let name = name.strip_prefix(GROUP_PREFIX).unwrap_or(name);
+    view.group_named(name)?.ok_or_else(|| {
+        Failure::new(ErrorCode::NotFound, format!("no group `{name}`"))
+            .hint("`vsctl group ls` lists the groups, and `vsctl group add` creates one")
+    })
+}
+
+/// The accounts and groups with these names, as viewers of a video or a folder.
+pub fn find_viewers(view: &View<'_>, names: &[String]) -> Result<Principals, Failure> {
+    let find = |name: &String| {
+        if name.starts_with(GROUP_PREFIX) {
+            return Ok(find_group(view, name)?.id.into());
+        }
+        match find_account(view, name) {
+            Err(failure) if view.group_named(name)?.is_some() => {
+                Err(failure.hint(format!("for the group, write `{GROUP_PREFIX}{name}`")))
+            }
+            account => Ok(account?.id.into()),
+        }
+    };
+    names.iter().map(find).collect()
 }
 
 /// A failure as a gRPC status. Internal errors are logged here.

@@ -74,6 +74,9 @@ enum SubjectData<'a> {
         name: &'a str,
         role: AccountRole,
     },
+    Group {
+        name: &'a str,
+    },
 }
 
 #[derive(Serialize)]
@@ -118,6 +121,7 @@ fn subject_of(about: &About) -> String {
         About::Node { id, .. } => id.to_string(),
         About::Job { id, .. } => id.to_string(),
         About::Account { id, .. } => id.to_string(),
+        About::Group { id, .. } => id.to_string(),
     }
 }
 
@@ -140,6 +144,7 @@ fn data_of(about: &About) -> SubjectData<'_> {
             video_id: video.map(|video| video.to_string()),
         },
         About::Account { name, role, .. } => SubjectData::Account { name, role: *role },
+        About::Group { name, .. } => SubjectData::Group { name },
     }
 }
 

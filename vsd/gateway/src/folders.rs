@@ -41,9 +41,12 @@ pub(crate) struct Rename {
 #[serde(deny_unknown_fields)]
 pub(crate) struct FolderViewers {
     folder: String,
-    /// Names of accounts, or null for every account. It cannot be left out.
+    /// Names of accounts and `group:NAME`, or null for every account. It cannot be left out.
     #[serde(deserialize_with = "Option::deserialize")]
     viewers: Option<Vec<String>>,
+    /// Changes nothing, and answers with the warnings that the change would have.
+    #[serde(default)]
+    dry_run: bool,
 }
 
 pub(crate) async fn move_videos(
@@ -69,10 +72,10 @@ pub(crate) async fn rename(
 pub(crate) async fn set_viewers(
     State(gateway): Shared,
     call: Call,
-    JsonBody(FolderViewers { folder, viewers }): JsonBody<FolderViewers>,
+    JsonBody(FolderViewers { folder, viewers, dry_run }): JsonBody<FolderViewers>,
 ) -> Reply {
     let viewers = viewers.map(|names| v1::Viewers { names });
-    let request = v1::SetFolderViewersRequest { folder: folder.clone(), viewers, dry_run: false };
+    let request = v1::SetFolderViewersRequest { folder: folder.clone(), viewers, dry_run };
     let effect = gateway.library().set_folder_viewers(&call, request).await?;
     Ok(json(&FolderViewersRow::new(&folder, &effect)))
 }

@@ -42,8 +42,16 @@ use crate::{
 
 /// The names of the form's text fields. Any other name is refused: a mistyped `private` must not
 /// publish the video.
-const TEXT_FIELDS: [&str; 7] =
-    ["private", "title", "description", "tags", "folder", "renditions", "redundancy"];
+const TEXT_FIELDS: [&str; 8] = [
+    "on_duplicate",
+    "private",
+    "title",
+    "description",
+    "tags",
+    "folder",
+    "renditions",
+    "redundancy",
+];
 const FIELD_BYTES_MAX: usize = 64 << 10;
 /// The most that the parser of a form may hold. It holds all that it has not understood.
 const HELD_BYTES_MAX: usize = 16 * APPEND_BYTES_MAX;

@@ -28,6 +28,7 @@ mod original;
 pub mod routes;
 mod search;
 mod served_bytes;
+mod sharing;
 mod sidecars;
 pub mod state;
 mod streams;

@@ -16,6 +16,7 @@ use axum::{
     routing::any,
 };
 use vs_json::{
+    access::AudienceRow,
     cluster::{ClusterRow, JobRow, NodeRow},
     library::{FolderRow, FolderViewersRow, PositionRow, RenamedFolderRow, SeriesRow},
     video::{RedundancyRow, SessionRow},
@@ -34,7 +35,7 @@ use crate::{
     admin, auth, cluster, dav, event_stream, events, folders, form,
     guard::{API_VERSION, AllowedNames, guard},
     json::{Health, Manifest, Page, Video, VideoDetail, Views},
-    lists, live, original, search, sidecars,
+    lists, live, original, search, sharing, sidecars,
     state::Gateway,
     streams::{self, DASH},
     thumbnails, tus, uploads, videos, watching,
@@ -117,6 +118,20 @@ fn library_routes() -> Routes {
             .summary("Limit who sees the videos in a folder")
             .takes::<folders::FolderViewers>(JSON)
             .gives_json::<FolderViewersRow>(),
+        Route::new("PUT /videos/{id}/viewers", UPLOAD, sharing::set_viewers)
+            .summary("Choose who sees a video; answers with who does")
+            .takes::<sharing::VideoViewers>(JSON)
+            .gives_json::<Option<AudienceRow>>(),
+        Route::new("GET /shares", UPLOAD, sharing::list_links)
+            .summary("The caller's links; for an admin, everybody's")
+            .gives_json::<Page<sharing::Link>>(),
+        Route::new("POST /shares", UPLOAD, sharing::add_link)
+            .summary("Make a link to a video, a stream or a folder")
+            .takes::<sharing::NewLink>(JSON)
+            .answers_json::<sharing::Link>(StatusCode::CREATED),
+        Route::new("DELETE /shares/{id}", UPLOAD, sharing::end_link)
+            .summary("End a link")
+            .answers(StatusCode::NO_CONTENT, "It has ended"),
         Route::new("GET /series", READ, lists::series)
             .summary("The series")
             .query::<lists::Paging>()

@@ -15,7 +15,11 @@ use vs_json::video::SessionRow;
 use vs_wire::v1;
 use vsd_base::{
     call::Call,
-    http::{problem::Reply, request::InPath, response::json},
+    http::{
+        problem::{Reply, invalid},
+        request::InPath,
+        response::json,
+    },
 };
 
 use crate::state::Shared;
@@ -29,6 +33,13 @@ pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::Begi
     let is_public =
         ["", "false", "0", "no", "off"].contains(&field("private").to_lowercase().as_str());
 
+    let on_duplicate = match field("on_duplicate").as_str() {
+        "" | "skip" => v1::OnDuplicate::Skip,
+        "show" => v1::OnDuplicate::Show,
+        "new" => v1::OnDuplicate::New,
+        _ => return Err(invalid("`on_duplicate` is skip, show or new")),
+    };
+
     let mut request = v1::BeginRequest {
         upload: UploadId::from_random(rand::random()).to_string(),
         private: !is_public,
@@ -38,6 +49,7 @@ pub(crate) fn begin_request(fields: &HashMap<String, String>) -> Result<v1::Begi
         tags: tags.map(vs_wire::parse_tag).collect(),
         renditions: field("renditions"),
         redundancy: field("redundancy"),
+        on_duplicate: on_duplicate.into(),
         file_modified_ms: field("modified_ms").parse().unwrap_or(0),
         ..Default::default()
     };

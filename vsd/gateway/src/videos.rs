@@ -142,7 +142,9 @@ pub(crate) async fn list(
 }
 
 pub(crate) async fn get(State(gateway): Shared, call: Call, InPath(name): InPath) -> Reply {
-    let detail = gateway.library().detail(&call.caller, &name, Consistency::Linearizable).await?;
+    let library = gateway.library();
+    let mut detail = library.detail(&call.caller, &name, Consistency::Linearizable).await?;
+    library.add_audience(&call.caller, &mut detail)?;
     Ok(json(&VideoDetail::new(detail)))
 }
 

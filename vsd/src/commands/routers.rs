@@ -3,7 +3,7 @@
 use std::sync::{Arc, Weak};
 
 use vs_core::error::Failure;
-use vsd_access::{logins::Logins, service::AccessService};
+use vsd_access::{accounts, logins::Logins, service::AccessService};
 use vsd_admin::{
     doctor::{
         cluster_checks::problems,
@@ -125,6 +125,7 @@ impl Scrape {
             }
 
             logins.metrics(to);
+            accounts::metrics(&node.meta.local().view(), to);
             logging::metrics(to);
             to.total(
                 "start_timestamp_seconds",

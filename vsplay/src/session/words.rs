@@ -53,6 +53,7 @@ async fn all_name_videos(library: &Library, words: &[String]) -> bool {
             video: word.clone(),
             consistency: library.consistency().into(),
             measure: false,
+            ..Default::default()
         };
         let found = library.cluster.query(ANSWER_TIMEOUT, request, rpc!(meta.get_video)).await;
         if found.is_err_and(|failure| {

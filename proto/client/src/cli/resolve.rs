@@ -60,6 +60,7 @@ pub fn resolve_video<'a>(
                 statuses: Vec::new(),
                 newest_first: true,
                 words: Vec::new(),
+                ..Default::default()
             };
             let ask = crate::rpc!(meta.list_videos);
             let page = cluster.query(deadline, request, ask).await?.value;

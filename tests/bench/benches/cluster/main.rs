@@ -3,8 +3,8 @@
 //! Three `vsd serve` and three `etcd` run with default settings on loopback and one disk. They
 //! alternate under the same load: each client has its own connection and one call in flight. The
 //! result is the median ratio over the rounds. `--quick` is a smoke test of a minute or two.
-//! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `events`,
-//! `search`) to run only those. The last two install RabbitMQ and OpenSearch.
+//! `--json FILE` saves the results. Name parts (`calls`, `parts`, `death`, `library`, `people`,
+//! `events`, `search`) to run only those. The last two install RabbitMQ and OpenSearch.
 //!
 //! # Compared operations
 //!
@@ -38,6 +38,7 @@ mod failover;
 mod library;
 mod load;
 mod parts;
+mod people;
 mod search;
 mod videos;
 mod vsd;
@@ -81,7 +82,7 @@ struct BenchContext<'a> {
     effort: Effort,
 }
 
-const PARTS: [&str; 6] = ["calls", "parts", "death", "library", "events", "search"];
+const PARTS: [&str; 7] = ["calls", "parts", "death", "library", "people", "events", "search"];
 
 fn main() -> ExitCode {
     common::exit(Options::parse(&common::args(), &PARTS).and_then(|options| measure(&options)))
@@ -102,6 +103,9 @@ fn measure(options: &Options) -> BenchResult<()> {
     }
     if options.wants("events") {
         events::measure(&mut lab)?;
+    }
+    if options.wants("people") {
+        people::measure(&mut lab)?;
     }
     for videos in [effort.videos / 10, effort.videos] {
         if options.wants("library") {

@@ -1,10 +1,13 @@
-//! Logging in, accounts, tokens, links and the audit log.
+//! Logging in, accounts, groups, tokens, links and the audit log.
 
 pub(crate) mod audit;
+pub(crate) mod group;
+pub(crate) mod lists;
 pub(crate) mod login;
 pub(crate) mod owner;
 mod prompt;
 pub(crate) mod secure;
+pub(crate) mod seen_by;
 pub(crate) mod share;
 pub(crate) mod token;
 pub(crate) mod user;

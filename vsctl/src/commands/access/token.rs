@@ -37,7 +37,7 @@ pub(crate) enum TokenCommand {
         user: Option<String>,
         /// What it may do [default: all that the account may]
         #[arg(long, value_delimiter = ',')]
-        #[arg(value_parser = ["read", "upload", "metrics", "operate", "admin"])]
+        #[arg(value_parser = ["read", "upload", "edit", "metrics", "operate", "admin"])]
         scope: Vec<String>,
         /// After this time, or never
         #[arg(long, value_name = "TIME", default_value = "365d")]

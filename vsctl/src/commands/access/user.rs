@@ -4,6 +4,7 @@ use clap::{Args, Subcommand};
 use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
+    limit::GROUPS_VERSION,
     text::{counted, sanitize},
     unit::parse_bytes,
 };
@@ -11,6 +12,7 @@ use vs_json::access::AccountRow;
 use vs_wire::v1::{self, create_token_request::Grant};
 
 use super::{
+    lists::list_item,
     login::identity,
     prompt,
     token::{self, Lifetime},
@@ -24,10 +26,11 @@ use crate::{
 const ADD_AFTER_HELP: &str = "\
 Examples:
   vsctl user add ana --role uploader --password
-  vsctl user add tv
+  vsctl user add Jörg --only Kids,Family
 
-A viewer watches. An uploader also adds videos and changes its own. An operator
-manages all videos and the cluster. An admin also manages accounts.";
+A viewer watches. An uploader also adds videos and changes its own. An editor
+changes all that it sees. An operator manages all videos and the cluster. An
+admin also manages accounts.";
 const INVITE_AFTER_HELP: &str = "\
 Examples:
   vsctl user invite ana
@@ -57,7 +60,7 @@ pub(crate) enum UserCommand {
         #[arg(long, value_name = "TIME", default_value = "7d")]
         expires: Lifetime,
     },
-    /// Change role, password or quota
+    /// Change role, password, quota, folders or display name
     #[command(after_help = "Examples:\n  vsctl user set ana --quota 500GiB\n  vsctl user set ana \
                             --password")]
     Set(AccountArgs),
@@ -82,8 +85,9 @@ pub(crate) enum UserCommand {
 pub(crate) struct AccountArgs {
     /// Of the account
     name: String,
-    /// What it may do
-    #[arg(long, value_parser = ["viewer", "uploader", "operator", "admin"])]
+    /// viewer, uploader, editor, operator or admin
+    #[arg(long, hide_possible_values = true)]
+    #[arg(value_parser = ["viewer", "uploader", "editor", "operator", "admin"])]
     role: Option<String>,
     /// Ask for a password; without one it can only use tokens
     #[arg(long)]
@@ -94,6 +98,15 @@ pub(crate) struct AccountArgs {
     /// How much it may upload, as in 500GiB, or none
     #[arg(long, value_name = "SIZE", value_parser = parse_quota)]
     quota: Option<u64>,
+    /// It sees only these folders, and videos that name it
+    #[arg(long, value_name = "FOLDERS", value_delimiter = ',', value_parser = list_item())]
+    only: Option<Vec<String>>,
+    /// Lift that limit
+    #[arg(long, conflicts_with = "only")]
+    everything: bool,
+    /// What pages call it, in any script
+    #[arg(long, value_name = "TEXT")]
+    display_name: Option<String>,
 }
 
 /// In a request, 0 stands for no quota, so a size of 0 is refused.
@@ -116,8 +129,17 @@ impl AccountArgs {
         self.password || self.password_stdin
     }
 
+    fn needs_groups_version(&self) -> bool {
+        self.only.is_some() || self.everything || self.display_name.is_some()
+    }
+
     /// Reads the new password, if one is to be set.
     async fn into_request(self, app: &App) -> Result<v1::AccountRequest, Failure> {
+        // A node of an earlier release would ignore a limit, and make an account that sees all.
+        if self.needs_groups_version() {
+            require_groups_version(app).await?;
+        }
+
         let password = if self.sets_password() {
             Some(prompt::new_password(self.password_stdin, app).await?)
         } else {
@@ -128,6 +150,12 @@ impl AccountArgs {
             role: self.role,
             password,
             quota_bytes: self.quota,
+            display_name: self.display_name,
+            only: self.only.map(|mut paths| {
+                paths.retain(|path| !path.is_empty());
+                v1::Folders { paths }
+            }),
+            everything: self.everything,
             dry_run: app.dry_run,
         })
     }
@@ -160,6 +188,9 @@ pub(crate) async fn run(command: UserCommand, app: &App) -> anyhow::Result<Exit>
     };
 
     print_open_links(&account, app);
+    for warning in &account.warnings {
+        app.print_message(&format!("! {}", sanitize(warning)));
+    }
     output::data(&app.style, &ACCOUNTS, &AccountRow::new(&account))?;
     Ok(Exit::Ok)
 }
@@ -177,6 +208,7 @@ async fn add(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
     let account = app.mutate(request, rpc!(access.add_account)).await?;
 
     print_change("add", "added", &account, app);
+    print_limit(&account, app);
     if !app.dry_run {
         let name = sanitize(&account.name);
         let next = if account.has_password {
@@ -190,7 +222,11 @@ async fn add(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
 }
 
 async fn set(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
-    if args.role.is_none() && args.quota.is_none() && !args.sets_password() {
+    if args.role.is_none()
+        && args.quota.is_none()
+        && !args.sets_password()
+        && !args.needs_groups_version()
+    {
         return Err(Failure::new(ErrorCode::Invalid, "nothing to change")
             .hint("vsctl user set NAME --role ROLE"));
     }
@@ -199,13 +235,35 @@ async fn set(args: AccountArgs, app: &App) -> Result<v1::Account, Failure> {
     let account = app.mutate(request, rpc!(access.set_account)).await?;
 
     print_change("change", "changed", &account, app);
+    print_limit(&account, app);
     Ok(account)
 }
 
 /// Prints `verb` in the plan of a dry run, and otherwise `done`, with the name of the account.
 fn print_change(verb: &str, done: &str, account: &v1::Account, app: &App) {
-    let name = sanitize(&account.name);
+    let name = match account.display_name.as_str() {
+        "" => sanitize(&account.name),
+        shown => sanitize(&format!("{} ({shown})", account.name)),
+    };
     app.print_change(&format!("{verb} {name}"), &format!("{done} {name}"));
+}
+
+fn print_limit(account: &v1::Account, app: &App) {
+    let Some(only) = account.only.as_ref().filter(|_| !app.dry_run) else { return };
+    let folders: String = only.paths.iter().map(|path| format!("{path}, ")).collect();
+    app.print_message(&sanitize(&format!(
+        "  it sees only {folders}its own videos and those that name it: vsctl ls --as {}",
+        account.name
+    )));
+}
+
+pub(super) async fn require_groups_version(app: &App) -> Result<(), Failure> {
+    let has = app.status().await?.cluster_version;
+    if has >= GROUPS_VERSION {
+        return Ok(());
+    }
+    let what = format!("this needs cluster version {GROUPS_VERSION}, and the cluster has {has}");
+    Err(Failure::new(ErrorCode::Conflict, what).hint("vsctl cluster upgrade finish"))
 }
 
 /// Lists the links that are still open after a change of the password. Whoever knew the old

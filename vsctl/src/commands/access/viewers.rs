@@ -5,18 +5,22 @@ use clap_complete::ArgValueCompleter;
 use vs_client::rpc;
 use vs_core::{
     error::{Exit, Failure},
-    text::sanitize,
+    library::folder::FolderPath,
+    text::{sanitize, shell_quote},
 };
 use vs_wire::v1;
 
-use crate::{app::App, completion};
+use super::{lists::list_item, seen_by, user::require_groups_version};
+use crate::{app::App, completion, tables::video::short_id};
 
 const AFTER_HELP: &str = "\
 Examples:
-  vsctl video viewers @last ana,ben
+  vsctl video viewers @last ana,group:family
   vsctl video viewers @last --everyone
 
-Its owner, operators and admins always see it, and so do those with a link.";
+Its owner, operators and admins always see it, and so do those with a link.
+The viewers of its folders hold too. If they keep somebody out whom you name, it
+asks first, and offers to move the video.";
 
 /// Choose the accounts that see a video
 #[derive(Args, Debug)]
@@ -26,8 +30,8 @@ pub(crate) struct ViewersArgs {
     /// Id, unique prefix, exact title or @last
     #[arg(value_name = "ID", add = ArgValueCompleter::new(completion::videos))]
     id: String,
-    /// Only these accounts
-    #[arg(value_delimiter = ',', group = "audience")]
+    /// Only these accounts, and groups as group:NAME
+    #[arg(value_delimiter = ',', value_parser = list_item(), group = "audience")]
     names: Vec<String>,
     /// No other account
     #[arg(long, group = "audience")]
@@ -35,25 +39,92 @@ pub(crate) struct ViewersArgs {
     /// Every account
     #[arg(long, group = "audience")]
     everyone: bool,
+    /// Also move it into this folder
+    #[arg(long, value_name = "PATH")]
+    move_to: Option<String>,
 }
 
 /// Runs `vsctl video viewers`.
 pub(crate) async fn run(args: ViewersArgs, app: &App) -> anyhow::Result<Exit> {
-    let audience = if args.everyone {
-        "every account".to_owned()
-    } else if args.nobody {
-        "its owner only".to_owned()
-    } else {
-        format!("its owner and {}", args.names.join(", "))
-    };
+    // A node of an earlier release would set the viewers, and not move the video.
+    if args.move_to.is_some() {
+        require_groups_version(app).await?;
+    }
 
     let video = app.resolve_video(&args.id).await?;
-    let names = if args.everyone { None } else { Some(args.names) };
-    let title = set_viewers(video, names, app).await?;
+    let found =
+        app.query(v1::GetVideoRequest { video, ..Default::default() }, rpc!(meta.get_video));
+    let video = found.await?.video.unwrap_or_default();
+    let mut request = v1::SetViewersRequest {
+        video: video.id.clone(),
+        private: !args.everyone,
+        viewers: args.names,
+        move_to: args.move_to,
+        dry_run: true,
+    };
 
-    let what = sanitize(&format!("{title} visible to {audience}"));
-    app.print_change(&format!("make {what}"), &format!("made {what}"));
+    let plan = app.query(request.clone(), rpc!(access.set_viewers)).await?;
+    if let Some(shortfall) = plan.shortfall {
+        request = settle(shortfall, request, app).await?;
+    }
+    if !app.dry_run {
+        let request = v1::SetViewersRequest { dry_run: false, ..request };
+        app.mutate(request, rpc!(access.set_viewers)).await?;
+    }
+
+    let what = sanitize(&format!("the viewers of {}", video.title));
+    app.print_change(&format!("set {what}"), &format!("set {what}"));
+    seen_by::print_for_videos(&[video.id], app).await;
     Ok(Exit::Ok)
+}
+
+/// What to do instead of a change that would not let in all whom it names: the move that would, if
+/// a person agrees, and the change as it is with `--yes`.
+async fn settle(
+    shortfall: v1::Shortfall,
+    request: v1::SetViewersRequest,
+    app: &App,
+) -> Result<v1::SetViewersRequest, Failure> {
+    let what = sanitize(&shortfall.what);
+    let offer = shortfall.move_to.map(|folder| v1::SetViewersRequest {
+        private: shortfall.viewers.is_some(),
+        viewers: shortfall.viewers.unwrap_or_default().names,
+        move_to: Some(FolderPath::of_tag(&folder).to_string()),
+        ..request.clone()
+    });
+
+    if let Some(offer) = offer.as_ref().filter(|_| app.asks()) {
+        let folder = offer.move_to.as_deref().unwrap_or_default();
+        let people = if offer.private { offer.viewers.join(", ") } else { "everyone".to_owned() };
+        app.print_message(&format!("! {what}"));
+        app.confirm(&sanitize(&format!("move it to {folder} instead, for {people}?"))).await?;
+        return Ok(offer.clone());
+    }
+
+    if !app.dry_run {
+        let refuse = |failure: Failure| match &offer {
+            Some(offer) => {
+                failure.hint(format!("this would work: `{}`; or add `--yes`", command_for(offer)))
+            }
+            None => failure,
+        };
+        app.confirm(&format!("{what}; go on?")).await.map_err(refuse)?;
+    }
+    app.print_message(&format!("! {what}"));
+    Ok(request)
+}
+
+fn command_for(request: &v1::SetViewersRequest) -> String {
+    let viewers = if request.private {
+        shell_quote(&request.viewers.join(","))
+    } else {
+        "--everyone".to_owned()
+    };
+    let folder = shell_quote(request.move_to.as_deref().unwrap_or_default());
+    sanitize(&format!(
+        "vsctl video viewers {} {viewers} --move-to={folder}",
+        short_id(&request.video)
+    ))
 }
 
 /// Makes a video private, with these viewers, or with None shows it to every account. Returns its
@@ -67,6 +138,7 @@ pub(crate) async fn set_viewers(
         video,
         private: names.is_some(),
         viewers: names.unwrap_or_default(),
+        move_to: None,
         dry_run: app.dry_run,
     };
     Ok(app.mutate(request, rpc!(access.set_viewers)).await?.title)

@@ -41,6 +41,15 @@ pub(super) struct SavedAccess {
     links: Vec<Link>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     folders: Vec<FolderViewers>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    groups: Vec<Group>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct Group {
+    name: String,
+    members: Vec<String>,
+    created_at_ms: u64,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -64,6 +73,11 @@ struct Account {
     issuer: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     subject: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    display_name: String,
+    /// The folders of a limited account. Its role says whether it is one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    only: Vec<String>,
     /// It was no longer in the library at the last run.
     is_removed: bool,
 }
@@ -198,6 +212,9 @@ async fn fetch(cluster: &str, app: &App) -> Result<Option<SavedAccess>, Failure>
         for v1::SavedFolderViewers { folder, owner, viewers, set_at_ms } in page.folders {
             saved.folders.push(FolderViewers { folder, owner, viewers, set_at_ms });
         }
+        for v1::SavedGroup { name, members, created_at_ms } in page.groups {
+            saved.groups.push(Group { name, members, created_at_ms });
+        }
         for link in page.links {
             saved.links.push(Link::from_wire(link)?);
         }
@@ -315,6 +332,18 @@ fn print_restored(restored: v1::RestoreAccessResponse, mut left_out: Vec<String>
             &format!("restored {accounts} and {links}"),
         );
     }
+    if restored.groups_added > 0 {
+        let what = counted(restored.groups_added, "group");
+        app.print_change(&format!("restore {what}"), &format!("restored {what}"));
+    }
+    if !restored.accounts_limited.is_empty() {
+        let what = sanitize(&format!("{} to their folders", restored.accounts_limited.join(", ")));
+        app.print_change(&format!("limit {what}"), &format!("limited {what}"));
+    }
+    for group in &restored.groups_narrowed {
+        let what = sanitize(&format!("the members of group:{group} that the backup does not have"));
+        app.print_change(&format!("remove {what}"), &format!("removed {what}"));
+    }
     if restored.folders_added > 0 {
         let what = format!("the viewers of {}", counted(restored.folders_added, "folder"));
         app.print_change(&format!("restore {what}"), &format!("restored {what}"));
@@ -336,7 +365,8 @@ fn print_restored(restored: v1::RestoreAccessResponse, mut left_out: Vec<String>
 }
 
 fn has_additions(answer: &v1::RestoreAccessResponse) -> bool {
-    !answer.accounts_added.is_empty() || answer.links_added > 0 || answer.folders_added > 0
+    !answer.accounts_added.is_empty()
+        || answer.links_added + answer.folders_added + answer.groups_added > 0
 }
 
 /// Whether `save` would replace accounts or links of another library that this one could still
@@ -382,6 +412,10 @@ async fn send(
     for FolderViewers { folder, owner, viewers, set_at_ms } in saved.folders {
         folders.push(v1::SavedFolderViewers { folder, owner, viewers, set_at_ms });
     }
+    let mut groups = Vec::new();
+    for Group { name, members, created_at_ms } in saved.groups {
+        groups.push(v1::SavedGroup { name, members, created_at_ms });
+    }
     let mut total = v1::RestoreAccessResponse::default();
 
     loop {
@@ -392,6 +426,7 @@ async fn send(
             accounts: std::mem::take(&mut accounts),
             links: page,
             folders: std::mem::take(&mut folders),
+            groups: std::mem::take(&mut groups),
             removed_accounts: wanted.to_vec(),
             is_last: links.is_empty(),
             dry_run,
@@ -403,6 +438,9 @@ async fn send(
         total.accounts_removed.extend(answer.accounts_removed);
         total.links_added += answer.links_added;
         total.folders_added += answer.folders_added;
+        total.groups_added += answer.groups_added;
+        total.accounts_limited.extend(answer.accounts_limited);
+        total.groups_narrowed.extend(answer.groups_narrowed);
         if links.is_empty() {
             return Ok(total);
         }
@@ -411,23 +449,16 @@ async fn send(
 
 impl From<v1::SavedAccount> for Account {
     fn from(account: v1::SavedAccount) -> Self {
-        let v1::SavedAccount {
-            name,
-            role,
-            password_hash,
-            quota_bytes,
-            created_at_ms,
-            issuer,
-            subject,
-        } = account;
         Self {
-            name,
-            role,
-            password_hash,
-            quota_bytes,
-            created_at_ms,
-            issuer,
-            subject,
+            name: account.name,
+            role: account.role,
+            password_hash: account.password_hash,
+            quota_bytes: account.quota_bytes,
+            created_at_ms: account.created_at_ms,
+            issuer: account.issuer,
+            subject: account.subject,
+            display_name: account.display_name,
+            only: account.only,
             is_removed: false,
         }
     }
@@ -435,10 +466,17 @@ impl From<v1::SavedAccount> for Account {
 
 impl From<Account> for v1::SavedAccount {
     fn from(account: Account) -> Self {
-        let Account {
-            name, role, password_hash, quota_bytes, created_at_ms, issuer, subject, ..
-        } = account;
-        Self { name, role, password_hash, quota_bytes, created_at_ms, issuer, subject }
+        Self {
+            name: account.name,
+            role: account.role,
+            password_hash: account.password_hash,
+            quota_bytes: account.quota_bytes,
+            created_at_ms: account.created_at_ms,
+            issuer: account.issuer,
+            subject: account.subject,
+            display_name: account.display_name,
+            only: account.only,
+        }
     }
 }
 

@@ -24,6 +24,7 @@ impl AddedTracks {
             video: manifest.id.to_string(),
             consistency: app.consistency(),
             measure: false,
+            ..Default::default()
         };
         let detail = app.query(request, rpc!(meta.get_video)).await?;
         let lost = lost_tracks(&detail);

@@ -8,7 +8,7 @@ use vs_client::rpc;
 use vs_core::{
     error::{ErrorCode, Exit, Failure},
     id::NodeId,
-    limit::{LIBRARY_VERSION, LIVE_VERSION},
+    limit::{GROUPS_VERSION, LIBRARY_VERSION, LIVE_VERSION},
     text::{sanitize, shell_quote_path},
 };
 use vs_wire::v1;
@@ -94,7 +94,7 @@ pub(super) async fn run(args: &RestoreArgs, app: &App) -> anyhow::Result<Exit> {
         backup: &backup,
         cluster,
         version,
-        accounts: account_names(app).await?,
+        accounts: viewer_names(version, app).await?,
         tiers: tier_names(&backup, app).await?,
         present,
         resumes_uploads: !is_unclaimed,
@@ -191,16 +191,22 @@ async fn restore_settings(
     Ok(())
 }
 
-/// None if the library refuses to list its accounts. That is no error: an operator may restore
-/// videos, but may not list accounts.
-async fn account_names(app: &App) -> Result<Option<Vec<String>>, Failure> {
-    match app.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await {
-        Ok(accounts) => Ok(Some(accounts.items.into_iter().map(|account| account.name).collect())),
+/// The names of all accounts, and `group:NAME` for each group. None if the library refuses to list
+/// its accounts. That is no error: an operator may restore videos, but may not list accounts.
+async fn viewer_names(version: u32, app: &App) -> Result<Option<Vec<String>>, Failure> {
+    let accounts = match app.query(v1::ListAccountsRequest {}, rpc!(access.list_accounts)).await {
         Err(failure) if matches!(failure.code, ErrorCode::Denied | ErrorCode::NotSupported) => {
-            Ok(None)
+            return Ok(None);
         }
-        Err(failure) => Err(failure),
+        listed => listed?.items,
+    };
+    let mut names: Vec<_> = accounts.into_iter().map(|account| account.name).collect();
+
+    if version >= GROUPS_VERSION {
+        let groups = app.query(v1::ListGroupsRequest {}, rpc!(access.list_groups)).await?.items;
+        names.extend(groups.iter().map(|group| format!("group:{}", group.name)));
     }
+    Ok(Some(names))
 }
 
 /// Warns of the tiers that the library does not have, before their videos fill its disks.

@@ -149,6 +149,7 @@ async fn is_other_video(first: &str, second: &str, app: &App) -> Result<bool, Fa
             video: app.resolve_video(typed).await?,
             consistency: app.consistency(),
             measure: false,
+            ..Default::default()
         };
         Ok::<_, Failure>(app.query(request, rpc!(meta.get_video)).await?.video.unwrap_or_default())
     };

@@ -151,6 +151,7 @@ async fn find_video_of_asset(asset: AssetId, app: &App) -> Result<String, Failur
             page_token,
             statuses: statuses.clone(),
             words: Vec::new(),
+            ..Default::default()
         };
         let page = app.query(request, rpc!(meta.list_videos)).await?;
         if let Some(video) = page.items.into_iter().find(|video| video.asset == asset.0) {

@@ -17,6 +17,7 @@ use vs_wire::v1::{self, StreamAction, StreamState};
 
 use crate::{
     app::App,
+    commands::access::seen_by,
     output::{self, human, style::Style},
     tables::{
         live::{KEYED_STREAMS, STREAMS, show_state},
@@ -153,6 +154,7 @@ async fn create(args: CreateArgs, app: &App) -> anyhow::Result<()> {
         &format!("schedule {title}"),
         &format!("scheduled {title} ({id}); its key is shown once"),
     );
+    seen_by::print_for_videos(std::slice::from_ref(&stream.video), app).await;
     print_with_key(&stream, &key, app)
 }
 

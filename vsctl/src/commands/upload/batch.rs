@@ -30,6 +30,7 @@ use super::{
 };
 use crate::{
     app::{App, command_line_without, exit_for_batch},
+    commands::access::seen_by,
     output,
     tables::video::short_id,
 };
@@ -169,6 +170,9 @@ impl Batch {
         if total > 1 || self.other_files > 0 {
             app.print_message(&self.summary(&result, total));
         }
+        let ids: Vec<_> = result.rows.iter().filter_map(|row| row.video_id.clone()).collect();
+        seen_by::print_for_videos(&ids, app).await;
+
         self.exit_code(result, total)
     }
 

@@ -84,7 +84,7 @@ impl VideoOptions {
         StoredNames { title, file_name, folder: &self.folder(), facts: &self.facts }.naming()
     }
 
-    fn folder_tag(&self) -> Option<&v1::Tag> {
+    pub(super) fn folder_tag(&self) -> Option<&v1::Tag> {
         self.tags.iter().find(|tag| tag.key == FOLDER_TAG)
     }
 

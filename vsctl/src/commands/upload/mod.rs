@@ -7,6 +7,7 @@
 
 mod append;
 pub(crate) mod batch;
+mod beside;
 mod content;
 mod details;
 mod duplicate;
@@ -182,6 +183,10 @@ pub(crate) async fn run(args: UploadArgs, app: &App) -> anyhow::Result<Exit> {
         String::new()
     };
     options.base_folder = existing_spelling(options.base_folder, app).await;
+    if args.recursive && args.folder.is_none() && options.folder_tag().is_none() {
+        options.base_folder =
+            beside::base_folder(&inputs, &args.paths, options.private, app).await?;
+    }
     if options.on_duplicate == OnDuplicate::New && options.redundancy != Redundancy::Auto {
         app.print_message(
             "! --redundancy is for new bytes: a duplicate shares the chunks and the scheme of the \

@@ -124,8 +124,20 @@ pub(crate) async fn upload_file(
         .notices
         .extend(session.notices.iter().map(|notice| format!("{}: {notice}", input.name())));
 
+    // The library has the bytes in a video that this account is not told of.
+    let is_new_video = is_new_video || session.is_added;
+    outcome.is_new_video = is_new_video;
+    if session.is_of_another {
+        outcome.notices.push(format!(
+            "{}: that video is of another account, and nothing was added; for one of your own: \
+             `--on-duplicate new`",
+            input.name()
+        ));
+    }
+
     // Its subtitles or its description may have been removed on purpose.
-    if session.deduplicated && transfer.options.on_duplicate == OnDuplicate::Leave {
+    let is_left = session.deduplicated && transfer.options.on_duplicate == OnDuplicate::Leave;
+    if is_left || session.is_of_another {
         outcome.session = Some(session);
         return outcome;
     }
@@ -297,6 +309,12 @@ async fn upload_input(
         }
     }
 
+    // This is not part of the key of a resume record, so an upload can go on without the terminal.
+    let is_restored = options.restored.file_name.is_some();
+    if app.can_prompt && options.on_duplicate == OnDuplicate::Skip && !is_restored {
+        options.on_duplicate = OnDuplicate::Show;
+    }
+
     // A session that the user named comes first, then that of an earlier run, then a new one.
     let upload = transfer
         .session
@@ -452,7 +470,7 @@ impl UploadOutcome {
         let session = self.session.as_ref().filter(|session| session.deduplicated)?;
         Some(match session.restored {
             true => "restored from the trash".to_owned(),
-            false if self.is_new_video => DUPLICATE.to_owned(),
+            false if self.is_new_video => format!("added as a new video; {DUPLICATE}"),
             false => format!("{DUPLICATE}, as \"{}\"", sanitize(&session.title)),
         })
     }

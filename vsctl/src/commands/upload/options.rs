@@ -26,6 +26,9 @@ pub(crate) enum OnDuplicate {
     /// For `--watch`: return the existing video without changing or restoring it
     #[value(skip)]
     Leave,
+    /// For a terminal: as `Skip`, and a video of another account counts too if the user sees it
+    #[value(skip)]
+    Show,
 }
 
 impl From<OnDuplicate> for v1::OnDuplicate {
@@ -35,6 +38,7 @@ impl From<OnDuplicate> for v1::OnDuplicate {
             OnDuplicate::New => Self::New,
             OnDuplicate::Error => Self::Error,
             OnDuplicate::Leave => Self::Leave,
+            OnDuplicate::Show => Self::Show,
         }
     }
 }

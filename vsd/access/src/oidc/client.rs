@@ -11,6 +11,7 @@ use vsd_base::config::is_safe_url;
 const TIMEOUT: Duration = Duration::from_secs(10);
 const ANSWER_BYTES_MAX: usize = 1 << 20;
 const ERROR_CHARS_MAX: usize = 300;
+const REDIRECTS_MAX: usize = 3;
 
 /// One request. With a form it is a `POST`.
 #[derive(Default)]
@@ -23,6 +24,8 @@ pub(super) struct Query<'a> {
 pub(super) struct Answer {
     url: Uri,
     status: StatusCode,
+    /// Where a redirect leads.
+    location: Option<String>,
     body: Bytes,
 }
 
@@ -67,14 +70,20 @@ impl Query<'_> {
                 failed(format!("{url} has not answered in {} s", TIMEOUT.as_secs()))
             }
         })?;
-        Ok(Answer { url, status: answer.status(), body: answer.into_body() })
+
+        let location = answer.headers().get(header::LOCATION).and_then(|it| it.to_str().ok());
+        let location = location.filter(|_| answer.status().is_redirection()).map(str::to_owned);
+        Ok(Answer { url, status: answer.status(), location, body: answer.into_body() })
     }
 }
 
 impl Answer {
-    /// RFC 6749 (5.2) has one error for wrong credentials, and one for a client that may not use codes.
+    /// RFC 6749 (5.2) has one error for wrong credentials, and one for a client that may not use
+    /// codes. Pocket ID has words of its own for a wrong secret.
     pub(super) fn refuses_client(&self) -> bool {
-        matches!(self.refusal().error.as_str(), "invalid_client" | "unauthorized_client")
+        let error = self.refusal().error.to_ascii_lowercase();
+        matches!(error.as_str(), "invalid_client" | "unauthorized_client")
+            || error.contains("client secret")
     }
 
     /// Any word counts, since providers differ in theirs. The error page of a proxy has none.
@@ -93,13 +102,37 @@ impl Answer {
     }
 
     pub(super) fn parse<T: DeserializeOwned>(&self) -> Result<T, Failure> {
-        let Self { url, status, body } = self;
+        let Self { url, status, body, .. } = self;
         if !status.is_success() {
             return Err(failed(self.summary()));
         }
         serde_json::from_slice(body)
             .map_err(|error| failed(format!("the answer of {url} is not valid: {error}")))
     }
+}
+
+/// Reads a document that the provider publishes. No secret is sent, so redirects are followed.
+pub(super) async fn fetch_document<T: DeserializeOwned>(
+    url: &str,
+    authorities_pem: &str,
+) -> Result<T, Failure> {
+    let mut url = url.to_owned();
+    for _ in 0..=REDIRECTS_MAX {
+        let answer = Query { url: &url, ..Query::default() }.send(authorities_pem).await?;
+        let Some(location) = &answer.location else { return answer.parse() };
+
+        let scheme = answer.url.scheme_str().unwrap_or_default();
+        let host = answer.url.authority().map_or("", |host| host.as_str());
+        url = if location.starts_with('/') {
+            format!("{scheme}://{host}{location}")
+        } else {
+            location.clone()
+        };
+        if scheme == "https" && !url.starts_with("https:") {
+            return Err(failed(format!("{} redirects to a URL without TLS", answer.url)));
+        }
+    }
+    Err(failed(format!("it redirects more than {REDIRECTS_MAX} times, last to {url}")))
 }
 
 pub(super) fn checked_url(url: &str) -> Result<Uri, Failure> {

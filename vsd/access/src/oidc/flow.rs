@@ -34,6 +34,7 @@ pub const ATTEMPT_LIFETIME: Duration = Duration::from_secs(900);
 /// Browsers drop a cookie of more than 4 KiB.
 const NEXT_BYTES_MAX: usize = 2_000;
 const ERROR_CHARS_MAX: usize = 64;
+const DESCRIPTION_CHARS_MAX: usize = 500;
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// A log-in that a browser has begun.
@@ -68,9 +69,19 @@ pub struct Callback {
     code: String,
     state: String,
     error: Option<String>,
+    error_description: String,
 }
 
 opaque_debug!(Callback);
+
+/// What a provider that works says of itself.
+#[derive(Debug)]
+pub struct Probed {
+    pub keys: usize,
+    /// Those of `oidc.scopes` that it does not list. Some providers refuse every log-in that asks
+    /// for one of them.
+    pub unknown_scopes: Vec<String>,
+}
 
 #[derive(Deserialize)]
 struct Tokens {
@@ -133,6 +144,14 @@ impl Provider {
     pub async fn finish(&self, attempt: &Attempt, callback: &Callback) -> Result<Person, Failure> {
         if let Some(error) = &callback.error {
             let error: String = error.chars().take(ERROR_CHARS_MAX).collect();
+            // Anybody can write the description into a link, so the page does not show it.
+            let description: String =
+                callback.error_description.chars().take(DESCRIPTION_CHARS_MAX).collect();
+            tracing::warn!(
+                ?error,
+                ?description,
+                "the provider of oidc.issuer has refused a log-in"
+            );
             return Err(Failure::new(ErrorCode::Denied, "the provider has not logged you in")
                 .because(format!("it says `{error}`")));
         }
@@ -161,12 +180,15 @@ impl Provider {
             }
             claims.fill_in(more);
         }
-        claims.person(&self.config)
+
+        // Providers leave out the claim for somebody who is in no group.
+        let person = claims.person(&self.config)?;
+        Ok(Person { groups: Some(person.groups.unwrap_or_default()), ..person })
     }
 
-    /// Checks now that the provider answers and knows this client. Returns how many keys it has.
+    /// Checks now that the provider answers and knows this client.
     #[boxed]
-    pub async fn probe(&self) -> Result<usize, Failure> {
+    pub async fn probe(&self) -> Result<Probed, Failure> {
         let published = self.fetch().await?;
 
         // The code is made up, so the provider refuses either the code or the client.
@@ -183,7 +205,11 @@ impl Provider {
         if !answer.is_oauth_error() {
             return Err(failed(answer.summary()));
         }
-        Ok(published.keys.len())
+
+        let mut unknown_scopes = self.config.scopes.clone();
+        let supported = &published.discovery.scopes_supported;
+        unknown_scopes.retain(|scope| supported.as_ref().is_some_and(|all| !all.contains(scope)));
+        Ok(Probed { keys: published.keys.len(), unknown_scopes })
     }
 
     async fn redeem(

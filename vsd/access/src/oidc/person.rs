@@ -1,24 +1,28 @@
-//! Reads from the provider's claims who somebody is, and which role they have.
+//! Reads from the provider's claims who somebody is, and which role and groups they have.
+//!
+//! Invariant: an e-mail address that the provider has not verified gives no role and no group.
+
+use std::collections::BTreeSet;
 
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use unicode_normalization::UnicodeNormalization;
-use vs_core::{
-    error::{ErrorCode, Failure},
-    text::fold,
-};
+use vs_core::error::{ErrorCode, Failure};
 use vsd_base::{config::OidcConfig, opaque_debug};
 use vsd_core_state::meta::table::{
     AccountRole,
-    accounts::{ExternalId, NAME_CHARS_MAX, is_name_char},
+    accounts::ExternalId,
+    groups::{PROVIDER_PREFIX, is_group_name},
 };
 
-use crate::jwt::check::refused;
+use crate::{
+    jwt::check::refused,
+    names::{account_name_for, reported_display_name},
+};
 
-/// Leaves room for the number that a second person of this name gets.
-const WISHED_NAME_CHARS_MAX: usize = NAME_CHARS_MAX - "-1000".len();
 /// A person in a large directory can have hundreds.
 const LOGGED_GROUPS_MAX: usize = 20;
+const EMAIL: &str = "email";
+const EMAIL_VERIFIED: &str = "email_verified";
 
 /// What the provider says in a token, or at its endpoint for user information.
 #[derive(Deserialize)]
@@ -46,6 +50,9 @@ pub struct Person {
     /// Only for a new account. It identifies nobody.
     pub name: String,
     pub role: AccountRole,
+    pub(crate) display_name: Option<String>,
+    /// By the names that they have here. `None` if the provider has not sent that claim.
+    pub(crate) groups: Option<BTreeSet<String>>,
     /// When the provider has said so.
     pub(crate) issued_s: u64,
 }
@@ -60,10 +67,13 @@ impl Claims {
         let role = self.role(config).ok_or_else(|| {
             let claim = &config.role_claim;
             let why = match self.named(claim) {
+                Some(_) if self.is_unverified(claim) => {
+                    "the provider has not verified the e-mail address".to_owned()
+                }
                 Some(_) => format!("the claim `{claim}` names no group that has one"),
                 None => format!("the provider has sent no claim `{claim}`"),
             };
-            let groups: Vec<_> = self.groups(config).take(LOGGED_GROUPS_MAX).collect();
+            let groups: Vec<_> = self.values(claim).into_iter().take(LOGGED_GROUPS_MAX).collect();
             tracing::warn!(name, why, ?groups, "a person of oidc.issuer has no role");
             Failure::new(ErrorCode::Denied, "this person has no role in the library")
                 .because(why)
@@ -73,16 +83,24 @@ impl Claims {
             id: ExternalId { issuer: config.issuer.clone(), subject: self.sub.clone() },
             name,
             role,
+            display_name: self.text("name").map(reported_display_name),
+            groups: self.groups(config),
             issued_s: self.iat,
         })
     }
 
     pub(super) fn is_complete(&self, config: &OidcConfig) -> bool {
-        self.preferred_username.is_some() && self.named(&config.role_claim).is_some()
+        let has_groups = config.group_claim.is_empty() || self.named(&config.group_claim).is_some();
+        self.preferred_username.is_some() && self.named(&config.role_claim).is_some() && has_groups
     }
 
     /// Adds those claims of `more` that are missing.
-    pub(super) fn fill_in(&mut self, more: Self) {
+    pub(super) fn fill_in(&mut self, mut more: Self) {
+        // What the provider says of one address must not vouch for another.
+        if self.others.get(EMAIL).is_some_and(|own| Some(own) != more.others.get(EMAIL)) {
+            more.others.remove(EMAIL_VERIFIED);
+        }
+
         self.preferred_username = self.preferred_username.take().or(more.preferred_username);
         for (name, value) in more.others {
             self.others.entry(name).or_insert(value);
@@ -97,38 +115,57 @@ impl Claims {
         })
     }
 
-    fn groups(&self, config: &OidcConfig) -> impl Iterator<Item = &str> {
-        let groups = match self.named(&config.role_claim) {
-            Some(Value::Array(several)) => several.as_slice(),
-            Some(one) => std::slice::from_ref(one),
-            None => &[],
-        };
-        groups.iter().filter_map(Value::as_str)
+    fn text(&self, claim: &str) -> Option<&str> {
+        self.others.get(claim)?.as_str()
+    }
+
+    /// Whether the claim is an e-mail address that the provider does not vouch for. Some providers
+    /// send that flag as text.
+    fn is_unverified(&self, claim: &str) -> bool {
+        let flag = self.others.get(EMAIL_VERIFIED);
+        claim == EMAIL && !flag.is_some_and(|flag| *flag == true || *flag == "true")
+    }
+
+    /// The names in a claim, which has one, a list of them, or like Zitadel an object with them as
+    /// its keys.
+    fn values(&self, claim: &str) -> Vec<&str> {
+        match self.named(claim).filter(|_| !self.is_unverified(claim)) {
+            Some(Value::Array(several)) => several.iter().filter_map(Value::as_str).collect(),
+            Some(Value::Object(by_name)) => by_name.keys().map(String::as_str).collect(),
+            Some(Value::String(one)) => vec![one],
+            _ => Vec::new(),
+        }
+    }
+
+    fn groups(&self, config: &OidcConfig) -> Option<BTreeSet<String>> {
+        self.named(&config.group_claim)?;
+        let names = self.values(&config.group_claim).into_iter();
+        let names = names.map(|name| format!("{PROVIDER_PREFIX}{name}"));
+        Some(names.filter(|name| is_group_name(name)).collect())
     }
 
     /// The highest role that one of the person's groups has.
     fn role(&self, config: &OidcConfig) -> Option<AccountRole> {
-        let is_member = |name: &String| self.groups(config).any(|group| group == name);
+        let groups = self.values(&config.role_claim);
+        let is_member = |name: &String| groups.contains(&name.as_str());
 
         let roles = [
             (AccountRole::Admin, &config.admins),
             (AccountRole::Operator, &config.operators),
+            (AccountRole::Editor, &config.editors),
             (AccountRole::Uploader, &config.uploaders),
             (AccountRole::Viewer, &config.viewers),
         ];
         roles.into_iter().find(|(_, names)| names.iter().any(is_member)).map(|(role, _)| role)
     }
 
+    /// Google sends no user name, and its subjects are long numbers.
     fn name(&self) -> String {
-        let wished = fold(self.preferred_username.as_ref().unwrap_or(&self.sub)).replace(' ', ".");
-        let allowed = wished.nfd().filter(|c| is_name_char(*c));
-
-        // A name that begins with a dash would be read as a flag.
-        let name: String = allowed
-            .skip_while(|c| !c.is_ascii_alphanumeric())
-            .take(WISHED_NAME_CHARS_MAX)
-            .collect();
-        if name.is_empty() { "user".to_owned() } else { name }
+        let before_at = |address: &'_ str| address.split('@').next().map(str::to_owned);
+        let wished = (self.preferred_username.clone())
+            .or_else(|| before_at(self.text(EMAIL)?))
+            .or_else(|| self.text("name").map(str::to_owned));
+        account_name_for(wished.as_ref().unwrap_or(&self.sub))
     }
 }
 
@@ -160,5 +197,65 @@ mod tests {
             let config = OidcConfig { role_claim: claim.to_owned(), ..OidcConfig::default() };
             assert_eq!(claims.role(&config), role, "{claim}");
         }
+    }
+
+    fn person_of(claims: Value, config: &OidcConfig) -> Result<Person, Failure> {
+        serde_json::from_value::<Claims>(claims).expect("they are claims").person(config)
+    }
+
+    fn by_address() -> OidcConfig {
+        let editors = vec!["joerg@example.org".to_owned()];
+        OidcConfig { role_claim: EMAIL.to_owned(), editors, ..OidcConfig::default() }
+    }
+
+    #[test]
+    fn a_person_of_google_is_named_after_their_address() {
+        let claims = json!({
+            "sub": "110169484474386276334",
+            "email": "joerg@example.org",
+            "email_verified": true,
+            "name": "Jörg\u{202e} Lee",
+        });
+
+        let person = person_of(claims, &by_address()).expect("the address has a role");
+
+        assert_eq!((person.name.as_str(), person.role), ("joerg", AccountRole::Editor));
+        assert_eq!(person.display_name.as_deref(), Some("Jörg Lee"));
+    }
+
+    #[test]
+    fn an_address_that_is_not_verified_gives_no_role() {
+        for flag in [json!(false), json!("false"), Value::Null] {
+            let claims = json!({"sub": "7", "email": "joerg@example.org", "email_verified": flag});
+            let refused = person_of(claims, &by_address()).expect_err("it is not verified");
+            assert!(refused.to_string().contains("has not verified"), "{refused}");
+        }
+    }
+
+    #[test]
+    fn the_verification_of_another_address_does_not_count() {
+        let parse = |claims| serde_json::from_value::<Claims>(claims).expect("they are claims");
+        let mut claims = parse(json!({"sub": "7", "email": "joerg@example.org"}));
+
+        claims
+            .fill_in(parse(json!({"sub": "7", "email": "x@example.org", "email_verified": true})));
+
+        assert_eq!(claims.role(&by_address()), None);
+    }
+
+    #[test]
+    fn the_roles_of_zitadel_are_the_keys_of_an_object() {
+        let claim = "urn:zitadel:iam:org:project:roles";
+        let claims = json!({"sub": "7", claim: {"vs-editors": {"1": "example.org"}, "7b": {}}});
+        let config = OidcConfig {
+            role_claim: claim.to_owned(),
+            group_claim: claim.to_owned(),
+            ..OidcConfig::default()
+        };
+
+        let person = person_of(claims, &config).expect("it has a role");
+
+        assert_eq!(person.role, AccountRole::Editor);
+        assert_eq!(person.groups, Some(["sso:7b", "sso:vs-editors"].map(str::to_owned).into()));
     }
 }

@@ -16,7 +16,7 @@ use vs_core::{error::Failure, sync::lock};
 use vsd_base::config::{Config, OidcConfig};
 
 use super::{
-    client::{Query, checked_url, failed},
+    client::{checked_url, failed, fetch_document},
     person::Claims,
 };
 use crate::jwt::check::{Unverified, refused};
@@ -35,6 +35,7 @@ pub(super) struct Discovery {
     pub(super) authorization_endpoint: String,
     pub(super) token_endpoint: String,
     pub(super) userinfo_endpoint: Option<String>,
+    pub(super) scopes_supported: Option<Vec<String>>,
 }
 
 /// Each key is parsed by itself, so that one of an unknown kind does not hide the others.
@@ -157,8 +158,7 @@ impl Provider {
     pub(super) async fn fetch(&self) -> Result<Published, Failure> {
         let issuer = &self.config.issuer;
         let url = &format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
-        let discovery: Discovery =
-            Query { url, ..Query::default() }.send_and_parse(&self.authorities_pem).await?;
+        let discovery: Discovery = fetch_document(url, &self.authorities_pem).await?;
         if discovery.issuer != *issuer {
             return Err(failed(format!(
                 "it calls itself `{}`, and oidc.issuer is `{issuer}`",
@@ -167,9 +167,7 @@ impl Provider {
         }
         checked_url(&discovery.authorization_endpoint)?;
 
-        let raw: RawKeys = Query { url: &discovery.jwks_uri, ..Query::default() }
-            .send_and_parse(&self.authorities_pem)
-            .await?;
+        let raw: RawKeys = fetch_document(&discovery.jwks_uri, &self.authorities_pem).await?;
         let mut keys: Vec<Jwk> =
             raw.keys.into_iter().filter_map(|key| serde_json::from_value(key).ok()).collect();
         keys.retain(|key| key.common.public_key_use != Some(PublicKeyUse::Encryption));

@@ -4,8 +4,11 @@ use vs_core::{error::ErrorCode, hash::Hash, id::AccountId};
 use vsd_base::web_address::WebAddress;
 use vsd_cluster::testing::call_of;
 use vsd_core_state::{
-    access::caller::Caller,
-    meta::{AccessCommand, AccountChanges, table::TlsStage},
+    access::caller::{Caller, TokenHolder},
+    meta::{
+        AccessCommand, AccountChanges,
+        table::{AccountRole, Grant, TlsStage, TokenRecord},
+    },
 };
 use vsd_library::{library::describe::viewer_names, testing::TempLibrary};
 use vsd_meta::testing::propose_accepted;
@@ -13,7 +16,7 @@ use vsd_meta::testing::propose_accepted;
 use super::*;
 use crate::logins::Logins;
 
-/// A library with three accounts, and the video "Party", which `ana` and `ben` see.
+/// A library with three editors, and the video "Party", which `ana` and `ben` see.
 struct Household {
     service: AccessService,
     call: Call,
@@ -24,13 +27,16 @@ impl Household {
     async fn new() -> Self {
         let library = TempLibrary::new().await;
         let meta = library.node.meta.clone();
-        library.add_video("Party").await;
+        let party = library.add_video("Party").await;
 
         let account = |number| AccountId::from_random([number; 16]);
         let add = |number, name: &str| AccessCommand::AccountAdd {
             account: account(number),
             name: name.to_owned(),
-            changes: AccountChanges::default(),
+            changes: AccountChanges {
+                role: Some(AccountRole::Editor),
+                ..AccountChanges::default()
+            },
         };
         let authority = Hash([9; 32]);
         for command in [
@@ -51,7 +57,10 @@ impl Household {
             web_address: WebAddress::new(config),
         };
         let call = call_of(Caller::Anybody);
-        service.choose_viewers(&call, "Party", chosen(&["ana", "ben"])).await.expect("accepted");
+        service
+            .store_viewers(&call, party, chosen(&["ana", "ben"]), false)
+            .await
+            .expect("accepted");
         Self { service, call: call_of(Caller::Anybody), library }
     }
 
@@ -132,4 +141,17 @@ async fn an_edit_of_another_revision_changes_nothing() {
 
     assert_eq!(refused.code, ErrorCode::Conflict);
     assert_eq!(household.viewers("Party").await, ["ana", "ben"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_editor_who_shuts_itself_out_still_makes_its_whole_edit() {
+    let mut household = Household::new().await;
+    let ben = household.service.meta.local().view().account_named("ben").expect("readable");
+    let account = ben.expect("it exists");
+    let token = TokenRecord::new(Hash([2; 32]), Grant::Session, Some(account.id), "");
+    household.call = call_of(Caller::Token(Box::new(TokenHolder { token, account })));
+
+    household.edit(retitle("Feast"), chosen(&["cem"])).await.expect("accepted");
+
+    assert_eq!(household.viewers("Feast").await, ["cem"]);
 }

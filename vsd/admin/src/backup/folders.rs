@@ -3,16 +3,18 @@
 //! Invariant: no account sees a restored video that did not see it before, even if the viewers of
 //! its folder are not restored.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use vs_core::{error::Failure, id::AccountId, library::folder::FolderPath};
 use vs_wire::v1;
-use vsd_core_state::meta::{LibraryCommand, View, table::FolderRules};
+use vsd_core_state::meta::{
+    LibraryCommand, View,
+    table::{Directory, FolderRules, Principals, VideoAccess},
+};
 use vsd_library::library::describe::viewer_names;
 
-type IdsByName = BTreeMap<String, AccountId>;
-/// The accounts that may see a folder or a video. `None` means every account.
-type Viewers = Option<BTreeSet<AccountId>>;
+use super::people::IdsByName;
+
+/// The accounts and groups that may see a folder or a video. `None` means every account.
+type Viewers = Option<Principals>;
 
 /// All rules but those of removed uploaders.
 pub(super) fn save(view: &View<'_>) -> Result<Vec<v1::SavedFolderViewers>, Failure> {
@@ -42,28 +44,27 @@ pub(super) fn restore_command(
     ids: &IdsByName,
 ) -> Option<LibraryCommand> {
     let folder = FolderPath::of_tag(&saved.folder);
-    let owner = if saved.owner.is_empty() { None } else { Some(*ids.get(&saved.owner)?) };
+    let owner = if saved.owner.is_empty() { None } else { Some(ids.account(&saved.owner)?) };
     let is_new = !present.rules.iter().any(|rule| rule.folder == folder && rule.owner == owner);
 
-    let viewers = Some(ids_of(&saved.viewers, ids));
+    let viewers = Some(ids.viewers(&saved.viewers));
     is_new.then_some(LibraryCommand::FolderViewersSet { folder, owner, viewers })
 }
 
 /// The viewers to give a restored video: those that it had itself, if its folders keep out the
 /// others as before. Otherwise it is limited to those who `saw` it.
 pub(super) fn own_viewers(
+    view: &View<'_>,
+    folder: &FolderPath,
+    owner: Option<AccountId>,
+    own: Viewers,
     saw: Viewers,
-    settings: &v1::VideoSettings,
-    of_folders: Viewers,
-    ids: &IdsByName,
-) -> Viewers {
-    let (Some(before), Some(mut would_see)) = (&saw, of_folders) else { return saw };
+) -> Result<Viewers, Failure> {
+    let rules = view.folder_rules()?;
+    let is_covered = rules.covering(folder, owner).next().is_some();
+    let Some(before) = saw.as_ref().filter(|_| is_covered) else { return Ok(saw) };
 
-    let own = settings.viewers.as_ref().map(|viewers| ids_of(&viewers.names, ids));
-    would_see.retain(|id| own.as_ref().is_none_or(|own| own.contains(id)));
-    if would_see.is_subset(before) { own } else { saw }
-}
-
-fn ids_of(names: &[String], ids: &IdsByName) -> BTreeSet<AccountId> {
-    names.iter().filter_map(|name| ids.get(name).copied()).collect()
+    let access = VideoAccess { owner, viewers: own, is_confined: false };
+    let would_see = rules.viewers(view, &Directory::default(), folder, &access)?;
+    Ok(if would_see.is_some_and(|now| now.is_subset(before)) { access.viewers } else { saw })
 }

@@ -9,26 +9,28 @@ mod folders;
 pub(crate) mod known;
 pub mod nightly;
 mod nightly_child;
+mod people;
 pub(crate) mod watching;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use argon2::password_hash::phc::PasswordHash;
 use vs_core::{
     error::{ErrorCode, Failure},
     hash::Hash,
-    id::{AccountId, ClusterId},
+    id::{AccountId, ClusterId, PrincipalId},
     library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
 };
 use vs_wire::v1;
 use vsd_base::{boxed, call::Call, rpc::page_start, system::wall_ms};
 use vsd_core_state::meta::{
-    AccountChanges, Command, RestoreCommand, RestoredMedia, RestoredVideo, View,
-    table::{AccountRecord, Grant, Reason, Rejection, TokenRecord, accounts::ExternalId},
+    RestoreCommand, RestoredMedia, RestoredVideo, View,
+    table::{Grant, Principals, Reason, Rejection, TokenRecord},
 };
 use vsd_library::library::find::find_own_video;
 use vsd_meta::Meta;
+
+use self::people::IdsByName;
 
 /// Saves and restores what a backup holds besides the videos' bytes.
 #[derive(Debug)]
@@ -55,7 +57,7 @@ fn save_access(
     let last = tokens.last().filter(|_| !is_last_page);
     Ok(v1::SaveAccessResponse {
         accounts: if after.is_none() {
-            accounts.iter().map(saved_account).collect()
+            accounts.iter().map(people::saved_account).collect()
         } else {
             Vec::new()
         },
@@ -67,20 +69,8 @@ fn save_access(
         next_page_token: last.map(|last| last.hash.to_string()).unwrap_or_default(),
         saved_at_ms,
         folders: if after.is_none() { folders::save(view)? } else { Vec::new() },
+        groups: if after.is_none() { people::saved_groups(view, &accounts)? } else { Vec::new() },
     })
-}
-
-fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
-    let external_id = account.external_id.as_ref();
-    v1::SavedAccount {
-        name: account.name.clone(),
-        role: account.role.to_string(),
-        password_hash: account.password_hash.clone(),
-        quota_bytes: account.quota_bytes,
-        created_at_ms: account.created_ms,
-        issuer: external_id.map(|id| id.issuer.clone()).unwrap_or_default(),
-        subject: external_id.map(|id| id.subject.clone()).unwrap_or_default(),
-    }
 }
 
 fn saved_link(token: &TokenRecord, account: &str) -> Option<v1::SavedLink> {
@@ -133,30 +123,14 @@ impl BackupService {
         let state = self.meta.read().await?;
         state.view().security()?.ok_or(Rejection::from(Reason::NotSecured))?;
         let known_until_ms = self.known_until_ms(&state.view(), source)?;
-        let mut ids = account_ids(&state.view())?;
+
+        // A recovery may have lost the viewers, limits and groups that were saved before it.
+        let recovered_ms = state.view().cluster()?.and_then(|cluster| cluster.recovered_ms);
+        let may_be_lost = recovered_ms.is_some_and(|at_ms| request.saved_at_ms < at_ms);
+
         let mut answer = v1::RestoreAccessResponse::default();
-        let mut commands: Vec<Command> = Vec::new();
-
-        let present = state.view().accounts()?;
-        for account in request.accounts {
-            if account.created_at_ms > known_until_ms {
-                check_same_person(&present, &account)?;
-            }
-
-            let name = account.name.clone();
-            if ids.contains_key(&name) {
-                answer.accounts_present.push(name);
-            } else if account.created_at_ms <= known_until_ms
-                && !request.removed_accounts.contains(&name)
-            {
-                answer.accounts_removed.push(name);
-            } else {
-                let id = AccountId::from_random(rand::random());
-                commands.push(account_command(id, account)?.into());
-                ids.insert(name.clone(), id);
-                answer.accounts_added.push(name);
-            }
-        }
+        let (mut commands, ids) =
+            people::restore(&state.view(), &request, known_until_ms, may_be_lost, &mut answer)?;
 
         // A cluster that is not upgraded yet gets the rest. Its videos then keep the viewers of their
         // folders as their own.
@@ -167,10 +141,6 @@ impl BackupService {
 
         // The viewers come before the links, which they keep out of subfolders.
         let rules = state.view().folder_rules()?;
-
-        // A recovery may have lost those that were saved before it.
-        let recovered_ms = state.view().cluster()?.and_then(|cluster| cluster.recovered_ms);
-        let may_be_lost = recovered_ms.is_some_and(|at_ms| request.saved_at_ms < at_ms);
         request.folders.retain(|saved| may_be_lost || saved.set_at_ms > known_until_ms);
         for saved in &request.folders {
             if let Some(command) = folders::restore_command(saved, &rules, &ids) {
@@ -180,8 +150,8 @@ impl BackupService {
         }
 
         for link in request.links.iter().filter(|link| link.created_at_ms > known_until_ms) {
-            let Some(account) = ids.get(&link.account) else { continue };
-            let token = link_record(link, *account)?;
+            let Some(account) = ids.account(&link.account) else { continue };
+            let token = link_record(link, account)?;
             if token.is_open_link(wall_ms()) && state.view().token(token.hash)?.is_none() {
                 commands.push(RestoreCommand::Link(token).into());
                 answer.links_added += 1;
@@ -224,34 +194,33 @@ impl BackupService {
     ) -> Result<v1::RestoreVideoDetailsResponse, Failure> {
         let state = self.meta.read().await?;
         let video = find_own_video(&state.view(), &call.caller, &request.video)?;
-        let mut ids = account_ids(&state.view())?;
+        let mut ids = IdsByName::of(&state.view())?;
 
         let named = std::iter::once(&request.owner)
             .filter(|owner| !owner.is_empty())
             .chain(&request.viewers);
         let missing_accounts: BTreeSet<_> =
-            named.filter(|name| !ids.contains_key(*name)).cloned().collect();
+            named.filter(|name| ids.principal(name).is_none()).cloned().collect();
 
         // The video keeps the ids of removed accounts, and so does not pass to a new account that
         // has one of their names.
-        let is_removed = |id: &AccountId| ids.values().all(|known| known != id);
-        let removed_owner = video.access.owner.filter(is_removed);
-        let mut viewers: BTreeSet<_> =
-            video.access.viewers.iter().flatten().copied().filter(is_removed).collect();
+        let removed_owner = video.access.owner.filter(|owner| !ids.has((*owner).into()));
+        let mut viewers: Principals =
+            video.access.viewers.iter().flatten().copied().filter(|id| !ids.has(*id)).collect();
         if removed_owner.is_some() || !viewers.is_empty() {
-            let has_access = |id: &AccountId| {
-                video.access.owner == Some(*id)
-                    || video.access.viewers.iter().any(|all| all.contains(id))
+            let has_access = |id: PrincipalId| {
+                video.access.owner.map(PrincipalId::from) == Some(id)
+                    || video.access.viewers.iter().any(|all| all.contains(&id))
             };
             ids.retain(|name, id| has_access(id) || request.restored_accounts.contains(name));
         }
-        viewers.extend(request.viewers.iter().filter_map(|name| ids.get(name)));
+        viewers.extend(ids.viewers(&request.viewers));
 
-        let owner = ids.get(&request.owner).copied().or(removed_owner);
+        let owner = ids.account(&request.owner).or(removed_owner);
         let mut viewers = request.private.then_some(viewers);
         if let Some(settings) = &request.settings {
-            let of_folders = state.view().folder_rules()?.viewers(&video.folder(), owner);
-            viewers = folders::own_viewers(viewers, settings, of_folders, &ids);
+            let own = settings.viewers.as_ref().map(|own| ids.viewers(&own.names));
+            viewers = folders::own_viewers(&state.view(), &video.folder(), owner, own, viewers)?;
         }
 
         let restored = RestoredVideo {
@@ -277,54 +246,6 @@ fn restored_media(saved: v1::SavedMedia) -> Box<RestoredMedia> {
         chapters: saved.chapters.iter().map(Into::into).collect(),
         recorded_ms: Some(saved.recorded_at_ms).filter(|ms| *ms > 0),
         audio: saved.audio.into_iter().map(Into::into).collect(),
-    })
-}
-
-fn account_ids(view: &View<'_>) -> Result<BTreeMap<String, AccountId>, Failure> {
-    Ok(view.accounts()?.into_iter().map(|account| (account.name, account.id)).collect())
-}
-
-fn external_id_of(saved: &v1::SavedAccount) -> Option<ExternalId> {
-    (!saved.issuer.is_empty())
-        .then(|| ExternalId { issuer: saved.issuer.clone(), subject: saved.subject.clone() })
-}
-
-/// Refuses a saved account that does not match the one that single sign-on has made here. A backup
-/// names the owners of videos. People choose their names at a provider, so whoever has logged in
-/// before the restore must not inherit the videos of a namesake.
-fn check_same_person(present: &[AccountRecord], saved: &v1::SavedAccount) -> Result<(), Failure> {
-    let external_id = external_id_of(saved);
-    let mut signed_on = present.iter().filter(|account| account.external_id.is_some());
-    let Some(other) =
-        signed_on.find(|it| (it.name == saved.name) != (it.external_id == external_id))
-    else {
-        return Ok(());
-    };
-
-    let what =
-        format!("the account `{}` does not match `{}` of the backup", other.name, saved.name);
-    Err(Failure::new(ErrorCode::Conflict, what)
-        .because("single sign-on has made it for another person, or under another name")
-        .hint(format!("remove it with `vsctl user rm {}`, and restore again", other.name)))
-}
-
-fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreCommand, Failure> {
-    if saved.password_hash.as_ref().is_some_and(|hash| PasswordHash::new(hash).is_err()) {
-        return Err(invalid(format!("the password of `{}` is not a hash", saved.name)));
-    }
-
-    let external_id = external_id_of(&saved);
-    let changes = AccountChanges {
-        role: Some(saved.role.parse()?),
-        password_hash: saved.password_hash,
-        quota_bytes: saved.quota_bytes,
-    };
-    Ok(RestoreCommand::Account {
-        account: id,
-        external_id,
-        name: saved.name,
-        changes,
-        created_ms: saved.created_at_ms,
     })
 }
 

@@ -17,18 +17,28 @@ pub(crate) async fn run(config: &Config, node: &Node) -> Option<Check> {
     };
     let probe = async {
         let provider = provider?;
-        let keys = counted(provider.probe().await?, "key");
-        Ok(format!(
-            "the provider has {keys}; it has to allow the redirect URI {}",
+        let probed = provider.probe().await?;
+        let mut detail = format!(
+            "the provider has {}; it has to allow the redirect URI {}",
+            counted(probed.keys, "key"),
             provider.redirect_uri()
-        ))
+        );
+        for scope in &probed.unknown_scopes {
+            detail += &format!("; it does not list the scope {scope}");
+        }
+        Ok((detail, probed.unknown_scopes))
     };
 
     Some(match Box::pin(probe).await {
-        Ok(detail) => Check::new(NAME, detail).warn_if(
-            node.meta.tls().is_open(),
-            "nobody is asked to log in until you run `vsctl cluster secure`",
-        ),
+        Ok((detail, unknown_scopes)) => Check::new(NAME, detail)
+            .warn_if(
+                !unknown_scopes.is_empty(),
+                "if log-ins fail, remove from oidc.scopes what the provider does not list",
+            )
+            .warn_if(
+                node.meta.tls().is_open(),
+                "nobody is asked to log in until you run `vsctl cluster secure`",
+            ),
         Err(Failure { what, why, .. }) => Check::new(NAME, format!("{what}: {}", why.join("; ")))
             .fail_if(true, "check the section [oidc] of vsd.toml, and that the provider runs"),
     })

@@ -9,13 +9,10 @@ use vsd_base::{boxed, rpc::to_wall_ms};
 use vsd_cluster::tier;
 use vsd_core_cluster::{catalog::Catalog, derive::policy::is_deriving_on};
 use vsd_core_state::{
-    access::{
-        caller::Caller,
-        visibility::{Placed, Visibility},
-    },
+    access::{caller::Caller, visibility::Visibility},
     meta::{
         TableError, View,
-        table::{JobKind, JobState, Scope, SettingName, videos::folder_in},
+        table::{JobKind, JobState, Placed, Scope, SettingName, videos::folder_in},
     },
 };
 use vsd_library::library::describe::video_status;

@@ -203,8 +203,10 @@ pub struct OidcConfig {
     pub scopes: Vec<String>,
     pub audience: String,
     pub role_claim: String,
+    pub group_claim: String,
     pub viewers: Vec<String>,
     pub uploaders: Vec<String>,
+    pub editors: Vec<String>,
     pub operators: Vec<String>,
     pub admins: Vec<String>,
 }
@@ -220,8 +222,10 @@ impl Default for OidcConfig {
             scopes: ["openid", "profile", "groups"].map(str::to_owned).into(),
             audience: String::new(),
             role_claim: "groups".to_owned(),
+            group_claim: "groups".to_owned(),
             viewers: vec!["vs-viewers".to_owned()],
             uploaders: vec!["vs-uploaders".to_owned()],
+            editors: vec!["vs-editors".to_owned()],
             operators: vec!["vs-operators".to_owned()],
             admins: vec!["vs-admins".to_owned()],
         }

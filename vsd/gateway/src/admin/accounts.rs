@@ -6,7 +6,7 @@ use serde::Deserialize;
 use vs_json::access::AccountRow;
 use vs_wire::v1;
 use vsd_access::{
-    accounts::{self, AccountAction, change_account},
+    accounts::{self, AccountAction},
     passwords::PASSWORD_CHARS,
 };
 use vsd_base::{
@@ -24,24 +24,34 @@ use crate::{json::Page, state::Shared};
 #[serde(deny_unknown_fields)]
 pub(super) struct NewAccount {
     name: String,
-    #[schemars(extend("enum" = ["viewer", "uploader", "operator", "admin"]))]
+    #[schemars(extend("enum" = ["viewer", "uploader", "editor", "operator", "admin"]))]
     role: String,
     /// Without one, the account has only tokens.
     #[schemars(length(min = *PASSWORD_CHARS.start(), max = *PASSWORD_CHARS.end()))]
     password: Option<String>,
     quota_bytes: Option<u64>,
+    display_name: Option<String>,
+    /// Limits it to these folders, its own videos, and those that name it.
+    only: Option<Vec<String>>,
 }
 
 /// What is left out stays as it is.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct AccountEdit {
-    #[schemars(extend("enum" = ["viewer", "uploader", "operator", "admin", null]))]
+    #[schemars(extend("enum" = ["viewer", "uploader", "editor", "operator", "admin", null]))]
     role: Option<String>,
     #[schemars(length(min = *PASSWORD_CHARS.start(), max = *PASSWORD_CHARS.end()))]
     password: Option<String>,
     /// 0 removes the quota.
     quota_bytes: Option<u64>,
+    /// An empty one removes the display name.
+    display_name: Option<String>,
+    /// Limits it to these folders, its own videos, and those that name it.
+    only: Option<Vec<String>>,
+    /// Lifts that limit.
+    #[serde(default)]
+    everything: bool,
 }
 
 pub(super) async fn list(State(gateway): Shared) -> Reply {
@@ -53,11 +63,19 @@ pub(super) async fn add(
     State(gateway): Shared,
     call: Call,
     _: NoParams,
-    JsonBody(NewAccount { name, role, password, quota_bytes }): JsonBody<NewAccount>,
+    JsonBody(new): JsonBody<NewAccount>,
 ) -> Reply {
-    let request =
-        v1::AccountRequest { name, role: Some(role), password, quota_bytes, dry_run: false };
-    let added = change_account(&gateway.node.meta, &call, AccountAction::Add, request).await?;
+    let request = v1::AccountRequest {
+        name: new.name,
+        role: Some(new.role),
+        password: new.password,
+        quota_bytes: new.quota_bytes,
+        display_name: new.display_name,
+        only: new.only.map(|paths| v1::Folders { paths }),
+        everything: false,
+        dry_run: false,
+    };
+    let added = gateway.access.change_account(&call, AccountAction::Add, request).await?;
     Ok((StatusCode::CREATED, json(&AccountRow::new(&added))).into_response())
 }
 
@@ -66,10 +84,19 @@ pub(super) async fn edit(
     call: Call,
     _: NoParams,
     InPath(name): InPath,
-    JsonBody(AccountEdit { role, password, quota_bytes }): JsonBody<AccountEdit>,
+    JsonBody(edit): JsonBody<AccountEdit>,
 ) -> Reply {
-    let request = v1::AccountRequest { name, role, password, quota_bytes, dry_run: false };
-    let edited = change_account(&gateway.node.meta, &call, AccountAction::Set, request).await?;
+    let request = v1::AccountRequest {
+        name,
+        role: edit.role,
+        password: edit.password,
+        quota_bytes: edit.quota_bytes,
+        display_name: edit.display_name,
+        only: edit.only.map(|paths| v1::Folders { paths }),
+        everything: edit.everything,
+        dry_run: false,
+    };
+    let edited = gateway.access.change_account(&call, AccountAction::Set, request).await?;
     Ok(json(&AccountRow::new(&edited)))
 }
 
@@ -80,6 +107,6 @@ pub(super) async fn remove(
     InPath(name): InPath,
 ) -> Reply {
     let request = v1::AccountRequest { name, ..Default::default() };
-    change_account(&gateway.node.meta, &call, AccountAction::Remove, request).await?;
+    gateway.access.change_account(&call, AccountAction::Remove, request).await?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }

@@ -3,6 +3,7 @@
 //! Invariant: `guard` refuses all of these routes to other web sites, and at `gateway.http_listen`.
 
 mod accounts;
+mod groups;
 mod jobs;
 mod nodes;
 pub(crate) mod routes;

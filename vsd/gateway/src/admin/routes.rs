@@ -3,14 +3,18 @@
 use std::sync::{Arc, LazyLock};
 
 use axum::http::StatusCode;
-use vs_json::{access::AccountRow, cluster::JobRow, video::RedundancyRow};
+use vs_json::{
+    access::{AccountRow, GroupRow},
+    cluster::JobRow,
+    video::RedundancyRow,
+};
 use vsd_base::http::{response::JSON, route::Route};
 use vsd_core_state::{
     access::routes::{Need, matches_route},
     meta::table::Scope,
 };
 
-use super::{accounts, jobs, nodes, storage};
+use super::{accounts, groups, jobs, nodes, storage};
 use crate::{json::Page, state::Gateway};
 
 const UPLOAD: Need = Need::Scope(Scope::Upload);
@@ -66,11 +70,25 @@ pub(crate) fn all() -> Vec<Route<Arc<Gateway>>> {
             .takes::<accounts::NewAccount>(JSON)
             .answers_json::<AccountRow>(StatusCode::CREATED),
         Route::new("PATCH /accounts/{name}", ADMIN, accounts::edit)
-            .summary("Change its role, its password or its quota")
+            .summary("Change its role, password, quota, display name or folders")
             .takes::<accounts::AccountEdit>(JSON)
             .gives_json::<AccountRow>(),
         Route::new("DELETE /accounts/{name}", ADMIN, accounts::remove)
             .summary("Remove it, with its tokens and links")
+            .answers(StatusCode::NO_CONTENT, "It is removed"),
+        Route::new("GET /groups", UPLOAD, groups::list)
+            .summary("The groups of accounts; only an admin gets their members")
+            .gives_json::<Page<GroupRow>>(),
+        Route::new("POST /groups", ADMIN, groups::add)
+            .summary("Add a group")
+            .takes::<groups::NewGroup>(JSON)
+            .answers_json::<GroupRow>(StatusCode::CREATED),
+        Route::new("PATCH /groups/{name}", ADMIN, groups::edit)
+            .summary("Change its members")
+            .takes::<groups::GroupEdit>(JSON)
+            .gives_json::<GroupRow>(),
+        Route::new("DELETE /groups/{name}", ADMIN, groups::remove)
+            .summary("Remove it; what only its members saw stays closed")
             .answers(StatusCode::NO_CONTENT, "It is removed"),
     ]
 }

@@ -9,7 +9,7 @@ use vsd_base::http::route::Route;
 use vsd_core_state::{access::routes::Need, meta::table::Scope};
 
 use super::{
-    account::{login, password, people, register, sign_on},
+    account::{groups, login, password, people, preview, register, sign_on},
     browse::{library, lists, shared},
     live,
     manage::{edit, folder, selection, share},
@@ -183,5 +183,18 @@ fn accounts() -> Routes {
             .takes::<people::PersonForm>(FORM)
             .gives(HTML)
             .answers(StatusCode::SEE_OTHER, "Back to the page"),
+        Route::new("GET /people/groups", ADMIN, groups::page)
+            .summary("The page of one group")
+            .query::<groups::Named>()
+            .gives(HTML),
+        Route::new("POST /people/groups", ADMIN, groups::change)
+            .summary("Add, change or remove a group")
+            .takes::<groups::GroupForm>(FORM)
+            .gives(HTML)
+            .answers(StatusCode::SEE_OTHER, "Back to the page"),
+        Route::new("GET /people/preview", ADMIN, preview::page)
+            .summary("The page of what one account sees")
+            .query::<preview::Previewed>()
+            .gives(HTML),
     ]
 }

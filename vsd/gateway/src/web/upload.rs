@@ -62,6 +62,13 @@ fn progress(call: &Call, session: v1::Session) -> Reply {
 
     // A session that waits for a retry has a failure too, and goes on.
     match (session.state(), session.failure) {
+        (Ready, _) if session.is_of_another => {
+            let content = html! {
+                p.note { "The library has this video already, so nothing was added." }
+                a.button href={ "/watch/" (session.video) } { "Open “" (session.title) "”" }
+            };
+            Ok(Frame::titled("Upload").narrow(call, content))
+        }
         (Ready, _) => Ok(Redirect::to(&format!("/watch/{}", session.video)).into_response()),
         (Rejected | Failed | Aborted, Some(failure)) => Err(failure_from_wire(failure).into()),
         _ => {
@@ -101,6 +108,12 @@ fn form(call: &Call, folder: Markup) -> Markup {
                     label.row {
                         input type="checkbox" name="renditions" value="auto";
                         "Also make smaller sizes, for slow networks"
+                    }
+                    // Of two fields with one name, the later counts.
+                    input type="hidden" name="on_duplicate" value="show";
+                    label.row {
+                        input type="checkbox" name="on_duplicate" value="new";
+                        "Add it even if the library has it already"
                     }
                 }
             }

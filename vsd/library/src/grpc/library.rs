@@ -44,6 +44,23 @@ impl library_server::Library for Adapter {
         reply(self.thumbnails.own(&call.caller, &request.video).await)
     }
 
+    async fn get_audiences(
+        &self,
+        request: Request<v1::GetAudiencesRequest>,
+    ) -> Reply<v1::GetAudiencesResponse> {
+        let (call, request) = split(request)?;
+        reply(self.library.audiences(&call.caller, request).await)
+    }
+
+    async fn find_files(
+        &self,
+        request: Request<v1::FindFilesRequest>,
+    ) -> Reply<v1::FindFilesResponse> {
+        let (call, request) = split(request)?;
+        let found = self.library.find_files(&call.caller, &request.files).await;
+        reply(found.map(|found| v1::FindFilesResponse { found }))
+    }
+
     async fn move_videos(
         &self,
         request: Request<v1::MoveVideosRequest>,

@@ -47,11 +47,18 @@ impl meta_server::Meta for Adapter {
     async fn get_video(&self, request: Request<v1::GetVideoRequest>) -> Reply<v1::VideoDetail> {
         let (call, request) = split(request)?;
         let consistency = request.consistency();
-        reply(if request.measure {
-            self.library.measured_detail(&call.caller, &request.video, consistency).await
-        } else {
-            self.library.detail(&call.caller, &request.video, consistency).await
-        })
+        let detail = async {
+            let mut detail = if request.measure {
+                self.library.measured_detail(&call.caller, &request.video, consistency).await?
+            } else {
+                self.library.detail(&call.caller, &request.video, consistency).await?
+            };
+            if request.with_audience {
+                self.library.add_audience(&call.caller, &mut detail)?;
+            }
+            Ok(detail)
+        };
+        reply(detail.await)
     }
 
     async fn edit_video(&self, request: Request<v1::EditVideoRequest>) -> Reply<v1::Video> {

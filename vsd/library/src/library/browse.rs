@@ -18,7 +18,7 @@ use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         View,
-        table::{Grant, streams::StreamState},
+        table::{Grant, VideoAccess, streams::StreamState},
     },
 };
 use vsd_meta::meta::StateRead;
@@ -245,7 +245,8 @@ fn folder_to_wire(
     context: &DescribeContext<'_>,
 ) -> Result<v1::Folder, Failure> {
     // The rules of other uploaders are about videos that the caller may not know of.
-    let viewers = context.rules.viewers(&folder.path, context.caller.account());
+    let own = VideoAccess { owner: context.caller.account(), ..VideoAccess::default() };
+    let viewers = context.rules.viewers(view, &context.directory, &folder.path, &own)?;
     Ok(v1::Folder {
         path: folder.path.as_str().to_owned(),
         videos: folder.videos as u64,

@@ -142,6 +142,11 @@ impl Library {
         }
 
         let record = find_own_video(&state.view(), &call.caller, name)?;
+        if is_purge && !call.caller.controls(&record.access) {
+            let what = "an editor deletes for good only what it has uploaded";
+            return Err(Failure::new(ErrorCode::Denied, what)
+                .hint("leave it in the trash, which empties itself, or ask an operator"));
+        }
         let command = change.into_command(&state.view(), &record)?;
         let as_before = || self.describe_changed(&state.view(), &call.caller, &record);
         if dry_run {

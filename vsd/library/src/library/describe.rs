@@ -1,10 +1,7 @@
 //! A video as callers see it, made from its records.
 
-use std::collections::BTreeSet;
-
 use vs_core::{
     error::Failure,
-    id::AccountId,
     library::naming::Naming,
     manifest::{Track, TrackKind},
     media::rendition::Rendition,
@@ -17,12 +14,12 @@ use vs_wire::{
 use vsd_base::{boxed, rpc::to_wall_ms};
 use vsd_core_media::upload::warnings::source_warnings;
 use vsd_core_state::{
-    access::{caller::Caller, visibility::Placed},
+    access::caller::Caller,
     meta::{
         View,
         table::{
-            AssetRecord, FolderRules, IngestStatus, Progress, Scope, SettingName, SourceInfo,
-            SourceStream, VideoRecord,
+            AssetRecord, Directory, FolderRules, IngestStatus, Principals, Progress, Scope,
+            SettingName, SourceInfo, SourceStream, VideoRecord,
             chats::ChatRecord,
             streams::{StreamRecord, StreamState},
             tiers::LossCause,
@@ -43,6 +40,7 @@ use super::{
 pub struct DescribeContext<'a> {
     pub(super) caller: &'a Caller,
     pub(super) rules: FolderRules,
+    pub(super) directory: Directory,
     policy: PolicyContext,
 }
 
@@ -55,6 +53,7 @@ impl Library {
         Ok(DescribeContext {
             caller,
             rules: view.folder_rules()?,
+            directory: Directory::default(),
             policy: self.policy_context(view)?,
         })
     }
@@ -118,6 +117,7 @@ impl Library {
             lost_tracks: asset.lost_tracks.iter().map(|hash| hash.0.to_vec()).collect(),
             video: Some(video),
             age_ms,
+            audience: None,
         };
         Ok((detail, state, asset))
     }
@@ -156,7 +156,8 @@ impl Library {
         let picture = video_track.map(Track::picture).unwrap_or_default();
 
         let owner = view.owner(&record.access)?;
-        let viewers = Placed::new(record, &record.folder()).viewers(&context.rules);
+        let viewers =
+            context.rules.viewers(view, &context.directory, &record.folder(), &record.access)?;
         let viewers = viewers.map(|ids| viewer_names(view, &ids)).transpose()?;
         let progress = match context.caller.viewer() {
             Some(viewer) => self.positions.get(viewer, record.id)?,
@@ -232,11 +233,11 @@ fn settings_of(
     })
 }
 
-/// Videos and folders keep the ids of accounts that were removed. Those have no name any more.
-pub fn viewer_names(view: &View<'_>, ids: &BTreeSet<AccountId>) -> Result<v1::Viewers, Failure> {
+/// Videos and folders keep the ids of accounts and groups that were removed. Those have no name any more.
+pub fn viewer_names(view: &View<'_>, ids: &Principals) -> Result<v1::Viewers, Failure> {
     let mut names = Vec::new();
     for id in ids {
-        names.extend(view.account(*id)?.map(|account| account.name));
+        names.extend(view.principal_name(*id)?);
     }
     names.sort();
     Ok(v1::Viewers { names })

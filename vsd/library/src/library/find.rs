@@ -79,7 +79,8 @@ pub(super) fn find_own_content(
     let video = find_own_video(view, caller, name)?;
 
     let sharing = view.videos_of(video.asset, PAGE_ITEMS_MAX)?;
-    if !sharing.iter().all(|other| caller.may_change(&other.access)) {
+    let visibility = Visibility::new(view, caller)?;
+    if !sharing.iter().all(|other| visibility.sees(other) && caller.may_change(&other.access)) {
         let what = "a video of another account has the same content";
         return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
     }

@@ -1,38 +1,27 @@
-//! Moves videos between folders, renames folders, and sets their viewers.
+//! Moves videos between folders, and renames folders.
 //!
 //! Invariant: a move that lets anybody see more is refused until the caller confirms it.
-
-use std::collections::BTreeSet;
 
 use tokio::task::block_in_place;
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{AccountId, UploadId, VideoId},
+    id::{UploadId, VideoId},
     library::folder::FolderPath,
     limit::PAGE_ITEMS_MAX,
     text::{counted, fold},
 };
 use vs_wire::v1;
-use vsd_base::{
-    boxed,
-    call::Call,
-    rpc::{find_account, previous_response},
-    system::wall_ms,
-};
+use vsd_base::{boxed, call::Call, rpc::previous_response, system::wall_ms};
 use vsd_core_cluster::catalog::Catalog;
 use vsd_core_state::{
-    access::{
-        caller::Caller,
-        visibility::{Placed, Visibility},
-        widening::Widening,
-    },
+    access::{caller::Caller, visibility::Visibility, widening::Widening},
     meta::{
         LibraryCommand, View,
-        table::{FolderRename, Grant, VideoRecord, videos::folder_in},
+        table::{AccountRecord, FolderRename, Placed, Scope, VideoRecord, videos::folder_in},
     },
 };
 
-use super::{browse::no_folder, describe::viewer_names, find::find_own_video, service::Library};
+use super::{audience::names_of, browse::no_folder, find::find_own_video, service::Library};
 
 /// The most videos, and the most uploads, that one command moves.
 const STEP_ITEMS: usize = PAGE_ITEMS_MAX as usize;
@@ -44,6 +33,8 @@ struct RenamePlan {
     videos: Vec<VideoId>,
     uploads: Vec<UploadId>,
     widening: Widening,
+    /// The same for the videos that the caller does not see.
+    of_hidden: Widening,
     counts: v1::RenameFolderResponse,
 }
 
@@ -108,19 +99,27 @@ impl Library {
             to = self.target_folder(caller, to.as_str()).await?;
         }
         check_not_nested(&from, &to)?;
-        let rename = FolderRename { from, to, owner: caller.confined_to() };
 
         let (state, catalog) = self.meta.catalog().await?;
-        let plan = block_in_place(|| plan_rename(&state.view(), &catalog, caller, &rename))?;
+        let (rename, plan) = block_in_place(|| {
+            let rename = rename_for(&state.view(), caller, from, to)?;
+            let plan = plan_rename(&state.view(), &catalog, caller, &rename)?;
+            Ok::<_, Failure>((rename, plan))
+        })?;
         drop(catalog);
         if plan.counts.moved == 0 {
-            let what = "an uploader changes only what it has uploaded";
+            let what = if caller.has(Scope::Edit) {
+                "an editor moves the videos of others only between folders that are open to it"
+            } else {
+                "an uploader changes only what it has uploaded"
+            };
             return Err(Failure::new(ErrorCode::Denied, what).hint("ask an operator"));
         }
+        check_hidden_stay_closed(plan.of_hidden)?;
         if !request.may_widen {
             let narrowed = plan.widening.narrowed;
             check_not_wider(&state.view(), plan.widening)?;
-            check_not_narrower(narrowed)?;
+            check_not_narrower(&state.view(), &rename, narrowed)?;
         }
 
         if !request.dry_run {
@@ -143,58 +142,10 @@ impl Library {
         Ok(plan.counts)
     }
 
-    /// Limits a folder to some accounts, or lifts that limit.
-    #[boxed]
-    pub async fn set_folder_viewers(
-        &self,
-        call: &Call,
-        request: v1::SetFolderViewersRequest,
-    ) -> Result<v1::SetFolderViewersResponse, Failure> {
-        let state = self.meta.read().await?;
-        let folder = self.target_folder(&call.caller, &request.folder).await?;
-        let id_of = |name: &String| find_account(&state.view(), name).map(|account| account.id);
-        let viewers: Option<BTreeSet<_>> = match &request.viewers {
-            Some(viewers) => Some(viewers.names.iter().map(id_of).collect::<Result<_, _>>()?),
-            None => None,
-        };
-
-        if !request.dry_run {
-            call.audit(match &request.viewers {
-                Some(viewers) => format!("{folder} private {}", viewers.names.join(",")),
-                None => format!("{folder} everyone"),
-            });
-        }
-        let command = LibraryCommand::FolderViewersSet {
-            folder: folder.clone(),
-            owner: call.caller.confined_to(),
-            viewers: viewers.clone(),
-        };
-        self.meta.change(call, command, request.dry_run).await?;
-
-        let (state, catalog) = self.meta.catalog().await?;
-        let meant = (!request.dry_run).then_some(&viewers);
-        block_in_place(|| effect_of_viewers(&state.view(), &catalog, &call.caller, &folder, meant))
-    }
-
-    /// The viewers that [`Self::set_folder_viewers`] would replace for this caller.
-    #[boxed]
-    pub async fn own_viewers(
-        &self,
-        caller: &Caller,
-        folder: &str,
-    ) -> Result<Option<v1::Viewers>, Failure> {
-        let state = self.meta.read().await?;
-        let folder = self.target_folder(caller, folder).await?;
-
-        let rules = state.view().folder_rules()?.rules;
-        let own =
-            rules.iter().find(|rule| rule.folder == folder && rule.owner == caller.confined_to());
-        own.map(|rule| viewer_names(&state.view(), &rule.viewers)).transpose()
-    }
-
     /// The existing folder that a typed path means, or else a new one. A mistake in case must not
     /// put a video beside a folder that has viewers.
-    async fn target_folder(&self, caller: &Caller, typed: &str) -> Result<FolderPath, Failure> {
+    #[boxed]
+    pub async fn target_folder(&self, caller: &Caller, typed: &str) -> Result<FolderPath, Failure> {
         let rules = self.meta.local().view().folder_rules()?;
         let typed = FolderPath::parse(typed)?;
         let mut existing = typed.clone();
@@ -224,6 +175,33 @@ fn check_not_nested(from: &FolderPath, to: &FolderPath) -> Result<(), Failure> {
     }
 }
 
+/// The rename as far as the caller may make it. One that is for everybody's videos also moves
+/// everybody's rules, links and limits into the new folder, so the caller has to govern that too.
+fn rename_for(
+    view: &View<'_>,
+    caller: &Caller,
+    from: FolderPath,
+    to: FolderPath,
+) -> Result<FolderRename, Failure> {
+    let visibility = Visibility::new(view, caller)?;
+    let is_for_all = visibility.governs(&from) && visibility.governs(&to);
+
+    let accounts = view.accounts()?;
+    let mut limits = accounts.iter().flat_map(|account| account.only.iter().flatten());
+    let moves_limits = is_for_all && limits.any(|limit| from.contains(limit));
+
+    Ok(FolderRename { from, to, owner: caller.account().filter(|_| !is_for_all), moves_limits })
+}
+
+/// Refuses the change of an editor that lets anybody new see a video which is hidden from the editor.
+pub(super) fn check_hidden_stay_closed(of_hidden: Widening) -> Result<(), Failure> {
+    if of_hidden.gained().is_none() {
+        return Ok(());
+    }
+    Err(Failure::new(ErrorCode::Denied, "this would show more people a video that you do not see")
+        .hint("ask an operator"))
+}
+
 fn plan_rename(
     view: &View<'_>,
     catalog: &Catalog,
@@ -235,6 +213,7 @@ fn plan_rename(
         videos: Vec::new(),
         uploads: Vec::new(),
         widening: Widening::new(view, Some(rename), wall_ms())?,
+        of_hidden: Widening::new(view, Some(rename), wall_ms())?,
         counts: v1::RenameFolderResponse::default(),
     };
 
@@ -253,18 +232,30 @@ fn plan_rename(
 
     for video in catalog.videos() {
         let before = video.placed();
-        match rename.new_path(&video.folder) {
+        let is_seen = visibility.sees_placed(before);
+        let is_counted = is_seen && !before.is_trashed;
+
+        let folder = match rename.new_path(&video.folder) {
             Some(folder) if rename.includes(video.access.owner) => {
                 // A path that has become too long is refused before the first step.
                 FolderPath::parse(folder.as_str())?;
-                plan.widening.compare(before, Placed { folder: &folder, ..before });
                 plan.videos.push(video.id);
-                plan.counts.moved += u64::from(!before.is_trashed);
+                plan.counts.moved += u64::from(is_counted);
+                folder
             }
-            Some(_) => plan.counts.left += u64::from(visibility.sees_placed(before)),
-            // The links that move there reach the videos that the new folder has already.
-            None if rename.to.contains(&video.folder) => plan.widening.compare(before, before),
-            None => {}
+            Some(_) => {
+                plan.counts.left += u64::from(is_counted);
+                continue;
+            }
+            // The links and limits that move there reach the videos that the new folder has already.
+            None if rename.to.contains(&video.folder) => before.folder.clone(),
+            None => continue,
+        };
+
+        let after = Placed { folder: &folder, ..before };
+        plan.widening.compare(before, after);
+        if !is_seen {
+            plan.of_hidden.compare(before, after);
         }
     }
     Ok(plan)
@@ -286,17 +277,20 @@ pub(super) fn check_move(
 fn check_not_wider(view: &View<'_>, widening: Widening) -> Result<(), Failure> {
     let Some(gained) = widening.gained() else { return Ok(()) };
 
-    let mut who = if gained.has_every_account {
-        vec!["every account".to_owned()]
+    let mut who = Vec::new();
+    let accounts = view.accounts()?;
+    if gained.is_opened && accounts.iter().all(|account| account.only.is_none()) {
+        who.push("every account".to_owned());
     } else {
-        viewer_names(view, &gained.accounts)?.names
-    };
+        let is_named = |account: &&AccountRecord| {
+            gained.accounts.contains(&account.id) && (account.only.is_some() || !gained.is_opened)
+        };
+        let named: Vec<_> = accounts.iter().filter(is_named).collect();
+        who.extend(gained.is_opened.then(|| "every account without a limit".to_owned()));
+        who.extend((!named.is_empty()).then(|| names_of(named)));
+    }
     if !gained.links.is_empty() {
         who.push("whoever has a link to the folder".to_owned());
-    }
-    // The only new viewers may be accounts that were removed.
-    if who.is_empty() {
-        return Ok(());
     }
 
     let what =
@@ -306,59 +300,22 @@ fn check_not_wider(view: &View<'_>, widening: Widening) -> Result<(), Failure> {
 
 /// A rename into an existing folder joins the viewers of both, and an uploader's rename leaves the
 /// links of others behind.
-fn check_not_narrower(narrowed: usize) -> Result<(), Failure> {
+fn check_not_narrower(
+    view: &View<'_>,
+    rename: &FolderRename,
+    narrowed: usize,
+) -> Result<(), Failure> {
     if narrowed == 0 {
         return Ok(());
     }
-    let what = "some accounts or links would no longer reach videos that they reach now";
-    Err(Failure::new(ErrorCode::NotConfirmed, what).hint(CONFIRM_HINT))
-}
+    let mut what =
+        "some accounts or links would no longer reach videos that they reach now".to_owned();
 
-/// How many videos the caller's rule covers, and where it falls short of the viewers that were
-/// `meant`. A dry run has none to compare with.
-fn effect_of_viewers(
-    view: &View<'_>,
-    catalog: &Catalog,
-    caller: &Caller,
-    folder: &FolderPath,
-    meant: Option<&Option<BTreeSet<AccountId>>>,
-) -> Result<v1::SetFolderViewersResponse, Failure> {
-    let visibility = Visibility::new(view, caller)?;
+    // A folder keeps its viewers while it is empty, and no list shows it then.
     let rules = view.folder_rules()?;
-    let (covered, of_others): (Vec<_>, Vec<_>) = catalog
-        .videos()
-        .map(|video| video.placed())
-        .filter(|video| folder.contains(video.folder) && !video.is_trashed)
-        .filter(|video| visibility.sees_placed(*video))
-        .partition(|video| caller.may_change(video.access));
-
-    let mut warnings = Vec::new();
-    if !of_others.is_empty() {
-        let videos = counted(of_others.len(), "video");
-        warnings.push(format!("this does not apply to {videos} of other accounts"));
-    } else if covered.is_empty() {
-        warnings.push("the folder has no videos yet, so check its spelling".to_owned());
+    let mut of_new_path = rules.covering(&rename.to, rename.owner);
+    if let Some(rule) = of_new_path.find(|rule| !rule.folder.contains(&rename.from)) {
+        what += &format!("; the folder {} is only for some people", rule.folder);
     }
-
-    let is_narrower =
-        |video: &&Placed<'_>| meant.is_some_and(|meant| video.viewers(&rules) != *meant);
-    let narrower = covered.iter().filter(is_narrower).count();
-    if narrower > 0 {
-        warnings.push(format!(
-            "fewer accounts see {}, because the viewers of videos and of other folders still hold",
-            counted(narrower, "video")
-        ));
-    }
-
-    let is_link_into_it = |grant: &Grant| match grant {
-        Grant::FolderLink { folder: shared, .. } => folder.contains(shared),
-        Grant::Link { video, .. } => covered.iter().any(|placed| placed.id == *video),
-        _ => false,
-    };
-    let mut links = view.tokens()?;
-    links.retain(|token| token.is_open_link(wall_ms()) && is_link_into_it(&token.grant));
-    if !links.is_empty() && meant.is_some_and(Option::is_some) {
-        warnings.push(format!("this does not end {} to it", counted(links.len(), "shared link")));
-    }
-    Ok(v1::SetFolderViewersResponse { videos: covered.len() as u64, warnings })
+    Err(Failure::new(ErrorCode::NotConfirmed, what).hint(CONFIRM_HINT))
 }

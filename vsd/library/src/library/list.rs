@@ -105,6 +105,12 @@ impl Library {
         caller: &Caller,
         request: v1::ListVideosRequest,
     ) -> Result<v1::ListVideosResponse, Failure> {
+        let looking_as = match request.as_account.as_str() {
+            "" => None,
+            name => Some(self.looking_as(caller, name).await?),
+        };
+        let caller = looking_as.as_ref().unwrap_or(caller);
+
         let limit = check_limit(request.limit)?;
         if request.words.len() > WORDS_MAX {
             let what = format!("a search has at most {WORDS_MAX} words and tags");
@@ -116,7 +122,9 @@ impl Library {
         let mut cursor = Cursor::new(&state.view(), &request)?;
 
         // One video more than is listed tells whether there is another page.
-        let is_narrowed = !request.words.is_empty() || !statuses.0.is_empty();
+        // A limited account may see few of many videos, so it too is served from the catalog.
+        let is_limited = caller.holder().is_some_and(|holder| holder.account.only.is_some());
+        let is_narrowed = is_limited || !request.words.is_empty() || !statuses.0.is_empty();
         let (state, mut searched) = match cursor {
             Cursor::ByAge(after) if is_narrowed => {
                 let (state, found) =
@@ -135,6 +143,7 @@ impl Library {
             age_ms,
             newest_first: matches!(cursor, Cursor::ByAge(_)),
             uploaded_again: uploaded_again.unwrap_or_default(),
+            as_account: request.as_account.clone(),
             ..v1::ListVideosResponse::default()
         };
 
@@ -150,8 +159,11 @@ impl Library {
 
             for record in &records {
                 let before = cursor.advance(record);
+                if !visibility.sees(record) {
+                    continue;
+                }
                 let (video, _) = self.describe(&view, record, &context)?;
-                if !statuses.include(video.status()) || !visibility.sees(record) {
+                if !statuses.include(video.status()) {
                     continue;
                 }
 
@@ -181,7 +193,7 @@ impl Library {
         let is_only_trash = statuses.0.iter().eq([&VideoStatus::Trashed]);
         let mut found = Vec::new();
 
-        for (id, entry) in catalog.search(words, after) {
+        for entry in catalog.search(words, &visibility, after) {
             let is_wanted = match entry.trashed_at {
                 Some(_) => statuses.include(VideoStatus::Trashed),
                 None if is_only_trash => false,
@@ -190,8 +202,8 @@ impl Library {
                     .is_some_and(|asset| statuses.include(video_status(&asset.status))),
             };
 
-            if is_wanted && visibility.sees_placed(entry.placed()) {
-                found.extend(state.view().video(id)?);
+            if is_wanted {
+                found.extend(state.view().video(entry.id)?);
             }
             if found.len() == count {
                 break;

@@ -8,12 +8,15 @@
 //!   see as missing. Those that take a record trust whoever has found it.
 //! - Whether the caller may use an operation at all was checked before, by its route.
 
+pub mod audience;
 pub mod browse;
 pub mod change;
 pub mod describe;
 pub mod files;
 pub mod find;
+mod folder_viewers;
 mod folders;
+mod known_files;
 pub mod list;
 pub mod lookup;
 pub(crate) mod manifest;
@@ -25,6 +28,7 @@ pub mod redundancy;
 pub mod replicas;
 pub mod segments;
 pub(crate) mod service;
+pub mod shortfall;
 #[cfg(test)]
 mod tests;
 pub(crate) mod tracks;

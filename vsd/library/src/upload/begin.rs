@@ -29,6 +29,17 @@ use super::sessions::Uploader;
 /// Longest file name that is kept, in characters.
 const FILE_NAME_CHARS_MAX: usize = 255;
 
+fn on_duplicate_of(view: &View<'_>, request: &v1::BeginRequest) -> Result<OnDuplicate, Failure> {
+    Ok(match request.on_duplicate() {
+        v1::OnDuplicate::Skip => OnDuplicate::Skip,
+        v1::OnDuplicate::New => OnDuplicate::New,
+        v1::OnDuplicate::Error => OnDuplicate::Error,
+        v1::OnDuplicate::Leave => OnDuplicate::Leave,
+        v1::OnDuplicate::Show if view.upgrade()?.has_groups() => OnDuplicate::Show,
+        v1::OnDuplicate::Show => OnDuplicate::Skip,
+    })
+}
+
 /// Parses a client's request into the command that begins the upload.
 pub(super) fn begin_command(
     uploader: &Uploader,
@@ -43,12 +54,7 @@ pub(super) fn begin_command(
         "" => VideoId::from_random(rand::random()),
         id => id.parse().map_err(|_| invalid(format!("`{id}` is not a video's id")))?,
     };
-    let on_duplicate = match request.on_duplicate() {
-        v1::OnDuplicate::Skip => OnDuplicate::Skip,
-        v1::OnDuplicate::New => OnDuplicate::New,
-        v1::OnDuplicate::Error => OnDuplicate::Error,
-        v1::OnDuplicate::Leave => OnDuplicate::Leave,
-    };
+    let on_duplicate = on_duplicate_of(&state.view(), &request)?;
     let offered_sha256 =
         (!request.sha256.is_empty()).then(|| vs_wire::hash_from_wire(&request.sha256)).transpose();
 
@@ -112,7 +118,9 @@ pub(super) fn amendment_of(
     let mut tags = request.tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())).collect();
     view.folder_rules()?.respell_tag(&mut tags);
 
+    let on_duplicate = on_duplicate_of(view, request)?;
     Ok(UploadAmendment {
+        on_duplicate: view.upgrade()?.has_groups().then_some(on_duplicate),
         upload: upload_id(&request.upload)?,
         title,
         description: request.description.clone(),
@@ -143,8 +151,8 @@ pub fn access_of(
 
     let named =
         (!request.owner.is_empty()).then(|| find_account(view, &request.owner)).transpose()?;
-    let viewers = request.viewers.iter().filter_map(|name| view.account_named(name).transpose());
-    let viewers = viewers.map(|account| Ok(account?.id)).collect::<Result<_, Failure>>()?;
+    let viewers = request.viewers.iter().filter_map(|name| view.principal_named(name).transpose());
+    let viewers = viewers.collect::<Result<_, _>>()?;
     Ok(VideoAccess {
         is_confined: named.is_some() || !caller.has(Scope::Operate),
         owner: named.map(|account| account.id).or(caller.account()),

@@ -145,7 +145,7 @@ impl Uploader {
         let limit = check_limit(request.limit)?;
         let mut after = page_start::<UploadId>(&request.page_token)?;
         let is_listed = |record: &&UploadRecord| {
-            caller.may_change(&record.access) && (request.all || !record.is_over())
+            caller.controls(&record.access) && (request.all || !record.is_over())
         };
 
         let state = self.meta().read().await?;
@@ -203,7 +203,7 @@ impl Uploader {
         }
 
         match self.meta().read().await?.view().upload(upload_id(id)?)? {
-            Some(upload) if !caller.may_change(&upload.access) => {
+            Some(upload) if !caller.controls(&upload.access) => {
                 Err(Failure::new(ErrorCode::Denied, "this upload is of another account"))
             }
             _ => Ok(()),
@@ -287,7 +287,7 @@ fn uploads_with_prefix(
     prefix: &str,
 ) -> Result<Vec<UploadId>, Failure> {
     let is_meant = |record: &&UploadRecord| {
-        caller.may_change(&record.access) && record.id.0.simple().to_string().starts_with(prefix)
+        caller.controls(&record.access) && record.id.0.simple().to_string().starts_with(prefix)
     };
 
     let mut found = Vec::new();

@@ -410,8 +410,12 @@ fn fill_outcome(
         return Ok(());
     }
 
+    session.is_added = record.has_added_duplicate;
     if let Some(video) = view.video(record.video)? {
         session.title = video.naming().title;
+        session.is_of_another = session.deduplicated
+            && record.access.is_confined
+            && video.access.owner != record.access.owner;
     }
     if let Some(asset) = view.asset(record.asset)? {
         let room = view.layout(asset.placement_epoch)?.map_or(0, |layout| layout.width());

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     hash::Hash,
-    id::{AccountId, VideoId},
+    id::{AccountId, PrincipalId, VideoId},
     library::folder::FolderPath,
 };
 use vs_wire::v1;
@@ -37,8 +37,8 @@ impl Household {
         Self { node, surprise, ana }
     }
 
-    fn only_ana(&self) -> Option<BTreeSet<AccountId>> {
-        Some(self.ana.account().into_iter().collect())
+    fn only_ana(&self) -> Option<BTreeSet<PrincipalId>> {
+        Some(self.ana.account().into_iter().map(Into::into).collect())
     }
 
     async fn page(&self, request: v1::FindRequest) -> v1::BrowseResponse {

@@ -33,7 +33,7 @@ use super::{
     sidecars::{find::SidecarFile, nfo::find_nfo, read::read_sidecars},
     source::{FileSource, is_open_for_writing},
 };
-use crate::app::App;
+use crate::{app::App, commands::access::seen_by};
 use ledger::{FileState, Ledger, Sent};
 
 const SCAN_INTERVAL_MIN: Duration = Duration::from_secs(2);
@@ -218,7 +218,9 @@ impl Watcher<'_> {
         } else if let Some(failure) = &outcome.failure {
             self.try_later(state, failure);
         }
-        self.batch.report(&outcome, false, self.app)
+        self.batch.report(&outcome, false, self.app)?;
+        seen_by::print_for_videos(outcome.video_id().as_slice(), self.app).await;
+        Ok(())
     }
 
     /// Sends a file that has come later than its video, unless its content was sent before.

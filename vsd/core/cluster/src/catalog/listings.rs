@@ -1,6 +1,7 @@
 //! The lists that people browse: folders, series, what they have begun, and what is new.
 //!
-//! Each list is one pass over the catalog, and only the page that is asked for is sorted.
+//! Each list is one pass over the catalog, or over the part that a limited account may see, and only
+//! the page that is asked for is sorted.
 //!
 //! Invariant: every list, count and cover is made of the videos that [`Listings::shows`].
 
@@ -241,7 +242,7 @@ impl<'a> Listings<'a> {
 
     /// Newest first.
     pub(super) fn videos(self) -> impl DoubleEndedIterator<Item = &'a VideoSummary> {
-        self.catalog.videos().filter(move |video| self.shows(video))
+        self.catalog.candidates(self.visibility, None).filter(move |video| self.shows(video))
     }
 
     /// The same for a condition that few videos meet, so that little of each is read.
@@ -249,7 +250,9 @@ impl<'a> Listings<'a> {
         self,
         matches: impl Fn(&VideoSummary) -> bool,
     ) -> impl Iterator<Item = &'a VideoSummary> {
-        self.catalog.videos().filter(move |video| matches(video) && self.shows(video))
+        self.catalog
+            .candidates(self.visibility, None)
+            .filter(move |video| matches(video) && self.shows(video))
     }
 
     pub(super) fn video(&self, id: VideoId) -> Option<&'a VideoSummary> {

@@ -2,6 +2,7 @@
 //! replicated.
 
 mod episode_query;
+mod limit_index;
 pub mod listings;
 mod ranked_search;
 mod searchable;

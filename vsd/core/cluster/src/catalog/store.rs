@@ -5,7 +5,7 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    ops::Bound,
+    ops::{Bound, RangeBounds},
 };
 
 use vs_core::{
@@ -25,20 +25,26 @@ use vsd_core_state::{
     },
 };
 
-use super::{searchable::Wanted, video::VideoSummary};
+use super::{
+    limit_index::LimitIndex,
+    searchable::Wanted,
+    video::{AgeKey, VideoSummary},
+};
 use crate::{
     derive::policy::shrinkable_bytes,
     repair::{margin::spare_members, scheme_policy::SchemeFacts},
 };
 
-/// [`ListPosition::key`].
-type AgeKey = (u64, u64, VideoId);
+/// Looking a video up takes longer than passing it in a scan, so a limited account that may see more
+/// videos than this is served by a scan.
+const LOOKED_UP_MAX: usize = 10_000;
 
 /// Summaries of all videos and live assets, and the ids of open uploads.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Catalog {
     videos: BTreeMap<AgeKey, VideoSummary>,
     ages: BTreeMap<VideoId, AgeKey>,
+    limit_index: LimitIndex,
     assets: BTreeMap<AssetId, AssetRow>,
     trash: BTreeSet<(ClusterTime, VideoId)>,
     open_uploads: BTreeSet<UploadId>,
@@ -193,22 +199,37 @@ impl Catalog {
         Ok(())
     }
 
-    /// The videos with all these words, newest first.
-    pub fn search(
-        &self,
+    /// The videos with all these words that a caller sees, newest first.
+    pub fn search<'a>(
+        &'a self,
         words: &[String],
+        visibility: &'a Visibility,
         after: Option<ListPosition>,
-    ) -> impl Iterator<Item = (VideoId, &VideoSummary)> {
+    ) -> impl Iterator<Item = &'a VideoSummary> {
         let wanted = Wanted::new(words.iter().map(|word| fold(word)).collect());
-        let start = after.map_or(Bound::Unbounded, |after| Bound::Excluded(after.key()));
-        let videos =
-            self.videos.range((start, Bound::Unbounded)).map(|((.., id), video)| (*id, video));
-        videos.filter(move |(_, video)| video.text.has(&wanted))
+        self.candidates(visibility, after)
+            .filter(move |video| video.text.has(&wanted) && visibility.sees_placed(video.placed()))
     }
 
     /// All videos, newest first, including those in the trash.
     pub fn videos(&self) -> impl DoubleEndedIterator<Item = &VideoSummary> {
         self.videos.values()
+    }
+
+    /// The same without most of those that a limited account does not see, from this position on.
+    pub(super) fn candidates(
+        &self,
+        visibility: &Visibility,
+        after: Option<ListPosition>,
+    ) -> impl DoubleEndedIterator<Item = &VideoSummary> + use<'_> {
+        let wanted =
+            (after.map_or(Bound::Unbounded, |it| Bound::Excluded(it.key())), Bound::Unbounded);
+        let account = visibility.limited_account();
+        let few = account.and_then(|account| self.limit_index.candidates(account, LOOKED_UP_MAX));
+
+        let all = few.is_none().then(|| self.videos.range(wanted).map(|(_, video)| video));
+        let few = few.into_iter().flatten().filter(move |age| wanted.contains(age));
+        few.filter_map(|age| self.videos.get(&age)).chain(all.into_iter().flatten())
     }
 
     /// How many videos that are not in the trash were uploaded after this wall time.
@@ -269,7 +290,10 @@ impl Catalog {
 
     fn set_video(&mut self, id: VideoId, record: Option<&VideoRecord>) {
         // Take back what the old record has added, then add the new one.
-        if let Some(old) = self.ages.remove(&id).and_then(|age| self.videos.remove(&age)) {
+        if let Some((age, old)) =
+            self.ages.remove(&id).and_then(|age| self.videos.remove_entry(&age))
+        {
+            self.limit_index.remove(age, &old);
             self.trash.remove(&(old.trashed_at.unwrap_or_default(), id));
             self.change_asset(old.asset, |row| row.usage.remove(&old));
         }
@@ -280,9 +304,10 @@ impl Catalog {
         self.videos.insert(record.position().key(), summary);
     }
 
-    /// Adds a video to the trash and to its asset, and returns its summary.
+    /// Adds a video to the trash, the index and its asset, and returns its summary.
     fn count_in(&mut self, record: &VideoRecord) -> VideoSummary {
         let summary = VideoSummary::new(record);
+        self.limit_index.insert(record.position().key(), &summary);
         self.trash.extend(summary.trashed_at.map(|at| (at, record.id)));
         self.change_asset(summary.asset, |row| row.usage.add(&summary));
         summary

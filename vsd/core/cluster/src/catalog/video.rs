@@ -11,12 +11,14 @@ use vs_core::{
     words::searchable_words,
 };
 use vsd_core_state::{
-    access::visibility::Placed,
-    meta::table::{ClusterTime, VideoAccess, VideoRecord},
+    meta::table::{ClusterTime, Placed, VideoAccess, VideoRecord},
     recorded::RecordingDates,
 };
 
 use super::searchable::Searchable;
+
+/// The place of a video among all, newest first: `ListPosition::key`.
+pub(super) type AgeKey = (u64, u64, VideoId);
 
 /// Enough of a video to find it, to sort it, and to tell who sees it.
 #[derive(Debug, PartialEq, Eq)]

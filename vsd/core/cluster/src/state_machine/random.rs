@@ -11,6 +11,7 @@ use vs_core::{
     manifest::{ORIGINAL_TRACK, Track},
 };
 use vsd_core_state::{
+    access::{caller::Caller, visibility::Visibility},
     meta::{
         Command, CommandEntry, KvStore, LayoutCache, MemKvStore, Txn, UploadBegin, View,
         apply::apply,
@@ -490,9 +491,9 @@ fn check_catalog(mut meta: TestMeta, acts: &[Act]) {
 
         assert_eq!(&catalog, &Catalog::build(&meta.view(), &layouts).expect("readable"));
         let newest = meta.view().newest_videos(None, 999).expect("readable");
-        assert!(
-            catalog.search(&[], None).map(|(id, _)| id).eq(newest.iter().map(|video| video.id))
-        );
+        let everything = Visibility::new(&meta.view(), &Caller::Anybody).expect("readable");
+        let found = catalog.search(&[], &everything, None);
+        assert!(found.map(|video| video.id).eq(newest.iter().map(|video| video.id)));
     }
 
     invariant::check(&meta.tables);

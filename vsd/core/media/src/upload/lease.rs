@@ -206,6 +206,7 @@ mod tests {
     fn upload(phase: UploadPhase) -> UploadRecord {
         UploadRecord {
             facts: Default::default(),
+            has_added_duplicate: false,
             tus_metadata: String::new(),
             repair: Default::default(),
             access: Default::default(),

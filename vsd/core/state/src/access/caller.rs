@@ -118,14 +118,7 @@ impl Caller {
             Self::Token(holder) => {
                 let is_granted = match &holder.token.grant {
                     Grant::Session => true,
-                    // Any scope but `Metrics` includes reading: to change a thing, one has to look
-                    // it up.
-                    Grant::Api { scopes } if scope == Scope::Read => {
-                        scopes.iter().any(|scope| *scope != Scope::Metrics)
-                    }
-                    Grant::Api { scopes } => {
-                        scopes.contains(&scope) || scopes.contains(&Scope::Admin)
-                    }
+                    Grant::Api { scopes } => scopes.iter().any(|own| own.includes(scope)),
                     Grant::Join { .. }
                     | Grant::Link { .. }
                     | Grant::FolderLink { .. }
@@ -139,7 +132,9 @@ impl Caller {
     /// All scopes that the caller [has](Self::has).
     #[must_use]
     pub fn scopes(&self) -> BTreeSet<Scope> {
-        AccountRole::Admin.scopes().into_iter().filter(|scope| self.has(*scope)).collect()
+        let edit = (!self.has(Scope::Operate)).then_some(Scope::Edit);
+        let all = AccountRole::Admin.scopes().into_iter().chain(edit);
+        all.filter(|scope| self.has(*scope)).collect()
     }
 
     /// Checks that the caller has what a route needs. Access to a particular video is checked by
@@ -208,16 +203,28 @@ impl Caller {
         }
     }
 
-    /// The account whose videos alone the caller may change. `None` for an operator.
-    #[must_use]
-    pub fn confined_to(&self) -> Option<AccountId> {
-        self.account().filter(|_| !self.has(Scope::Operate))
-    }
-
-    /// Whether the caller may change a video or an upload: operators any, uploaders their own.
+    /// Whether the caller may change a video that it sees: editors any, uploaders their own.
     #[must_use]
     pub fn may_change(&self, access: &VideoAccess) -> bool {
+        self.has(Scope::Edit) || self.controls(access)
+    }
+
+    /// Whether the caller has the say over a video or an upload, also where there is no way back:
+    /// operators over any, uploaders and editors over their own.
+    #[must_use]
+    pub fn controls(&self, access: &VideoAccess) -> bool {
         let is_owner = access.owner == self.account();
         self.has(Scope::Operate) || (self.has(Scope::Upload) && is_owner)
+    }
+
+    /// A caller that sees the videos that this account sees. It is only for reading.
+    #[must_use]
+    pub fn looking_as(account: AccountRecord) -> Self {
+        // Operators see everything only with that scope.
+        let scope =
+            if account.role >= AccountRole::Operator { Scope::Operate } else { Scope::Read };
+        let grant = Grant::Api { scopes: [scope].into() };
+        let token = TokenRecord::new(Hash([0; 32]), grant, Some(account.id), "");
+        Self::Token(Box::new(TokenHolder { token, account }))
     }
 }

@@ -1,12 +1,9 @@
 //! Who gets which event.
 
-use super::{
-    caller::Caller,
-    visibility::{Placed, Visibility},
-};
+use super::{caller::Caller, visibility::Visibility};
 use crate::meta::{
     TableError, View,
-    table::{Scope, journal::About},
+    table::{Placed, Scope, journal::About},
 };
 
 /// Whether the caller, who has this visibility, gets an event with this subject.
@@ -20,7 +17,7 @@ pub fn may_follow(
     about: &About,
 ) -> Result<bool, TableError> {
     let then = match about {
-        About::Account { .. } => return Ok(caller.has(Scope::Admin)),
+        About::Account { .. } | About::Group { .. } => return Ok(caller.has(Scope::Admin)),
         _ if caller.has(Scope::Operate) => return Ok(true),
         About::Video(video) | About::Track { video, .. } => video,
         About::Cluster | About::Folder(_) | About::Node { .. } | About::Job { .. } => {

@@ -1,6 +1,8 @@
 //! Who may do what, and how often.
 
+pub mod audience;
 pub mod audit;
+mod barriers;
 pub mod caller;
 pub mod events;
 pub mod limits;

@@ -1,51 +1,25 @@
 //! Which videos a caller sees.
 //!
 //! Invariants:
-//! - An account sees another's video only if the video's own viewers and every rule that covers it
-//!   allow that.
+//! - What an account sees is decided by [`AccountRecord::verdict`] alone.
 //! - A link reaches only what its account could share now. A link to a folder reaches no video that
 //!   has viewers of its own, or that is in a subfolder with viewers.
-
-use std::collections::BTreeSet;
 
 use vs_core::{
     id::{AccountId, VideoId},
     library::folder::FolderPath,
 };
 
-use super::caller::{Caller, TokenHolder};
+use super::{
+    barriers::Barriers,
+    caller::{Caller, TokenHolder},
+};
 use crate::meta::{
     TableError, View,
-    table::{AccountRole, FolderRule, FolderRules, Grant, Scope, VideoAccess, VideoRecord},
+    table::{
+        AccountRecord, AccountRole, FolderRule, FolderRules, Grant, Placed, Scope, VideoRecord,
+    },
 };
-
-/// All of a video that decides who sees it.
-#[derive(Clone, Copy, Debug)]
-pub struct Placed<'a> {
-    pub id: VideoId,
-    pub folder: &'a FolderPath,
-    pub access: &'a VideoAccess,
-    pub is_trashed: bool,
-}
-
-impl<'a> Placed<'a> {
-    /// The video as it would be in this folder.
-    #[must_use]
-    pub fn new(video: &'a VideoRecord, folder: &'a FolderPath) -> Self {
-        Self { id: video.id, folder, access: &video.access, is_trashed: video.trashed.is_some() }
-    }
-
-    /// The accounts that see it besides its owner and operators. `None` means every account.
-    #[must_use]
-    pub fn viewers(&self, rules: &FolderRules) -> Option<BTreeSet<AccountId>> {
-        let limits = [self.access.viewers.clone(), rules.viewers(self.folder, self.access.owner)];
-        limits.into_iter().flatten().reduce(|own, of_folders| &own & &of_folders)
-    }
-
-    fn is_covered_by(&self, rule: &FolderRule) -> bool {
-        rule.covers(self.folder, self.access.owner)
-    }
-}
 
 /// What one caller sees in one state of the library. Use it only on videos of that state, because a
 /// rename moves videos and rules together.
@@ -53,15 +27,23 @@ impl<'a> Placed<'a> {
 pub struct Visibility {
     reach: Reach,
     /// The rules that keep this caller out.
-    barriers: Vec<FolderRule>,
+    barriers: Barriers,
 }
 
 #[derive(Clone, Debug)]
 enum Reach {
     Nothing,
     Everything,
-    Account(AccountId),
-    Link { target: LinkTarget, maker: AccountId, role: AccountRole },
+    Account(Box<AccountRecord>),
+    Link { target: LinkTarget, shareable: Shareable },
+}
+
+/// The videos that the maker of a link may share.
+#[derive(Clone, Debug)]
+enum Shareable {
+    OwnedBy(AccountId),
+    /// Those that an editor or an operator sees.
+    Seen(Box<Visibility>),
 }
 
 #[derive(Clone, Debug)]
@@ -74,49 +56,79 @@ impl Visibility {
     /// # Errors
     /// When the tables cannot be read.
     pub fn new(view: &View<'_>, caller: &Caller) -> Result<Self, TableError> {
-        let is_allowed = caller.has(Scope::Read);
-        match caller.holder() {
-            _ if caller.has(Scope::Operate) => Ok(Self::without_barriers(Reach::Everything)),
-            Some(TokenHolder { token, account }) if token.grant.is_link() => {
-                // Its folder may have been renamed since the gate has read the link.
-                let token = view.token(token.hash)?.unwrap_or_else(|| token.clone());
-                let link = TokenHolder { token, account: account.clone() };
-                Ok(Self::of_link(&link, &view.folder_rules()?))
-            }
-            Some(TokenHolder { account, .. }) if is_allowed => {
-                let mut barriers = view.folder_rules()?.rules;
-                barriers.retain(|rule| !rule.viewers.contains(&account.id));
-                Ok(Self { reach: Reach::Account(account.id), barriers })
-            }
-            _ => Ok(Self::without_barriers(Reach::Nothing)),
+        if caller.has(Scope::Operate) {
+            return Ok(Self::without_barriers(Reach::Everything));
         }
+        let holder = caller.holder().filter(|_| caller.is_guest() || caller.has(Scope::Read));
+        let Some(TokenHolder { token, account }) = holder else {
+            return Ok(Self::without_barriers(Reach::Nothing));
+        };
+
+        // A folder may have been renamed since the gate has read the limit and the link.
+        let mut account = view.account(account.id)?.unwrap_or_else(|| account.clone());
+        let rules = view.folder_rules()?;
+        if token.grant.is_link() {
+            let token = view.token(token.hash)?.unwrap_or_else(|| token.clone());
+            return Ok(Self::of_link(&TokenHolder { token, account }, &rules));
+        }
+
+        // A token sees no more than its scopes allow, whatever the role of its account is.
+        let highest =
+            if caller.has(Scope::Edit) { AccountRole::Editor } else { AccountRole::Uploader };
+        account.role = account.role.min(highest);
+        Ok(Self::of_account(account, &rules))
+    }
+
+    fn of_account(account: AccountRecord, rules: &FolderRules) -> Self {
+        if account.role >= AccountRole::Operator {
+            return Self::without_barriers(Reach::Everything);
+        }
+        let barriers = rules.rules.iter().filter(|rule| account.named_in(&rule.viewers).is_none());
+        Self { barriers: Barriers::new(barriers), reach: Reach::Account(Box::new(account)) }
     }
 
     /// What a link reaches under these rules.
     #[must_use]
     pub fn of_link(TokenHolder { token, account }: &TokenHolder, rules: &FolderRules) -> Self {
-        let reach = |target| Reach::Link { target, maker: account.id, role: account.role };
+        let shareable = match account.role {
+            AccountRole::Viewer => return Self::without_barriers(Reach::Nothing),
+            AccountRole::Uploader => Shareable::OwnedBy(account.id),
+            AccountRole::Editor | AccountRole::Operator | AccountRole::Admin => {
+                Shareable::Seen(Box::new(Self::of_account(account.clone(), rules)))
+            }
+        };
+
+        let reach = |target| Reach::Link { target, shareable };
         match &token.grant {
             Grant::Link { video, .. } => Self::without_barriers(reach(LinkTarget::Video(*video))),
             Grant::FolderLink { folder, .. } => {
                 // Whoever shares a folder that has viewers means to, as with a private video. What
                 // another uploader has said of their own videos still holds.
                 let is_overridden = |rule: &FolderRule| rule.covers(folder, Some(account.id));
-                let barriers = rules.rules.iter().filter(|rule| !is_overridden(rule)).cloned();
+                let barriers = rules.rules.iter().filter(|rule| !is_overridden(rule));
                 let reach = reach(LinkTarget::Folder(folder.clone()));
-                Self { reach, barriers: barriers.collect() }
+                Self { reach, barriers: Barriers::new(barriers) }
             }
             _ => Self::without_barriers(Reach::Nothing),
         }
     }
 
     fn without_barriers(reach: Reach) -> Self {
-        Self { reach, barriers: Vec::new() }
+        Self { reach, barriers: Barriers::default() }
     }
 
     #[must_use]
     pub fn sees_everything(&self) -> bool {
         matches!(self.reach, Reach::Everything)
+    }
+
+    /// The caller's account, if it is limited to folders.
+    #[must_use]
+    pub fn limited_account(&self) -> Option<&AccountRecord> {
+        match &self.reach {
+            Reach::Account(account) if account.only.is_some() => Some(account),
+            _ => None,
+        }
     }
 
     /// Whether the caller may see a video, and so play it.
@@ -128,21 +140,44 @@ impl Visibility {
     /// The same for a video of the catalog, or for one that is about to be moved.
     #[must_use]
     pub fn sees_placed(&self, video: Placed<'_>) -> bool {
-        let VideoAccess { owner, viewers, .. } = video.access;
-        let is_offered = match &self.reach {
+        match &self.reach {
             Reach::Nothing => false,
-            Reach::Everything => return true,
-            Reach::Account(account) if *owner == Some(*account) => return true,
-            Reach::Account(account) => viewers.as_ref().is_none_or(|all| all.contains(account)),
-            Reach::Link { target, maker, role } => {
-                let is_own = *owner == Some(*maker);
-                let needed = if is_own { AccountRole::Uploader } else { AccountRole::Operator };
-                *role >= needed && target.includes(video)
+            Reach::Everything => true,
+            Reach::Account(account) => {
+                account.verdict(video, self.barriers.around(video.folder)).is_ok()
             }
-        };
-        is_offered
-            && !video.is_trashed
-            && !self.barriers.iter().any(|rule| video.is_covered_by(rule))
+            Reach::Link { target, shareable } => {
+                target.includes(video)
+                    && shareable.includes(video)
+                    && !video.is_trashed
+                    && !self.barriers.around(video.folder).any(|rule| video.is_covered_by(rule))
+            }
+        }
+    }
+
+    /// Whether the caller may rename this folder and set its viewers for the videos of all
+    /// accounts. An editor may if nothing keeps it out of the folder, so that it gains no video by
+    /// doing so.
+    #[must_use]
+    pub fn governs(&self, folder: &FolderPath) -> bool {
+        match &self.reach {
+            Reach::Everything => true,
+            Reach::Account(account) => {
+                account.role >= AccountRole::Editor
+                    && account.reaches(folder)
+                    && self.barriers.around(folder).next().is_none()
+            }
+            Reach::Nothing | Reach::Link { .. } => false,
+        }
+    }
+}
+
+impl Shareable {
+    fn includes(&self, video: Placed<'_>) -> bool {
+        match self {
+            Self::OwnedBy(maker) => video.access.owner == Some(*maker),
+            Self::Seen(of_maker) => of_maker.sees_placed(video),
+        }
     }
 }
 

@@ -24,6 +24,7 @@ use super::{
         dirs::Dirs,
         events::Events,
         folders::Folders,
+        groups::Groups,
         jobs::Jobs,
         journal::{Bounds, Journal},
         layouts::{EpochRefCounts, Layouts},
@@ -66,7 +67,7 @@ const fn table_check<F: TableDef>() -> (u8, CheckRecord) {
     (F::TAG, check::<F>)
 }
 
-const TABLES: [(u8, CheckRecord); 48] = [
+const TABLES: [(u8, CheckRecord); 49] = [
     table_check::<Counters>(),
     table_check::<Cluster>(),
     table_check::<Clocks>(),
@@ -108,6 +109,7 @@ const TABLES: [(u8, CheckRecord); 48] = [
     table_check::<Tokens>(),
     table_check::<Audit>(),
     table_check::<Folders>(),
+    table_check::<Groups>(),
     table_check::<Progresses>(),
     table_check::<ProgressByVideo>(),
     table_check::<ViewerLanguages>(),

@@ -70,6 +70,7 @@
 //! | `62` | [`table::tokens`] | SHA-256 of the secret | [`TokenRecord`](table::TokenRecord) |
 //! | `63` | [`table::audit`] | inverted wall time, id | [`AuditEntry`](table::AuditEntry) |
 //! | `64` | [`table::folders`] | - | [`FolderRules`](table::FolderRules) |
+//! | `65` | [`table::groups`] | group | [`GroupRecord`](table::GroupRecord) |
 //! | `70` | [`table::watching`] | viewer, video | [`Progress`](table::Progress) |
 //! | `71` | [`table::watching`], by video | video, viewer | - |
 //! | `72` | [`table::watching`], languages | viewer | preferred languages |
@@ -93,7 +94,9 @@ pub mod test;
 mod video_lookup;
 pub(crate) mod view;
 
-pub use crate::meta::command::access::{AccessCommand, AccountChanges};
+pub use crate::meta::command::access::{
+    AccessCommand, AccountChanges, ExternalProfile, MemberChanges, NewLimit,
+};
 pub use crate::meta::command::events::EventsCommand;
 pub use crate::meta::command::library::LibraryCommand;
 pub use crate::meta::command::live::{

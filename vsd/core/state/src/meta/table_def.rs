@@ -6,7 +6,10 @@ use serde::{Serialize, de::DeserializeOwned};
 use vs_core::{
     codec,
     hash::Hash,
-    id::{AccountId, AssetId, Ballot, DirId, Epoch, JobId, NodeId, UploadId, Version, VideoId},
+    id::{
+        AccountId, AssetId, Ballot, DirId, Epoch, GroupId, JobId, NodeId, UploadId, Version,
+        VideoId,
+    },
 };
 
 use super::kv::{KvPair, KvStore, TableError, Txn};
@@ -147,7 +150,8 @@ macro_rules! wrapped_part {
 }
 
 wrapped_part!(
-    AccountId, AssetId, Ballot, DirId, Epoch, Hash, JobId, NodeId, UploadId, Version, VideoId
+    AccountId, AssetId, Ballot, DirId, Epoch, GroupId, Hash, JobId, NodeId, UploadId, Version,
+    VideoId
 );
 
 impl KeyPart for [u8; 32] {

@@ -18,7 +18,8 @@ import { asSentence, LOGGED_OUT, Refusal, request, TOO_LARGE } from './requests.
  * @property {string | null} video_id
  * @property {string | null} error
  * @property {boolean} stored
- * @property {boolean} deduplicated
+ * @property {boolean} is_existing_video
+ * @property {boolean} is_of_another
  * @property {string[]} warnings
  * @property {string[]} notices
  */
@@ -49,6 +50,8 @@ export class Transfer {
   #stop = new AbortController();
   /** @type {string[]} What the user has to know beside the outcome. */
   #remarks = [];
+  /** Where the finished video is, and who sees it. */
+  #place = '';
 
   /** @param {string} key */
   constructor(key) {
@@ -95,8 +98,8 @@ export class Transfer {
         return false;
       }
 
-      if (session.deduplicated) await this.#addToKnownVideo(session, video);
-      isNew = session.stored && !session.deduplicated;
+      if (session.is_existing_video) await this.#addToKnownVideo(session, video);
+      isNew = session.stored && !session.is_existing_video;
       this.#showProcessing(session);
       if (!session.stored) await sleep(POLL_MS);
       return session.stored;
@@ -181,7 +184,27 @@ export class Transfer {
 
   /** @returns {Promise<Session>} */
   async #session() {
-    return (await this.#request(this.url, {})).json();
+    /** @type {Session} */
+    const session = await (await this.#request(this.url, {})).json();
+    if (session.state === 'ready' && session.video_id) await this.#findPlace(session.video_id);
+    return session;
+  }
+
+  /**
+   * Notes where a video is and who sees it. It may have been removed since.
+   *
+   * @param {string} id
+   */
+  async #findPlace(id) {
+    const answer = await this.#request(`/videos/${id}`, {}).catch(() => undefined);
+    /** @type {{folder: string | null, audience: {summary: string} | null} | undefined} */
+    const video = await answer?.json();
+
+    const parts = [
+      video?.folder && `in ${video.folder}`,
+      video?.audience && `seen by ${video.audience.summary}`,
+    ];
+    this.#place = parts.filter(Boolean).join(', ');
   }
 
   /** @param {Record<string, string>} fields */
@@ -268,7 +291,7 @@ export class Transfer {
   async #addToKnownVideo(session, video) {
     this.#remarks = ['it was in the library already'];
     const subtitles = video.companions.filter(isSubtitles);
-    if (subtitles.length === 0) return;
+    if (subtitles.length === 0 || session.is_of_another) return;
 
     const options = { method: 'POST', body: formWith(subtitles) };
     await this.#request(`/videos/${session.video_id}/tracks`, options).catch((error) => {
@@ -316,7 +339,8 @@ export class Transfer {
 
     need('button', HTMLElement, this.row).hidden = true;
     this.row.dataset.outcome = isReady ? 'ready' : 'failed';
-    this.#show(asSentence([outcome, ...this.#remarks].join('; ')));
+    const sentence = asSentence([outcome, ...this.#remarks].join('; '));
+    this.#show(this.#place ? `${sentence}; ${this.#place}` : sentence);
   }
 
   /** @param {number} bytes */

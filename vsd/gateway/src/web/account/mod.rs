@@ -1,7 +1,9 @@
-//! The pages for logging in, passwords and people.
+//! The pages for logging in, passwords, people and groups.
 
+pub(super) mod groups;
 pub(super) mod login;
 pub(super) mod password;
 pub(super) mod people;
+pub(super) mod preview;
 pub(super) mod register;
 pub(super) mod sign_on;

@@ -14,27 +14,30 @@ use vs_core::{
     unit::{human_bytes, parse_bytes},
 };
 use vs_wire::v1::{self, create_token_request::Grant};
-use vsd_access::accounts::{self, AccountAction, change_account};
+use vsd_access::accounts::{self, AccountAction};
 use vsd_base::{
     call::Call,
     http::problem::{Reply, invalid},
 };
 
+use super::{groups, preview};
 use crate::{
     state::{Gateway, Shared},
     web::parts::{
         errors::form_again,
         forms::{Fields, Question},
         frame::Frame,
+        seen_by,
         share_link::{caveat_note, link_box},
         words::span,
     },
 };
 
 const INVITATION_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
-const ROLES: [(&str, &str); 4] = [
+const ROLES: [(&str, &str); 5] = [
     ("viewer", "Viewer: watches"),
     ("uploader", "Uploader: watches, uploads and shares"),
+    ("editor", "Editor: also changes and shares all videos that they see"),
     ("operator", "Operator: manages all videos and the machines"),
     ("admin", "Admin: manages everything, people too"),
 ];
@@ -49,6 +52,14 @@ enum PersonAction {
     Remove,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+enum Reach {
+    Everything,
+    /// The folders in the field `only`.
+    Limited,
+}
+
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub(crate) struct PersonForm {
     action: PersonAction,
@@ -56,12 +67,42 @@ pub(crate) struct PersonForm {
     role: Option<String>,
     /// Such as `500 GiB`, or empty for none.
     quota: Option<String>,
+    display_name: Option<String>,
+    reach: Option<Reach>,
+    /// One folder on each line.
+    #[serde(default)]
+    only: String,
     #[serde(default)]
     confirmed: bool,
 }
 
+/// All that the page shows.
+struct Household {
+    people: Vec<v1::Account>,
+    groups: Vec<v1::Group>,
+}
+
+impl PersonForm {
+    /// Only what differs is sent, so that the rest works before an upgrade is finished.
+    fn changes_to(&self, name: &str, before: Option<&v1::Account>) -> v1::AccountRequest {
+        let had = before.and_then(|person| person.only.as_ref());
+        let lines = self.only.lines().map(str::trim).filter(|line| !line.is_empty());
+        let only = v1::Folders { paths: lines.map(str::to_owned).collect() };
+        let old_name = before.map_or("", |person| &person.display_name);
+
+        v1::AccountRequest {
+            name: name.to_owned(),
+            role: self.role.clone(),
+            display_name: self.display_name.clone().filter(|new| new.trim() != old_name),
+            everything: self.reach == Some(Reach::Everything) && had.is_some(),
+            only: Some(only).filter(|new| self.reach == Some(Reach::Limited) && had != Some(new)),
+            ..Default::default()
+        }
+    }
+}
+
 pub(crate) async fn page(State(gateway): Shared, call: Call) -> Reply {
-    Ok(show(&call, &all_people(&gateway, &call).await?, None, Markup::default()))
+    Ok(show(&call, &household(&gateway, &call).await?, None, Markup::default()))
 }
 
 pub(crate) async fn change(
@@ -69,18 +110,20 @@ pub(crate) async fn change(
     call: Call,
     Fields(form): Fields<PersonForm>,
 ) -> Reply {
-    let people = all_people(&gateway, &call).await?;
+    let household = household(&gateway, &call).await?;
     let typed = Some(&form).filter(|form| form.action == PersonAction::Add);
-    let changed = Box::pin(apply(&gateway, &call, &form, &people)).await;
+    let changed = Box::pin(apply(&gateway, &call, &form, &household.people)).await;
     Ok(changed
-        .unwrap_or_else(|failure| form_again(failure, |note| show(&call, &people, typed, note))))
+        .unwrap_or_else(|failure| form_again(failure, |note| show(&call, &household, typed, note))))
 }
 
-async fn all_people(gateway: &Gateway, call: &Call) -> Result<Vec<v1::Account>, Failure> {
+async fn household(gateway: &Gateway, call: &Call) -> Result<Household, Failure> {
     if call.caller.account().is_none() {
         return Err(Failure::new(ErrorCode::Denied, "this library has no accounts"));
     }
-    accounts::list(&gateway.node.meta).await
+    let meta = &gateway.node.meta;
+    let groups = vsd_access::groups::list(meta, &call.caller).await?;
+    Ok(Household { people: accounts::list(meta).await?, groups })
 }
 
 async fn apply(
@@ -89,23 +132,22 @@ async fn apply(
     form: &PersonForm,
     people: &[v1::Account],
 ) -> Result<Response, Failure> {
-    let meta = &gateway.node.meta;
-    let name = form.name.trim().to_lowercase();
-    let before = people.iter().find(|person| person.name == name);
-    let mut request =
-        v1::AccountRequest { name: name.clone(), role: form.role.clone(), ..Default::default() };
+    let name = form.name.trim();
+    let before = people.iter().find(|person| person.name.eq_ignore_ascii_case(name));
+    let mut request = form.changes_to(name, before);
 
     let action = match form.action {
         PersonAction::Add if before.is_some() => {
+            let name = name.to_ascii_lowercase();
             return Err(
                 invalid(format!("{name} has an account already")).hint("choose another name")
             );
         }
         PersonAction::Add => {
-            change_account(meta, call, AccountAction::Add, request).await?;
-            return invite(gateway, call, &name).await;
+            let added = gateway.access.change_account(call, AccountAction::Add, request).await?;
+            return invite(gateway, call, &added.name, &added.warnings).await;
         }
-        PersonAction::Invite => return invite(gateway, call, &name).await,
+        PersonAction::Invite => return invite(gateway, call, name, &[]).await,
         PersonAction::Remove if !form.confirmed => {
             let consequence = "they can no longer log in, and their links end. Their videos stay";
             let question = Question {
@@ -118,6 +160,7 @@ async fn apply(
         }
         PersonAction::Remove => {
             call.audit(format!("remove {name}"));
+            request = v1::AccountRequest { name: request.name, ..Default::default() };
             AccountAction::Remove
         }
         PersonAction::Save => {
@@ -128,8 +171,15 @@ async fn apply(
         }
     };
 
-    change_account(meta, call, action, request).await?;
-    Ok(Redirect::to("/people").into_response())
+    let changed = gateway.access.change_account(call, action, request).await?;
+    if changed.warnings.is_empty() {
+        return Ok(Redirect::to("/people").into_response());
+    }
+    Ok(show(call, &household(gateway, call).await?, None, notes(&changed.warnings)))
+}
+
+fn notes(warnings: &[String]) -> Markup {
+    html! { @for warning in warnings { p.note role="status" { (warning) "." } } }
 }
 
 fn quota_text(person: &v1::Account) -> String {
@@ -145,13 +195,19 @@ fn parse_quota(text: &str) -> Result<u64, Failure> {
     }
 }
 
-async fn invite(gateway: &Gateway, call: &Call, name: &str) -> Result<Response, Failure> {
+async fn invite(
+    gateway: &Gateway,
+    call: &Call,
+    name: &str,
+    warnings: &[String],
+) -> Result<Response, Failure> {
     let grant = Grant::Invitation(v1::InvitationGrant { account: name.to_owned() });
     let (_, secret) =
         gateway.access.issue(call, grant, Some(INVITATION_LIFETIME), String::new()).await?;
 
     let base = gateway.access.link_base(call);
     let content = html! {
+        (notes(warnings))
         p {
             "Give this link only to " (name) ", who chooses a password with it. "
             "It works once, within " (span(INVITATION_LIFETIME)) "."
@@ -163,31 +219,36 @@ async fn invite(gateway: &Gateway, call: &Call, name: &str) -> Result<Response, 
     Ok(Frame::titled("Invitation").narrow(call, content))
 }
 
-fn show(call: &Call, people: &[v1::Account], typed: Option<&PersonForm>, note: Markup) -> Response {
+fn show(call: &Call, household: &Household, typed: Option<&PersonForm>, note: Markup) -> Response {
+    let is_limited = typed.is_some_and(|form| form.reach == Some(Reach::Limited));
     let content = html! {
         (note)
-        @for person in people { (person_form(person)) }
+        @for person in &household.people { (person_form(person)) }
         h2 { "Invite somebody" }
         form.fields method="post" aria-label="Invite somebody" {
             label {
-                "Name, of the letters a to z and digits"
+                "Name"
                 input name="name" value=[typed.map(|form| &form.name)] autocapitalize="none"
                     autocomplete="off" required;
             }
             (role_field(typed.and_then(|form| form.role.as_deref()).unwrap_or_default()))
+            (reach_fields(is_limited, typed.map_or("", |form| &form.only)))
             .row { button.primary name="action" value="add" { "Invite" } }
         }
+        (groups::section(&household.groups, &household.people))
     };
     Frame::titled("People").narrow(call, content)
 }
 
 fn person_form(person: &v1::Account) -> Markup {
+    let folders = person.only.as_ref().map(|only| &only.paths[..]).unwrap_or_default();
     html! {
         details.panel {
             summary {
-                strong { (person.name) }
+                strong { (seen_by::person(&person.name, &person.display_name)) }
                 span.muted {
                     " · " (person.role)
+                    @if person.only.is_some() { " · limited" }
                     @if person.used_bytes > 0 { " · " (human_bytes(person.used_bytes)) }
                     @if !person.issuer.is_empty() { " · single sign-on" }
                     @else if !person.has_password { " · no password yet" }
@@ -195,7 +256,12 @@ fn person_form(person: &v1::Account) -> Markup {
             }
             form.fields method="post" aria-label=(person.name) {
                 input type="hidden" name="name" value=(person.name);
+                label {
+                    "Shown as"
+                    input name="display_name" value=(person.display_name) autocomplete="off" dir="auto";
+                }
                 (role_field(&person.role))
+                (reach_fields(person.only.is_some(), &folders.join("\n")))
                 label {
                     "Limit for uploads"
                     input name="quota" value=(quota_text(person))
@@ -205,7 +271,28 @@ fn person_form(person: &v1::Account) -> Markup {
                     button.primary name="action" value="save" { "Save" }
                     button name="action" value="invite" { "Link for a new password" }
                     button name="action" value="remove" { "Remove" }
+                    a.button href=(preview::url(&person.name, 0)) { "See what they see" }
                 }
+            }
+        }
+    }
+}
+
+fn reach_fields(is_limited: bool, folders: &str) -> Markup {
+    html! {
+        fieldset.audience {
+            legend { "What they may see" }
+            label.row {
+                input type="radio" name="reach" value="everything" checked[!is_limited];
+                "All that is not private"
+            }
+            label.row {
+                input type="radio" name="reach" value="limited" checked[is_limited];
+                "Only some folders"
+            }
+            .chosen {
+                label { "Folders, one on each line" textarea name="only" rows="2" { (folders) } }
+                p.muted { "They also see the videos for which you choose them by name." }
             }
         }
     }

@@ -23,6 +23,7 @@ use crate::{
             video_card,
         },
         frame::Frame,
+        seen_by,
         urls::{self, with_query},
         words::{MONTH, date},
     },
@@ -39,6 +40,8 @@ pub(crate) struct Place {
     name: String,
     /// How many cards to skip.
     from: u64,
+    /// For a folder: also say who sees its videos.
+    changed: bool,
 }
 
 /// A part of a list, by this node's state.
@@ -60,7 +63,7 @@ pub(crate) async fn page(
     State(gateway): Shared,
     call: Call,
     InPath(list): InPath,
-    Params(Place { name, from }): Params<Place>,
+    Params(Place { name, from, changed }): Params<Place>,
 ) -> Reply {
     let (shelf, title) = match list.as_str() {
         "continue" => (Shelf::Continue, "Continue watching"),
@@ -85,6 +88,13 @@ pub(crate) async fn page(
         with_query(&format!("/browse/{list}"), &[("name", &name), ("from", &from.to_string())])
     };
 
+    let mut audiences = v1::GetAudiencesResponse::default();
+    if changed && shelf == Shelf::Folder {
+        let request =
+            v1::GetAudiencesRequest { folder: Some(listed.folder.clone()), ..Default::default() };
+        audiences = gateway.library().audiences(&call.caller, request).await?;
+    }
+
     let content = html! {
         @if !folder.is_top() { (way_to(&folder)) }
         .heading {
@@ -92,6 +102,7 @@ pub(crate) async fn page(
             @if !folder.is_top() && call.caller.has(Scope::Upload) { (folder_buttons(&folder)) }
             @if listed.videos().next().is_some() { (selection_bar(&call, &url(from), false)) }
         }
+        (seen_by::placements(&audiences))
         @if let Some(series) = &listed.series {
             (episodes(&call, series, &listed))
         } @else if shelf == Shelf::Recorded {

@@ -5,16 +5,17 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use vs_core::error::Failure;
 use vs_wire::v1;
-use vsd_access::accounts;
+use vsd_access::{accounts, groups};
 use vsd_base::call::Call;
+use vsd_core_state::meta::table::groups::GROUP_PREFIX;
 
-use crate::state::Gateway;
+use crate::{state::Gateway, web::parts::seen_by::person};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Audience {
     Everyone,
-    /// The accounts in the fields `viewer`.
+    /// The accounts and groups in the fields `viewer`.
     Chosen,
 }
 
@@ -43,25 +44,35 @@ pub(super) async fn audience_fields(
     }
 
     let accounts = accounts::list(&gateway.node.meta).await?;
+    let groups = groups::list(&gateway.node.meta, &call.caller).await?;
+    let choice = |value: &String, label: Markup| {
+        html! {
+            label.row {
+                input type="checkbox" name="viewer" value=(value) checked[ticked.contains(value)];
+                span { (label) }
+            }
+        }
+    };
+
+    let has_limits = accounts.iter().any(|account| account.only.is_some());
     let is_chosen = audience == Some(Audience::Chosen);
     Ok(html! {
         fieldset.audience {
             legend { "Who may see it" }
             label.row {
                 input type="radio" name="audience" value="everyone" checked[!is_chosen];
-                "Everyone with an account"
+                "Everyone with an account" @if has_limits { ", as far as their own folders allow" }
             }
             label.row {
                 input type="radio" name="audience" value="chosen" checked[is_chosen];
                 "Only some people"
             }
             .chosen {
-                @for v1::Account { name, .. } in &accounts {
-                    label.row {
-                        input type="checkbox" name="viewer" value=(name)
-                            checked[ticked.contains(name)];
-                        (name)
-                    }
+                @for v1::Group { name, .. } in &groups {
+                    (choice(&format!("{GROUP_PREFIX}{name}"), html! { "The group " bdi { (name) } }))
+                }
+                @for account in &accounts {
+                    (choice(&account.name, person(&account.name, &account.display_name)))
                 }
                 p.muted {
                     "Whoever has uploaded a video, and those who run the library, always see it."

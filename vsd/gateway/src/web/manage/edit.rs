@@ -1,6 +1,6 @@
 //! The page that edits one video.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use axum::{
     extract::State,
@@ -25,6 +25,7 @@ use vsd_base::{
     call::Call,
     http::{problem::Reply, request::InPath},
 };
+use vsd_core_state::meta::table::groups::GROUP_PREFIX;
 use vsd_library::library::change::{Change, Edit};
 
 use super::{
@@ -35,15 +36,15 @@ use crate::{
     state::{Gateway, Shared},
     web::parts::{
         errors::form_again,
-        forms::{Fields, Question, buttons},
+        forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
-        urls,
+        seen_by, urls,
         words::{ISO_DAY, date},
     },
 };
 
 /// The details of a video, as the page shows and sends them.
-#[derive(Debug, Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub(crate) struct VideoForm {
     /// The revision that the page has shown.
     revision: u64,
@@ -64,6 +65,9 @@ pub(crate) struct VideoForm {
     /// Whether a move may let more people see it.
     #[serde(default)]
     confirmed: bool,
+    /// Whether to set the viewers although some of them will not see it.
+    #[serde(default)]
+    anyway: bool,
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -91,6 +95,7 @@ impl VideoForm {
             audience: Some(audience),
             viewer,
             confirmed: false,
+            anyway: false,
         }
     }
 
@@ -125,6 +130,16 @@ impl VideoForm {
             edit.move_to(&FolderPath::parse(self.folder.trim())?);
         }
         Ok(edit)
+    }
+
+    /// `None` if they stay as they are.
+    fn new_viewers(&self, before: &Self) -> Option<NewViewers> {
+        let ticked: BTreeSet<_> = self.viewer.iter().collect();
+        let is_same = self.audience == before.audience && ticked == before.viewer.iter().collect();
+        match self.audience.filter(|_| !is_same)? {
+            Audience::Everyone => Some(NewViewers::Everyone),
+            Audience::Chosen => Some(NewViewers::Chosen(self.viewer.clone())),
+        }
     }
 
     fn parsed_tags(&self) -> BTreeMap<String, String> {
@@ -164,8 +179,13 @@ pub(crate) async fn save(
     let video = own_video(&gateway, &call, &name).await?;
     let back = urls::watch_page(&call, &video.id);
 
+    if let Some(shortfall) = Box::pin(find_shortfall(&gateway, &call, &video, &form)).await {
+        return Ok(ask_about_shortfall(&call, shortfall, form, &back));
+    }
     let Err(failure) = Box::pin(apply(&gateway, &call, &video, &form)).await else {
-        return Ok(Redirect::to(&back).into_response());
+        // An editor may have shut itself out.
+        let is_seen = gateway.library().find(&call.caller, &video.id).await.is_ok();
+        return Ok(Redirect::to(if is_seen { &back } else { "/" }).into_response());
     };
 
     // The next attempt starts from the video as it is now.
@@ -192,17 +212,75 @@ async fn apply(
 
     let before = VideoForm::of(video);
     let edit = form.changes_to(&before)?;
-    let has_new_viewers = (form.audience, &form.viewer) != (before.audience, &before.viewer);
-
-    let viewers = match form.audience.filter(|_| has_new_viewers) {
-        Some(Audience::Everyone) => NewViewers::Everyone,
-        Some(Audience::Chosen) => NewViewers::Chosen(form.viewer.clone()),
+    match form.new_viewers(&before) {
+        Some(viewers) => {
+            gateway.access.edit_video_and_viewers(call, &video.id, edit, viewers).await
+        }
         None => {
             let change = Change::Edit(Box::new(edit));
-            return gateway.library().change(call, &video.id, change, false).await.map(drop);
+            gateway.library().change(call, &video.id, change, false).await.map(drop)
+        }
+    }
+}
+
+/// What keeps the viewers of the form from the video. An invalid form is refused later, with its
+/// fields.
+async fn find_shortfall(
+    gateway: &Gateway,
+    call: &Call,
+    video: &v1::Video,
+    form: &VideoForm,
+) -> Option<v1::Shortfall> {
+    let viewers = form.new_viewers(&VideoForm::of(video)).filter(|_| !form.anyway)?;
+    let request = v1::SetViewersRequest {
+        video: video.id.clone(),
+        private: matches!(viewers, NewViewers::Chosen(_)),
+        viewers: form.viewer.clone(),
+        move_to: Some(form.folder.trim().to_owned()),
+        dry_run: true,
+    };
+    gateway.access.set_viewers(call, request).await.ok()?.shortfall
+}
+
+/// The page that says so, and offers the move that would let them in.
+fn ask_about_shortfall(
+    call: &Call,
+    shortfall: v1::Shortfall,
+    form: VideoForm,
+    back: &str,
+) -> Response {
+    let (audience, viewer) = Audience::of(shortfall.viewers);
+    let offer = shortfall.move_to.map(|folder| {
+        let place = if folder.is_empty() {
+            "out of all folders".to_owned()
+        } else {
+            format!("to {folder}")
+        };
+        let people = match audience {
+            Audience::Chosen => viewer.join(", ").replace(GROUP_PREFIX, "the group "),
+            Audience::Everyone => "everyone".to_owned(),
+        };
+        let audience = Some(audience);
+        let moved = VideoForm { folder, audience, viewer, confirmed: true, ..form.clone() };
+        html! {
+            form.fields method="post" {
+                p { "It works if you move the video " (place) ". It is then for " (people) "." }
+                (hidden_fields(&moved))
+                .row { button.primary { "Move it" } }
+            }
+        }
+    });
+
+    let content = html! {
+        p { "“" bdi { (form.title) } "” is not changed yet: " (shortfall.what) "." }
+        (offer.unwrap_or_default())
+        form.row method="post" {
+            (hidden_fields(&VideoForm { anyway: true, ..form }))
+            button { "Save anyway" }
+            a.button href=(back) { "Cancel" }
         }
     };
-    gateway.access.edit_video_and_viewers(call, &video.id, edit, viewers).await
+    Frame::titled("That would not work").narrow(call, content)
 }
 
 pub(crate) async fn remove_track(
@@ -242,6 +320,7 @@ async fn forms(
     let audience = audience_fields(gateway, call, form.audience, &form.viewer).await?;
     let is_limited_by_folder =
         video.private && VideoForm::of(video).audience == Some(Audience::Everyone);
+    let seen_by = seen_by::audience(gateway.library().audience(&call.caller, &video.id)?.as_ref());
     let back = urls::watch_page(call, &video.id);
 
     Ok(html! {
@@ -267,6 +346,7 @@ async fn forms(
             }
             (audience)
             @if is_limited_by_folder { p.muted { "Its folder is private, and that holds too." } }
+            (seen_by)
             (buttons("Save", &back))
         }
         (files(gateway, call, &video.id)?)

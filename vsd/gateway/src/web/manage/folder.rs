@@ -7,7 +7,10 @@ use axum::{
 use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    text::counted,
+};
 use vs_wire::v1;
 use vsd_base::{call::Call, http::problem::Reply};
 
@@ -18,7 +21,7 @@ use crate::{
         errors::{for_people, form_again},
         forms::{Fields, Question, buttons},
         frame::Frame,
-        urls::folder_page,
+        urls::{changed_folder_page, folder_page},
     },
 };
 
@@ -33,7 +36,7 @@ pub(crate) struct FolderForm {
     to: String,
     audience: Option<Audience>,
     viewer: Vec<String>,
-    /// Whether a rename may change who sees its videos.
+    /// Whether the consequences that a question has named are meant.
     confirmed: bool,
 }
 
@@ -73,12 +76,12 @@ pub(crate) async fn save(
 ) -> Reply {
     match Box::pin(apply(&gateway, &call, &form)).await {
         Ok(warnings) if warnings.is_empty() => {
-            Ok(Redirect::to(&folder_page(&form.to)).into_response())
+            Ok(Redirect::to(&changed_folder_page(&form.to)).into_response())
         }
         Ok(warnings) => {
             let content = html! {
                 @for warning in warnings { p.note.sentence { (warning) "." } }
-                a.button href=(folder_page(&form.to)) { "Back to the folder" }
+                a.button href=(changed_folder_page(&form.to)) { "Back to the folder" }
             };
             Ok(Frame::titled("Saved").narrow(&call, content))
         }
@@ -100,33 +103,82 @@ pub(crate) async fn save(
 /// move with the folder.
 async fn apply(gateway: &Gateway, call: &Call, form: &FolderForm) -> Result<Vec<String>, Failure> {
     let library = gateway.library();
-    let mut warnings = Vec::new();
-
-    // A rename that would fail or ask does so before anything is changed.
-    let is_renamed = form.to != form.folder;
-    let rename = |dry_run| v1::RenameFolderRequest {
+    let rename = (form.to != form.folder).then(|| v1::RenameFolderRequest {
         from: form.folder.clone(),
         to: form.to.clone(),
         may_widen: form.confirmed,
-        dry_run,
-    };
-    if is_renamed {
-        library.rename_folder(call, rename(true)).await?;
-    }
+        dry_run: false,
+    });
 
     let before = Audience::of(library.own_viewers(&call.caller, &form.folder).await?);
-    if let Some(audience) = form.audience.filter(|new| (*new, form.viewer.clone()) != before) {
-        let viewers = audience.viewers(&form.viewer);
-        let request =
-            v1::SetFolderViewersRequest { folder: form.folder.clone(), viewers, dry_run: false };
+    let mut ticked = form.viewer.clone();
+    ticked.sort();
+    let new_audience = form.audience.filter(|new| (*new, ticked) != before);
+    let viewers = new_audience.map(|audience| v1::SetFolderViewersRequest {
+        folder: form.folder.clone(),
+        viewers: audience.viewers(&form.viewer),
+        dry_run: false,
+    });
+
+    // What would fail or ask does so before anything is changed.
+    let consequences = consequences(gateway, call, rename.clone(), viewers.clone()).await?;
+    if !consequences.is_empty() && !form.confirmed {
+        return Err(Failure::new(ErrorCode::NotConfirmed, consequences.join("; ")));
+    }
+
+    let mut warnings = Vec::new();
+    if let Some(request) = viewers {
         let effect = library.set_folder_viewers(call, request).await?;
         warnings.extend(effect.warnings.iter().filter_map(|warning| for_people(warning)));
     }
-
-    if is_renamed && library.rename_folder(call, rename(false)).await?.left > 0 {
-        warnings.push("the videos of other people stay in the old folder".to_owned());
+    if let Some(request) = rename {
+        library.rename_folder(call, request).await?;
     }
     Ok(warnings)
+}
+
+/// All that somebody should know before these changes are made, for one question.
+async fn consequences(
+    gateway: &Gateway,
+    call: &Call,
+    rename: Option<v1::RenameFolderRequest>,
+    viewers: Option<v1::SetFolderViewersRequest>,
+) -> Result<Vec<String>, Failure> {
+    let library = gateway.library();
+    let mut consequences = Vec::new();
+
+    if let Some(request) = &rename {
+        let plan = |may_widen| {
+            let request = v1::RenameFolderRequest { may_widen, dry_run: true, ..request.clone() };
+            library.rename_folder(call, request)
+        };
+        let left = match plan(false).await {
+            Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
+                consequences.push(refusal.what);
+                plan(true).await?.left
+            }
+            planned => planned?.left,
+        };
+        if left > 0 {
+            let videos = counted(left, "video");
+            consequences.push(format!(
+                "the folder would be split in two, since {videos} of other people would stay in {}",
+                request.from
+            ));
+        }
+    }
+
+    // What counts is whether the viewers see the folder where it ends up.
+    if let Some(request) = viewers {
+        let folder = rename.map_or(request.folder, |rename| rename.to);
+        let request = v1::SetFolderViewersRequest { folder, dry_run: true, ..request };
+        if let Some(shortfall) = library.set_folder_viewers(call, request).await?.shortfall {
+            consequences.push(shortfall.what);
+            let remedy = |path| format!("it would work with the path {path}");
+            consequences.extend(shortfall.move_to.map(remedy));
+        }
+    }
+    Ok(consequences)
 }
 
 async fn fields(gateway: &Gateway, call: &Call, form: &FolderForm) -> Result<Markup, Failure> {

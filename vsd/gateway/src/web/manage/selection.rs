@@ -28,7 +28,7 @@ use crate::{
     web::parts::{
         forms::{Fields, Question, buttons, hidden_fields},
         frame::Frame,
-        urls::{folder_page, on_this_site},
+        urls::{changed_folder_page, on_this_site},
     },
 };
 
@@ -83,7 +83,20 @@ pub(crate) async fn act(
     if matches!(selection.action, Action::Watched | Action::Unwatched) {
         return mark(&gateway, &call, selection).await;
     }
-    check_may_change(&gateway, &call, &selection).await?;
+
+    let own = changeable(&gateway, &call, &selection).await?;
+    if own.len() < selection.video.len() {
+        let others = counted(selection.video.len() - own.len(), "video");
+        let question = Question {
+            title: &format!("Go on with {}?", counted(own.len(), "video")),
+            consequence: &format!("you cannot change {others} that somebody else has uploaded"),
+            yes: "Go on",
+            back: &selection.back,
+        };
+        return Ok(
+            question.ask(&call, &Selection { video: own, confirmed: false, ..selection.clone() })
+        );
+    }
     Box::pin(change(&gateway, &call, &selection)).await
 }
 
@@ -103,22 +116,44 @@ async fn mark(gateway: &Gateway, call: &Call, selection: Selection) -> Reply {
     Ok(Redirect::to(&selection.back).into_response())
 }
 
-/// Checks that the caller may change all selected videos. That comes first, so that a wrong one
-/// does not leave the work half done.
-async fn check_may_change(
+/// Those of the selected videos that the caller may change, which is at least one. That is found out
+/// first, so that a wrong one does not leave the work half done.
+async fn changeable(
     gateway: &Gateway,
     call: &Call,
     selection: &Selection,
-) -> Result<(), Failure> {
+) -> Result<Vec<String>, Failure> {
     call.caller.require(Need::Scope(Scope::Upload))?;
+    let mut own = Vec::new();
+    let mut refusal = None;
+
     for id in &selection.video {
-        let video = own_video(gateway, call, id).await?;
-        if selection.action == Action::Purge && video.status() != VideoStatus::Trashed {
-            let what = format!("“{}” is no longer in the trash", video.title);
-            return Err(Failure::new(ErrorCode::Conflict, what).because("nothing was deleted"));
+        match check_one(gateway, call, id, selection.action).await {
+            Ok(()) => own.push(id.clone()),
+            Err(failure) if failure.code == ErrorCode::Denied => refusal = Some(failure),
+            Err(failure) => return Err(failure),
         }
     }
-    Ok(())
+    refusal.filter(|_| own.is_empty()).map_or(Ok(own), Err)
+}
+
+async fn check_one(
+    gateway: &Gateway,
+    call: &Call,
+    id: &str,
+    action: Action,
+) -> Result<(), Failure> {
+    let video = own_video(gateway, call, id).await?;
+    if action != Action::Purge {
+        return Ok(());
+    }
+
+    if video.status() != VideoStatus::Trashed {
+        let what = format!("“{}” is no longer in the trash", video.title);
+        return Err(Failure::new(ErrorCode::Conflict, what).because("nothing was deleted"));
+    }
+    // An editor may change more videos than it may purge.
+    gateway.library().change(call, id, Change::Purge, true).await.map(drop)
 }
 
 async fn change(gateway: &Gateway, call: &Call, selection: &Selection) -> Reply {
@@ -187,7 +222,8 @@ async fn move_to(gateway: &Gateway, call: &Call, selection: &Selection, folder: 
     };
     match gateway.library().move_videos(call, request).await {
         Ok(_) => {
-            Ok(Redirect::to(&folder_page(FolderPath::of_tag(folder).as_str())).into_response())
+            Ok(Redirect::to(&changed_folder_page(FolderPath::of_tag(folder).as_str()))
+                .into_response())
         }
         Err(refusal) if refusal.code == ErrorCode::NotConfirmed => {
             let confirmed = Selection { confirmed: true, ..selection.clone() };

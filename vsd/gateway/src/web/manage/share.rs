@@ -10,7 +10,7 @@ use maud::{Markup, html};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use vs_core::{
-    error::Failure,
+    error::{ErrorCode, Failure},
     library::folder::FolderPath,
     text::counted,
     unit::{format_length, human_ago},
@@ -62,6 +62,8 @@ pub(crate) struct ShareForm {
     whom: String,
     /// The second at which the video starts.
     t: u32,
+    /// Any text that is new for each form. With the same one, the same links are shown again.
+    nonce: String,
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -178,6 +180,7 @@ fn options(form: &ShareForm, back: &str) -> Markup {
         form.fields method="post" action="/share" {
             @for video in &form.video { input type="hidden" name="video" value=(video); }
             input type="hidden" name="folder" value=(form.folder);
+            input type="hidden" name="nonce" value=(format!("{:032x}", rand::random::<u128>()));
             label {
                 "The link works"
                 select name="days" {
@@ -222,8 +225,15 @@ pub(crate) async fn create(
             "" => target.title.clone(),
             whom => format!("{:.150}, for {whom:.40}", target.title),
         };
-        let (_, secret) =
-            gateway.access.issue(&call, target.grant.clone(), lifetime, label).await?;
+        let grant = target.grant.clone();
+        let (link, secret) = match form.nonce.as_str() {
+            "" => gateway.access.issue(&call, grant, lifetime, label).await?,
+            nonce => gateway.access.issue_once(&call, nonce, grant, lifetime, label).await?,
+        };
+        if matches!(link.status(), TokenStatus::Revoked | TokenStatus::Expired) {
+            let ended = Failure::new(ErrorCode::Conflict, "the link of this page has ended");
+            return Err(ended.hint("choose Share again for a new one").into());
+        }
         boxes.push(link_box(&target.title, &format!("{}/s/{}{start}", base.url, secret.reveal())));
     }
 

@@ -114,7 +114,7 @@ impl<'a> Frame<'a> {
             return html! { header { .brand { (brand) } } };
         }
 
-        let name = call.caller.holder().map(|holder| &holder.account.name);
+        let name = call.caller.holder().map(|holder| holder.account.shown_name());
         html! {
             header {
                 a.skip href="#main" { "Skip to the content" }
@@ -130,7 +130,7 @@ impl<'a> Frame<'a> {
                         (self.links(call, &MENU_PAGES))
                         @if let Some(name) = name {
                             (self.links(call, &ACCOUNT_PAGES))
-                            form method="post" action="/logout" { button { "Log out " (name) } }
+                            form method="post" action="/logout" { button { "Log out " bdi { (name) } } }
                         }
                     }
                 }

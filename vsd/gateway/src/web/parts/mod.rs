@@ -5,6 +5,7 @@ pub(super) mod cards;
 pub(crate) mod errors;
 pub(super) mod forms;
 pub(super) mod frame;
+pub(super) mod seen_by;
 pub(super) mod share_link;
 pub(super) mod urls;
 pub(super) mod words;

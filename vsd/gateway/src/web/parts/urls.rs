@@ -11,6 +11,11 @@ pub(crate) fn folder_page(path: &str) -> String {
     with_query("/browse/folders", &[("name", path)])
 }
 
+/// The page of a folder after a change, which also says who sees its videos.
+pub(crate) fn changed_folder_page(path: &str) -> String {
+    with_query("/browse/folders", &[("name", path), ("changed", "true")])
+}
+
 pub(crate) fn series_page(name: &str) -> String {
     with_query("/browse/series", &[("name", name)])
 }

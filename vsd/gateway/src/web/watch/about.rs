@@ -57,6 +57,9 @@ impl About<'_> {
             @if is_member && is_listed {
                 p.row { (tags(video)) }
                 @for warning in warnings { p.note.sentence { (warning) "." } }
+                @if let Some(audience) = &self.detail.audience {
+                    p.muted { "Seen by " (audience.summary) "." }
+                }
                 @if self.may_change { (self.technical_details(call)) }
             }
         }

@@ -37,6 +37,7 @@ pub(crate) async fn page(State(gateway): Shared, call: Call, InPath(name): InPat
     let library = gateway.library();
     let state = library.freshest().await;
     let mut detail = library.detail(caller, &name, Consistency::Stale).await?;
+    library.add_audience(caller, &mut detail)?;
     let video = &detail.video.take().unwrap_or_default();
     let may_change = state.may_change(caller, &video.id);
 

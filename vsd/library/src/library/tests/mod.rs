@@ -1,8 +1,12 @@
 //! The rules of the library, on one node in a temporary folder.
 
+mod audience;
 mod changes;
+mod editors;
 mod folder_access;
 mod folders;
+mod household;
+mod limits;
 mod lists;
 mod names;
 mod support;

@@ -15,7 +15,7 @@ use vsd_core_state::{
     access::caller::{Caller, TokenHolder},
     meta::{
         AccessCommand, AccountChanges, UploadBegin,
-        table::{AccountRole, Grant, TlsStage, TokenRecord},
+        table::{AccountRole, Grant, Scope, TlsStage, TokenRecord},
     },
 };
 use vsd_meta::testing::propose_accepted;
@@ -48,7 +48,7 @@ pub(super) fn place(upload: &mut UploadBegin, owner: &Call, path: &str) {
     title.clone_into(&mut upload.title);
     upload.file_name = format!("{title}.mp4");
     upload.access.owner = owner.caller.account();
-    upload.access.is_confined = owner.caller.confined_to().is_some();
+    upload.access.is_confined = !owner.caller.has(Scope::Operate);
 
     if !folder.is_empty() {
         upload.tags.insert(FOLDER_TAG.to_owned(), folder.to_owned());

@@ -41,9 +41,24 @@ impl ApplyContext<'_, '_> {
                 self.account_set(*account, changes, *by_token)
             }
             (AccessCommand::AccountRemove { account }, _) => self.account_remove(*account),
-            (AccessCommand::ExternalLogin { account, name, external_id, role, issued_s }, _) => {
-                self.external_login(*account, name, external_id, *role, *issued_s)
+            (
+                AccessCommand::ExternalLogin {
+                    account,
+                    name,
+                    external_id,
+                    role,
+                    issued_s,
+                    profile,
+                },
+                _,
+            ) => {
+                self.external_login(*account, name, external_id, *role, *issued_s, profile.as_ref())
             }
+            (AccessCommand::GroupAdd { group, name, members }, _) => {
+                self.group_add(*group, name, members)
+            }
+            (AccessCommand::GroupSet { group, members }, _) => self.group_set(*group, members),
+            (AccessCommand::GroupRemove { group }, _) => self.group_remove(*group),
             (AccessCommand::SessionRefresh { hash, refreshes, expires_ms }, _) => {
                 self.session_refresh(*hash, *refreshes, *expires_ms)
             }

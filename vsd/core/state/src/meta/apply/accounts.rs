@@ -1,14 +1,17 @@
 //! Accounts and their quotas. Invariant: a cluster with accounts has an admin.
 
-use vs_core::{hash::Hash, id::AccountId};
+use std::collections::BTreeSet;
+
+use vs_core::{hash::Hash, id::AccountId, library::folder::FolderPath, limit::TAG_CHARS_MAX};
 
 use super::context::{ApplyContext, ApplyError, check_count, check_text, reject};
 use crate::meta::{
-    command::access::AccountChanges,
+    command::access::{AccountChanges, ExternalProfile, NewLimit},
     table::{
         accounts::{
             ACCOUNTS_MAX, AccountRecord, AccountRole, Accounts, EXTERNAL_ID_CHARS_MAX, ExternalId,
-            FIRST_ACCOUNT, NAME_CHARS_MAX, OPEN_UPLOADS_MAX, VideoAccess, is_name_char,
+            FIRST_ACCOUNT, LIMIT_FOLDERS_MAX, NAME_CHARS_MAX, OPEN_UPLOADS_MAX, VideoAccess,
+            is_display_name, is_name_char,
         },
         rejection::{Reason, Subject},
         tokens::{Grant, TokenRecord},
@@ -64,6 +67,9 @@ impl ApplyContext<'_, '_> {
             upload_bytes: [].into(),
             external_id: None,
             role_issued_s: None,
+            display_name: None,
+            only: None,
+            groups: BTreeSet::new(),
         };
         self.txn.put::<Accounts>(&id, &account);
         self.account_set(id, changes, None)
@@ -79,6 +85,22 @@ impl ApplyContext<'_, '_> {
         account.role = changes.role.unwrap_or(account.role);
         if account.role < AccountRole::Admin {
             self.revoke_invitations_by(id, |_| true)?;
+        }
+
+        match &changes.limit {
+            Some(NewLimit::Only(folders)) => account.only = Some(checked_limit(folders)?),
+            Some(NewLimit::Everything) => account.only = None,
+            None => {}
+        }
+        if account.only.is_some() && account.role >= AccountRole::Operator {
+            return reject(Reason::LimitedOperator);
+        }
+
+        if let Some(name) = &changes.display_name {
+            if !is_display_name(name) {
+                return reject(Reason::InvalidDisplayName { limit: NAME_CHARS_MAX });
+            }
+            account.display_name = Some(name.clone()).filter(|name| !name.is_empty());
         }
 
         // A quota of 0 removes the quota.
@@ -106,6 +128,7 @@ impl ApplyContext<'_, '_> {
         external_id: &ExternalId,
         role: AccountRole,
         issued_s: u64,
+        profile: Option<&ExternalProfile>,
     ) -> Result<(), ApplyError> {
         let mut account = match self.view().account_of(external_id)? {
             Some(known) => known,
@@ -116,13 +139,18 @@ impl ApplyContext<'_, '_> {
         }
 
         account.role_issued_s = Some(issued_s);
+        if let Some(groups) = profile.and_then(|profile| profile.groups.as_ref()) {
+            self.set_provider_groups(&mut account, groups)?;
+        }
         self.txn.put::<Accounts>(&account.id, &account);
-        if account.role != role {
-            self.account_set(
-                account.id,
-                &AccountChanges { role: Some(role), ..Default::default() },
-                None,
-            )?;
+
+        let changes = AccountChanges {
+            role: Some(account.role_within_limit(role)).filter(|role| *role != account.role),
+            display_name: profile.and_then(|profile| profile.display_name.clone()),
+            ..Default::default()
+        };
+        if changes != AccountChanges::default() {
+            self.account_set(account.id, &changes, None)?;
         }
         Ok(())
     }
@@ -134,8 +162,9 @@ impl ApplyContext<'_, '_> {
         external_id: &ExternalId,
     ) -> Result<AccountRecord, ApplyError> {
         let others = self.view().accounts()?;
-        let is_free =
-            |name: &String| name != FIRST_ACCOUNT && others.iter().all(|other| other.name != *name);
+        let is_free = |name: &String| {
+            name != FIRST_ACCOUNT && !others.iter().any(|other| other.answers_to(name))
+        };
         let numbered = (2..).map(|number| format!("{name}-{number}"));
         let free =
             std::iter::once(name.to_owned()).chain(numbered).find(is_free).unwrap_or_default();
@@ -245,6 +274,17 @@ impl ApplyContext<'_, '_> {
     fn check_has_admin(&self) -> Result<(), ApplyError> {
         if self.oldest_admin()?.is_some() { Ok(()) } else { reject(Reason::LastAdmin) }
     }
+}
+
+fn checked_limit(folders: &BTreeSet<FolderPath>) -> Result<BTreeSet<FolderPath>, ApplyError> {
+    check_count(Subject::LimitFolders, folders.len(), LIMIT_FOLDERS_MAX)?;
+    for folder in folders {
+        check_text(Subject::Folder, folder.as_str(), TAG_CHARS_MAX)?;
+        if folder.is_top() {
+            return reject(Reason::LimitedToTop);
+        }
+    }
+    Ok(folders.clone())
 }
 
 fn is_account_name(name: &str) -> bool {

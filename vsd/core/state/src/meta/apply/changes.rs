@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use vs_core::{
     event_type::EventType,
-    id::{AccountId, AssetId, DirId, JobId, NodeId, VideoId},
+    id::{AccountId, AssetId, DirId, GroupId, JobId, NodeId, VideoId},
     library::folder::FOLDER_TAG,
     limit::PAGE_ITEMS_MAX,
     manifest::{Track, TrackKind},
@@ -19,8 +19,10 @@ use crate::meta::{
         accounts::{AccountRecord, Accounts},
         assets::{AssetRecord, AssetState, Assets, IngestStatus},
         chats::Chats,
+        directory::Directory,
         dirs::Dirs,
         folders::Folders,
+        groups::Groups,
         jobs::{JobNote, JobState, Jobs},
         journal::{About, Changed, Report},
         nodes::Nodes,
@@ -43,6 +45,7 @@ pub(super) fn reports_of(txn: &Txn<'_>) -> Result<Vec<Report>, TableError> {
             [Dirs::TAG, ..] => found.dir(id_of::<Dirs>(key)?)?,
             [Jobs::TAG, ..] => found.job(id_of::<Jobs>(key)?)?,
             [Accounts::TAG, ..] => found.account(id_of::<Accounts>(key)?)?,
+            [Groups::TAG, ..] => found.group(id_of::<Groups>(key)?)?,
             [Folders::TAG, ..] => found.folder_rules()?,
             [Streams::TAG, ..] => found.stream(id_of::<Streams>(key)?)?,
             [Chats::TAG, ..] => found.chat(id_of::<Chats>(key)?)?,
@@ -280,12 +283,26 @@ impl Comparison<'_> {
                     (Changed::Role, old.role != new.role),
                     (Changed::Password, old.password_hash != new.password_hash),
                     (Changed::Quota, old.quota_bytes != new.quota_bytes),
+                    (Changed::Limit, old.only != new.only),
+                    (Changed::Groups, old.groups != new.groups),
+                    (Changed::DisplayName, old.display_name != new.display_name),
                 ];
                 self.report_differences(EventType::AccountChanged, about(new), &differences);
             }
             (Some(old), None) => self.report(EventType::AccountRemoved, about(old)),
             (None, None) => {}
         }
+        Ok(())
+    }
+
+    /// A change of its members is reported for their accounts.
+    fn group(&mut self, id: GroupId) -> Result<(), TableError> {
+        let (kind, group) = match (self.before.group(id)?, self.after.group(id)?) {
+            (None, Some(new)) => (EventType::GroupAdded, new),
+            (Some(old), None) => (EventType::GroupRemoved, old),
+            _ => return Ok(()),
+        };
+        self.report(kind, About::Group { id, name: group.name });
         Ok(())
     }
 
@@ -326,12 +343,11 @@ impl Comparison<'_> {
         }
 
         let rules = self.after.folder_rules()?;
+        let directory = Directory::default();
         for report in &mut self.reports {
-            if let About::Video(video) | About::Track { video, .. } = &mut report.about
-                && let Some(allowed) = rules.viewers(&video.folder, video.access.owner)
-            {
-                let viewers = video.access.viewers.get_or_insert_with(|| allowed.clone());
-                viewers.retain(|viewer| allowed.contains(viewer));
+            if let About::Video(video) | About::Track { video, .. } = &mut report.about {
+                video.access.viewers =
+                    rules.viewers(&self.after, &directory, &video.folder, &video.access)?;
             }
         }
         Ok(())

@@ -10,11 +10,13 @@ use vs_core::{
 
 use super::context::{ApplyContext, ApplyError, ApplyResult, reject};
 use crate::meta::table::{
+    accounts::AccountRole,
     assets::AssetRecord,
     events::EventKind,
     rejection::{Reason, Rejection},
     response::Response,
     uploads::{OnDuplicate, RepairOutcome, UploadEnd, UploadRecord},
+    verdict::Placed,
     videos::{self, FIRST_REVISION, UploadedAgain, VideoRecord},
 };
 
@@ -48,17 +50,43 @@ impl ApplyContext<'_, '_> {
         }))
     }
 
-    /// A video of the asset, preferably one that is not in the trash.
+    /// The video of the asset to answer an upload with, preferably one that is not in the trash.
     fn video_of_asset(
         &self,
         asset: AssetId,
         upload: &UploadRecord,
     ) -> Result<Option<VideoRecord>, ApplyError> {
-        let mut videos = self.view().videos_of(asset, VIDEOS_PER_ASSET_MAX)?;
-        videos.retain(|video| may_be_answered_with(upload, video));
+        let videos = self.view().videos_of(asset, VIDEOS_PER_ASSET_MAX)?;
+        let (usable, of_others): (Vec<_>, Vec<_>) =
+            videos.into_iter().partition(|video| may_be_answered_with(upload, video));
+        if usable.is_empty() && upload.on_duplicate == OnDuplicate::Show {
+            return self.seen_by_uploader(of_others, upload);
+        }
 
-        let at = videos.iter().position(|video| video.trashed.is_none()).unwrap_or(0);
-        Ok(videos.into_iter().nth(at))
+        let at = usable.iter().position(|video| video.trashed.is_none()).unwrap_or(0);
+        Ok(usable.into_iter().nth(at))
+    }
+
+    /// One of these videos that the account of an upload sees. Whoever uploads a file as private
+    /// wants a video of their own.
+    fn seen_by_uploader(
+        &self,
+        videos: Vec<VideoRecord>,
+        upload: &UploadRecord,
+    ) -> Result<Option<VideoRecord>, ApplyError> {
+        let uploader = self.view().owner(&upload.access)?;
+        let Some(mut uploader) = uploader.filter(|_| upload.access.viewers.is_none()) else {
+            return Ok(None);
+        };
+        // The upload of an operator is confined if its token may not see everything.
+        uploader.role = uploader.role.min(AccountRole::Uploader);
+
+        let rules = self.view().folder_rules()?.rules;
+        let is_seen = |video: &VideoRecord| {
+            video.trashed.is_none()
+                && uploader.verdict(Placed::new(video, &video.folder()), &rules).is_ok()
+        };
+        Ok(videos.into_iter().find(is_seen))
     }
 
     /// Ends an upload whose content the library already has, and deletes the asset that it was
@@ -77,9 +105,10 @@ impl ApplyContext<'_, '_> {
             },
             (OnDuplicate::New, _) | (_, None) => {
                 self.list_video(&upload, duplicate.asset)?;
+                upload.has_added_duplicate = self.view().upgrade()?.has_groups();
                 UploadEnd::Duplicate { restored: false }
             }
-            (OnDuplicate::Skip | OnDuplicate::Leave, Some(video)) => {
+            (OnDuplicate::Skip | OnDuplicate::Leave | OnDuplicate::Show, Some(video)) => {
                 upload.video = video;
                 UploadEnd::Duplicate { restored: self.restore_as_uploaded(video, &upload)? }
             }
@@ -134,7 +163,7 @@ impl ApplyContext<'_, '_> {
         }
     }
 
-    /// Whether a limited account would replace the bytes of another's video, although they may be
+    /// Whether a confined upload would replace the bytes of another's video, although they may be
     /// intact.
     fn is_in_doubt_for_others(
         &self,
@@ -175,7 +204,9 @@ impl ApplyContext<'_, '_> {
         id: VideoId,
         upload: &UploadRecord,
     ) -> Result<bool, ApplyError> {
-        if upload.on_duplicate == OnDuplicate::Leave {
+        let is_only_shown = upload.on_duplicate == OnDuplicate::Show
+            && self.view().video(id)?.is_some_and(|video| !may_be_answered_with(upload, &video));
+        if upload.on_duplicate == OnDuplicate::Leave || is_only_shown {
             return Ok(false);
         }
         let was_trashed = self.restore(id)?;

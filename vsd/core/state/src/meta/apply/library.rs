@@ -1,6 +1,6 @@
 //! Applies a [`LibraryCommand`]. Folders are handled here; watching has its own module.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use vs_core::{
     id::{AccountId, UploadId, VideoId},
@@ -16,10 +16,9 @@ use super::{
 use crate::meta::{
     command::library::LibraryCommand,
     table::{
+        accounts::{Accounts, Principals},
         events::EventKind,
-        folders::{
-            FOLDER_RULES_MAX, FolderRename, FolderRule, FolderRules, Folders, UPLOADER_RULES_MAX,
-        },
+        folders::{FOLDER_RULES_MAX, FolderRename, FolderRules, Folders, UPLOADER_RULES_MAX},
         rejection::{Reason, Subject},
         response::Response,
         tokens::Tokens,
@@ -121,7 +120,15 @@ impl ApplyContext<'_, '_> {
 
     fn rename_sharing(&mut self, rename: &FolderRename, is_last: bool) -> Result<(), ApplyError> {
         let mut rules = self.view().folder_rules()?;
-        rules.copy(rename);
+        rules.copy(&self.view(), rename)?;
+
+        if rename.moves_limits {
+            for mut account in self.view().accounts()? {
+                if rename.move_limit(&mut account, is_last) {
+                    self.txn.put::<Accounts>(&account.id, &account);
+                }
+            }
+        }
 
         if is_last {
             for mut token in self.view().tokens()? {
@@ -137,23 +144,15 @@ impl ApplyContext<'_, '_> {
         &mut self,
         folder: &FolderPath,
         owner: Option<AccountId>,
-        viewers: Option<BTreeSet<AccountId>>,
+        viewers: Option<Principals>,
     ) -> Result<(), ApplyError> {
         if self.view().security()?.is_none() {
             return reject(Reason::NotSecured);
         }
         check_text(Subject::Folder, folder.as_str(), TAG_CHARS_MAX)?;
 
-        let removes_all = owner.is_none() && viewers.is_none();
-        let is_replaced =
-            |rule: &FolderRule| rule.folder == *folder && (removes_all || rule.owner == owner);
         let mut rules = self.view().folder_rules()?;
-        rules.rules.retain(|rule| !is_replaced(rule));
-
-        if let Some(viewers) = viewers {
-            let folder = folder.clone();
-            rules.rules.push(FolderRule { folder, owner, viewers, set_ms: self.wall_ms });
-        }
+        rules.set(folder, owner, viewers, self.wall_ms);
         self.store_folder_rules(&rules, owner)
     }
 

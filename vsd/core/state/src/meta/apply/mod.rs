@@ -18,6 +18,7 @@ pub(crate) mod context;
 mod derived;
 mod drafts;
 pub(crate) mod duplicates;
+mod groups;
 pub(crate) mod housekeep;
 pub(crate) mod jobs;
 mod journal;

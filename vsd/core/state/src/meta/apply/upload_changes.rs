@@ -37,6 +37,7 @@ impl ApplyContext<'_, '_> {
         upload.options.renditions.sort();
         upload.options.renditions.dedup();
         upload.redundancy = amendment.redundancy;
+        upload.on_duplicate = amendment.on_duplicate.unwrap_or(upload.on_duplicate);
         upload.access.viewers = amendment.is_private.then(Default::default);
 
         check_title(&upload.title)?;

@@ -115,6 +115,7 @@ impl ApplyContext<'_, '_> {
             tus_metadata: begin.tus_metadata.clone(),
             facts: begin.facts.clone(),
             repair: UploadRepair { target: begin.repairs, ..UploadRepair::default() },
+            has_added_duplicate: false,
         })
     }
 

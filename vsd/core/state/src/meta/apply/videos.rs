@@ -14,6 +14,7 @@ use super::{
 };
 use crate::meta::table::{
     SettingName,
+    accounts::Principals,
     aging::{self, ExpiryKind},
     assets::Assets,
     events::EventKind,
@@ -70,11 +71,7 @@ impl ApplyContext<'_, '_> {
         self.store_video_change(video, EventKind::VideoEdited { video: id })
     }
 
-    pub(super) fn viewers_set(
-        &mut self,
-        id: VideoId,
-        viewers: Option<&BTreeSet<AccountId>>,
-    ) -> ApplyResult {
+    pub(super) fn viewers_set(&mut self, id: VideoId, viewers: Option<&Principals>) -> ApplyResult {
         let mut video = self.require_video(id)?;
         if video.access.viewers.as_ref() == viewers {
             return Ok(unchanged(&video));

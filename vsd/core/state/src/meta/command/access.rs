@@ -6,11 +6,12 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use vs_core::{
     hash::Hash,
-    id::{AccountId, NodeId, VideoId},
+    id::{AccountId, GroupId, NodeId, VideoId},
+    library::folder::FolderPath,
 };
 
 use crate::meta::table::{
-    accounts::{AccountRole, ExternalId},
+    accounts::{AccountRole, ExternalId, Principals},
     audit::AuditEntry,
     security::TlsStage,
     tokens::TokenRecord,
@@ -61,6 +62,23 @@ pub enum AccessCommand {
         role: AccountRole,
         /// The role of a newer token stays.
         issued_s: u64,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        profile: Option<ExternalProfile>,
+    },
+    /// Adds a group with these members.
+    GroupAdd {
+        group: GroupId,
+        name: String,
+        members: BTreeSet<AccountId>,
+    },
+    /// Changes the members of a group. Accounts that no longer exist are ignored.
+    GroupSet {
+        group: GroupId,
+        members: MemberChanges,
+    },
+    /// Removes a group. The videos and folders that name it stay closed.
+    GroupRemove {
+        group: GroupId,
     },
     /// Prolongs a session that was refreshed so many times. With any other number it revokes the session.
     SessionRefresh {
@@ -90,7 +108,7 @@ pub enum AccessCommand {
     /// Sets who can see a video besides its owner and operators. `None` means every account.
     ViewersSet {
         video: VideoId,
-        viewers: Option<BTreeSet<AccountId>>,
+        viewers: Option<Principals>,
     },
     /// Gives a video to another account. It counts against that account's quota, even if it exceeds
     /// it.
@@ -108,6 +126,14 @@ impl AccessCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::GroupAdd { .. }
+            | Self::GroupSet { .. }
+            | Self::GroupRemove { .. }
+            | Self::ExternalLogin { profile: Some(_), .. }
+            | Self::ExternalLogin { role: AccountRole::Editor, .. } => 16,
+            Self::AccountAdd { changes, .. } | Self::AccountSet { changes, .. } => {
+                changes.version()
+            }
             Self::ExternalLogin { .. } | Self::SessionRefresh { .. } => 14,
             Self::TokenAdd(token) if token.refreshes.is_some() => 14,
             Self::InvitationAccept { .. } => 10,
@@ -117,8 +143,6 @@ impl AccessCommand {
             Self::Secure { .. }
             | Self::StageReached { .. }
             | Self::AdminToken { .. }
-            | Self::AccountAdd { .. }
-            | Self::AccountSet { .. }
             | Self::AccountRemove { .. }
             | Self::TokenRevoke { .. }
             | Self::TokenUse { .. }
@@ -135,4 +159,42 @@ pub struct AccountChanges {
     pub password_hash: Option<String>,
     /// 0 removes the quota.
     pub quota_bytes: Option<u64>,
+    /// An empty one removes the display name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub display_name: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit: Option<NewLimit>,
+}
+
+impl AccountChanges {
+    /// The command version that they need.
+    pub(super) fn version(&self) -> u32 {
+        let is_editor = self.role == Some(AccountRole::Editor);
+        if is_editor || self.display_name.is_some() || self.limit.is_some() { 16 } else { 8 }
+    }
+}
+
+/// What an account is to reach from now on.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum NewLimit {
+    Everything,
+    /// These folders, and the videos that name it.
+    Only(BTreeSet<FolderPath>),
+}
+
+/// A change of the members of a group.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MemberChanges {
+    Replace(BTreeSet<AccountId>),
+    Adjust { added: BTreeSet<AccountId>, removed: BTreeSet<AccountId> },
+}
+
+/// What the provider says of a person besides their role. What is `None` stays as it is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExternalProfile {
+    pub display_name: Option<String>,
+    /// All their groups at the provider, by the names that these have here.
+    pub groups: Option<BTreeSet<String>>,
 }

@@ -9,6 +9,7 @@ use vs_core::{
 };
 
 use crate::meta::table::{
+    accounts::Principals,
     folders::FolderRename,
     watching::{Progress, ViewerId},
 };
@@ -44,7 +45,7 @@ pub enum LibraryCommand {
     FolderViewersSet {
         folder: FolderPath,
         owner: Option<AccountId>,
-        viewers: Option<BTreeSet<AccountId>>,
+        viewers: Option<Principals>,
     },
     /// Stores the reports that are newer than the stored ones. Deleted videos and accounts are
     /// ignored.
@@ -65,6 +66,7 @@ impl LibraryCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::FolderRename { rename, .. } if rename.moves_limits => 16,
             Self::VideoEdit { .. }
             | Self::VideosMove { .. }
             | Self::FolderRename { .. }

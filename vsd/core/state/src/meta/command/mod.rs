@@ -488,6 +488,9 @@ impl Command {
     pub fn version(&self) -> u32 {
         // There is no wildcard, so that a new command has to name its version.
         match self {
+            Self::UploadBegin(begin) if begin.on_duplicate == OnDuplicate::Show => 16,
+            Self::UploadAmend(amendment) if amendment.on_duplicate.is_some() => 16,
+
             Self::Upgrade { version } => (*version).max(4),
             Self::NodeRejoin { .. } => 4,
 
@@ -708,4 +711,7 @@ pub struct UploadAmendment {
     pub renditions: Vec<String>,
     pub redundancy: Redundancy,
     pub is_private: bool,
+    /// `None` leaves it as it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_duplicate: Option<OnDuplicate>,
 }

@@ -1,8 +1,6 @@
 //! The commands that restore from a backup what an upload cannot set. None of them replaces an
 //! account or a link.
 
-use std::collections::BTreeSet;
-
 use serde::{Deserialize, Serialize};
 use vs_core::{
     id::{AccountId, ClusterId, VideoId},
@@ -10,7 +8,10 @@ use vs_core::{
 };
 
 use super::access::AccountChanges;
-use crate::meta::table::{accounts::ExternalId, tokens::TokenRecord};
+use crate::meta::table::{
+    accounts::{ExternalId, Principals},
+    tokens::TokenRecord,
+};
 
 /// One step of restoring a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,6 +42,7 @@ impl RestoreCommand {
     pub fn version(&self) -> u32 {
         match self {
             Self::Link(link) => link.grant.version().max(9),
+            Self::Account { changes, .. } if changes.version() == 16 => 16,
             Self::Account { external_id: Some(_), .. } => 14,
             Self::Account { .. } | Self::AccessDone { .. } | Self::Video(_) => 9,
         }
@@ -57,7 +59,7 @@ pub struct RestoredVideo {
     pub viewed_ms: Option<u64>,
     pub owner: Option<AccountId>,
     /// `None` means every account.
-    pub viewers: Option<BTreeSet<AccountId>>,
+    pub viewers: Option<Principals>,
     /// Ignored for a video with an original.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub media: Option<Box<RestoredMedia>>,

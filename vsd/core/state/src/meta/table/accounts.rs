@@ -9,7 +9,9 @@ use std::{
 use serde::{Deserialize, Serialize};
 use vs_core::{
     error::{ErrorCode, Failure},
-    id::{AccountId, UploadId},
+    id::{AccountId, GroupId, PrincipalId, UploadId},
+    library::folder::FolderPath,
+    text::fold,
 };
 
 use crate::meta::{
@@ -19,6 +21,8 @@ use crate::meta::{
 
 pub const ACCOUNTS_MAX: usize = 1_000;
 pub const NAME_CHARS_MAX: usize = 64;
+/// The most folders that an account can be limited to.
+pub const LIMIT_FOLDERS_MAX: usize = 100;
 /// The longest issuer, and the longest subject.
 pub const EXTERNAL_ID_CHARS_MAX: usize = 255;
 /// The most unfinished uploads of one account.
@@ -58,6 +62,7 @@ words!(
     Scope, "scope":
         Read = "read",
         Upload = "upload",
+        Edit = "edit",
         Metrics = "metrics",
         Operate = "operate",
         Admin = "admin"
@@ -67,15 +72,26 @@ words!(
     AccountRole, "role":
         Viewer = "viewer",
         Uploader = "uploader",
+        Editor = "editor",
         Operator = "operator",
         Admin = "admin"
 );
 
+/// Accounts and groups. Those that were removed stay in such a set, and stand for nobody.
+pub type Principals = BTreeSet<PrincipalId>;
+
 impl AccountRole {
+    pub const ALL: [Self; 5] =
+        [Self::Viewer, Self::Uploader, Self::Editor, Self::Operator, Self::Admin];
+
+    /// The scopes of a token that may do all that the role may.
     #[must_use]
     pub fn scopes(self) -> BTreeSet<Scope> {
         let all = [Scope::Read, Scope::Upload, Scope::Metrics, Scope::Operate, Scope::Admin];
-        all.into_iter().filter(|scope| scope.lowest_role() <= self).collect()
+        let of_role = all.into_iter().filter(|scope| scope.lowest_role() <= self);
+
+        // `Operate` includes `Edit`, so the tokens of operators stay as earlier releases know them.
+        of_role.chain((self == Self::Editor).then_some(Scope::Edit)).collect()
     }
 }
 
@@ -85,8 +101,20 @@ impl Scope {
         match self {
             Self::Read => AccountRole::Viewer,
             Self::Upload => AccountRole::Uploader,
+            Self::Edit => AccountRole::Editor,
             Self::Metrics | Self::Operate => AccountRole::Operator,
             Self::Admin => AccountRole::Admin,
+        }
+    }
+
+    /// Whether a token with this scope has the `other` one too.
+    #[must_use]
+    pub fn includes(self, other: Self) -> bool {
+        match (self, other) {
+            (Self::Admin, _) | (Self::Operate, Self::Edit) | (Self::Edit, Self::Upload) => true,
+            // To change a thing, one has to look it up.
+            (_, Self::Read) => self != Self::Metrics,
+            _ => self == other,
         }
     }
 }
@@ -102,6 +130,15 @@ pub struct ExternalId {
 #[must_use]
 pub fn is_name_char(c: char) -> bool {
     c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@".contains(c)
+}
+
+/// Whether an account may be shown under this name. The characters that are refused are listed
+/// here, since all nodes have to agree on them whichever version of Unicode they know.
+#[must_use]
+pub fn is_display_name(name: &str) -> bool {
+    let steers_text =
+        |c: char| c.is_control() || matches!(c, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    name.chars().count() <= NAME_CHARS_MAX && !name.contains(steers_text)
 }
 
 /// An account, and how much of its quota it uses.
@@ -124,9 +161,52 @@ pub struct AccountRecord {
     /// When the provider has issued the token that its role is from, by the provider's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub role_issued_s: Option<u64>,
+    /// What people call it, in any script.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub display_name: Option<String>,
+    /// The folders that it is limited to. Outside them it sees only its own videos, and those that
+    /// name it. Operators and admins have no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub only: Option<BTreeSet<FolderPath>>,
+    /// The groups that it is a member of. They are kept here, so that one read tells what it sees.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub groups: BTreeSet<GroupId>,
 }
 
 impl AccountRecord {
+    /// The name for pages and messages.
+    #[must_use]
+    pub fn shown_name(&self) -> &str {
+        self.display_name.as_deref().unwrap_or(&self.name)
+    }
+
+    /// Whether this name of an account, if it is typed, may mean this one.
+    #[must_use]
+    pub fn answers_to(&self, name: &str) -> bool {
+        let chosen = self.display_name.as_ref().filter(|_| self.external_id.is_none());
+        self.name == name || chosen.is_some_and(|shown| shown.eq_ignore_ascii_case(name))
+    }
+
+    /// The entry of these viewers that stands for this account: itself, or else one of its groups.
+    #[must_use]
+    pub fn named_in(&self, viewers: &Principals) -> Option<PrincipalId> {
+        let groups = self.groups.iter().map(|group| PrincipalId::from(*group));
+        std::iter::once(self.id.into()).chain(groups).find(|own| viewers.contains(own))
+    }
+
+    /// Whether its limit, if it has one, includes this folder.
+    #[must_use]
+    pub fn reaches(&self, folder: &FolderPath) -> bool {
+        self.only.as_ref().is_none_or(|only| only.iter().any(|own| own.contains(folder)))
+    }
+
+    /// The role that it gets if the provider reports this one. Only an admin lifts a limit, so an
+    /// account that has one does not become an operator.
+    #[must_use]
+    pub fn role_within_limit(&self, reported: AccountRole) -> AccountRole {
+        if self.only.is_some() { reported.min(AccountRole::Editor) } else { reported }
+    }
+
     /// The bytes that count against its quota.
     #[must_use]
     pub fn used_bytes(&self) -> u64 {
@@ -139,7 +219,7 @@ impl AccountRecord {
 pub struct VideoAccess {
     pub owner: Option<AccountId>,
     /// Who sees it besides its owner and operators. `None` means every account.
-    pub viewers: Option<BTreeSet<AccountId>>,
+    pub viewers: Option<Principals>,
     /// For an upload: only a video of the same owner can be its duplicate, so that the upload
     /// neither reveals nor restores another account's video.
     pub is_confined: bool,
@@ -171,6 +251,26 @@ impl View<'_> {
     /// The account with this name, ignoring ASCII case.
     pub fn account_named(&self, name: &str) -> Read<Option<AccountRecord>> {
         Ok(self.accounts()?.into_iter().find(|account| account.name.eq_ignore_ascii_case(name)))
+    }
+
+    /// The accounts that somebody may mean who types this: the one with this name, or else those with
+    /// this display name. People choose the names that a provider reports, so those do not count.
+    pub fn accounts_called(&self, typed: &str) -> Read<Vec<AccountRecord>> {
+        let mut accounts = self.accounts()?;
+        if let Some(at) = accounts.iter().position(|it| it.name.eq_ignore_ascii_case(typed)) {
+            return Ok(vec![accounts.swap_remove(at)]);
+        }
+
+        let typed = Some(fold(typed));
+        accounts
+            .retain(|it| it.external_id.is_none() && it.display_name.as_deref().map(fold) == typed);
+        Ok(accounts)
+    }
+
+    /// The same, if there is exactly one.
+    pub fn account_called(&self, typed: &str) -> Read<Option<AccountRecord>> {
+        let mut accounts = self.accounts_called(typed)?;
+        Ok(accounts.pop().filter(|_| accounts.is_empty()))
     }
 
     /// The account of a person who uses single sign-on.

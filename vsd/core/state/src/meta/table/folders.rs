@@ -1,15 +1,19 @@
 //! The viewers of folders. A folder has no other record: it is the tag `folder` of its videos.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use vs_core::{
-    id::AccountId,
+    id::{AccountId, PrincipalId},
     library::folder::{FOLDER_TAG, FolderPath},
     text::fold,
 };
 
-use super::tokens::{Grant, TokenRecord};
+use super::{
+    accounts::{AccountRecord, Principals, VideoAccess},
+    directory::Directory,
+    tokens::{Grant, TokenRecord},
+};
 use crate::meta::{
     table_def::{TableDef, load},
     view::{Read, View},
@@ -27,7 +31,7 @@ pub struct FolderRule {
     /// The rule of an uploader covers only that account's videos. That of an operator has no owner,
     /// and covers all. This does not follow later changes of roles, which would uncover videos.
     pub owner: Option<AccountId>,
-    pub viewers: BTreeSet<AccountId>,
+    pub viewers: Principals,
     /// Wall time.
     pub set_ms: u64,
 }
@@ -47,37 +51,84 @@ pub struct FolderRules {
 }
 
 impl FolderRules {
-    /// The accounts that these rules let see a video with this folder and this owner. `None` means
-    /// every account.
-    #[must_use]
-    pub fn viewers(
+    /// The rules that apply to a video with this folder and this owner.
+    pub fn covering(
         &self,
         folder: &FolderPath,
         owner: Option<AccountId>,
-    ) -> Option<BTreeSet<AccountId>> {
-        let covering = self.rules.iter().filter(|rule| rule.covers(folder, owner));
-        covering.map(|rule| rule.viewers.clone()).reduce(|viewers, limit| &viewers & &limit)
+    ) -> impl Iterator<Item = &FolderRule> {
+        self.rules.iter().filter(move |rule| rule.covers(folder, owner))
     }
 
-    /// Adds a rule. If its place is taken, only the viewers that both have remain.
-    pub fn narrow(&mut self, new: FolderRule) {
-        let is_same_place =
-            |rule: &&mut FolderRule| rule.folder == new.folder && rule.owner == new.owner;
-        match self.rules.iter_mut().find(is_same_place) {
-            Some(known) => known.viewers.retain(|viewer| new.viewers.contains(viewer)),
-            None => self.rules.push(new),
+    /// Who sees a video in this folder besides its owner and operators. `None` means that it has no
+    /// viewers, and neither has a folder around it.
+    ///
+    /// Backups and events give these viewers to the video itself, which lets in the same accounts.
+    pub fn viewers(
+        &self,
+        view: &View<'_>,
+        directory: &Directory,
+        folder: &FolderPath,
+        access: &VideoAccess,
+    ) -> Read<Option<Principals>> {
+        let of_folders = self.covering(folder, access.owner).map(|rule| &rule.viewers);
+        let mut limits = access.viewers.iter().chain(of_folders);
+        let Some(mut viewers) = limits.next().cloned() else { return Ok(None) };
+        for limit in limits {
+            viewers = directory.common(view, &viewers, limit)?;
         }
+        if access.viewers.is_some() {
+            return Ok(Some(viewers));
+        }
+
+        // Unlike a video, a folder does not let an account past its limit by naming it.
+        let named = directory.accounts(view)?.iter().filter(|it| it.named_in(&viewers).is_some());
+        let (within, outside): (Vec<_>, Vec<_>) = named.partition(|it| it.reaches(folder));
+        if !outside.is_empty() {
+            viewers = within.iter().map(|account| PrincipalId::from(account.id)).collect();
+        }
+        Ok(Some(viewers))
     }
 
     /// Copies the rules of a folder that is being renamed to its new path. They also stay at the old
     /// one, where a watched folder or a running upload may go on adding videos.
-    pub fn copy(&mut self, rename: &FolderRename) {
+    pub fn copy(&mut self, view: &View<'_>, rename: &FolderRename) -> Read<()> {
+        let directory = Directory::default();
         for rule in self.rules.clone() {
             // An operator's rule goes on covering the videos that an uploader moves, and no others.
             let covers_moved_videos = rule.owner.is_none() || rename.includes(rule.owner);
-            if let Some(folder) = rename.new_path(&rule.folder).filter(|_| covers_moved_videos) {
-                self.narrow(FolderRule { folder, owner: rule.owner.or(rename.owner), ..rule });
+            let Some(folder) = rename.new_path(&rule.folder).filter(|_| covers_moved_videos) else {
+                continue;
+            };
+            let owner = rule.owner.or(rename.owner);
+
+            // If the place is taken, only the viewers that both rules have remain.
+            match self.rules.iter_mut().find(|it| it.folder == folder && it.owner == owner) {
+                Some(known) => {
+                    known.viewers = directory.common(view, &known.viewers, &rule.viewers)?;
+                }
+                None => self.rules.push(FolderRule { folder, owner, ..rule }),
             }
+        }
+        Ok(())
+    }
+
+    /// Sets the rule of this owner for a folder. Without viewers it removes that rule, and without
+    /// an owner too, everybody's rules for the folder.
+    pub fn set(
+        &mut self,
+        folder: &FolderPath,
+        owner: Option<AccountId>,
+        viewers: Option<Principals>,
+        set_ms: u64,
+    ) {
+        let removes_all = owner.is_none() && viewers.is_none();
+        let is_replaced =
+            |rule: &FolderRule| rule.folder == *folder && (removes_all || rule.owner == owner);
+        self.rules.retain(|rule| !is_replaced(rule));
+
+        if let Some(viewers) = viewers {
+            self.rules.push(FolderRule { folder: folder.clone(), owner, viewers, set_ms });
         }
     }
 
@@ -115,6 +166,9 @@ pub struct FolderRename {
     pub to: FolderPath,
     /// An uploader moves only its own videos, rules and links. `None` moves everybody's.
     pub owner: Option<AccountId>,
+    /// Whether the accounts that are limited to the folder, or to one inside it, follow it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub moves_limits: bool,
 }
 
 impl FolderRename {
@@ -128,6 +182,19 @@ impl FolderRename {
     #[must_use]
     pub fn new_path(&self, folder: &FolderPath) -> Option<FolderPath> {
         self.from.way_to(folder).map(|way| self.to.join(way))
+    }
+
+    /// Adds the new paths to the limit of an account. The old ones stay until the last step, so that
+    /// the account sees the videos on both sides. Returns whether the limit has changed.
+    pub fn move_limit(&self, account: &mut AccountRecord, is_last: bool) -> bool {
+        let Some(only) = account.only.as_mut().filter(|_| self.moves_limits) else { return false };
+        let before = only.clone();
+
+        if is_last {
+            only.retain(|folder| !self.from.contains(folder));
+        }
+        only.extend(before.iter().filter_map(|folder| self.new_path(folder)));
+        *only != before
     }
 
     /// Points a link to the new path. Returns whether it is a link that moves.

@@ -8,7 +8,7 @@
 use serde::{Deserialize, Serialize};
 use vs_core::{
     event_type::EventType,
-    id::{AccountId, INCARNATION_BIT, JobId, NodeId, VideoId},
+    id::{AccountId, GroupId, INCARNATION_BIT, JobId, NodeId, VideoId},
     library::{folder::FolderPath, naming::VideoFacts},
     manifest::TrackKind,
 };
@@ -91,6 +91,7 @@ pub enum About {
     Node { id: NodeId, addr: String },
     Job { id: JobId, kind: JobKind, node: Option<NodeId>, video: Option<VideoId> },
     Account { id: AccountId, name: String, role: AccountRole },
+    Group { id: GroupId, name: String },
 }
 
 /// Enough of a video to name it and to tell who saw it, even after it is purged.
@@ -153,6 +154,10 @@ pub enum Changed {
     Role,
     Password,
     Quota,
+    /// The folders that an account is limited to.
+    Limit,
+    Groups,
+    DisplayName,
 }
 
 pub(crate) struct Journal;

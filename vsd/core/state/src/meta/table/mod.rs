@@ -11,9 +11,11 @@ pub mod clock;
 pub mod cluster;
 mod coded;
 pub mod counters;
+pub mod directory;
 pub mod dirs;
 pub mod events;
 pub mod folders;
+pub mod groups;
 pub mod jobs;
 pub mod journal;
 pub mod layouts;
@@ -32,10 +34,11 @@ pub mod tiers;
 pub mod tokens;
 pub mod upgrade;
 pub mod uploads;
+pub mod verdict;
 pub mod videos;
 pub mod watching;
 
-pub use accounts::{AccountRecord, AccountRole, Scope, VideoAccess};
+pub use accounts::{AccountRecord, AccountRole, Principals, Scope, VideoAccess};
 pub use assets::{
     AssetIdState, AssetRecord, AssetState, IngestStatus, PendingVersion, SourceInfo, SourceStream,
 };
@@ -43,9 +46,11 @@ pub use audit::{AuditEntry, AuditFacts};
 pub use clients::{ClientId, ClientRecord};
 pub use clock::{Clock, ClusterTime, LeaderTerm, TICK_MS_MAX};
 pub use cluster::ClusterRecord;
+pub use directory::Directory;
 pub use dirs::{DirRecord, DirSpec, DirState};
 pub use events::{EVENTS_MAX, Event, EventKind};
 pub use folders::{FolderRename, FolderRule, FolderRules};
+pub use groups::GroupRecord;
 pub use jobs::{
     JOB_LOG_LINES_MAX, JOBS_ENDED_MAX, JOBS_OPEN_MAX, JobKind, JobMark, JobNote, JobRecord,
     JobState,
@@ -58,5 +63,6 @@ pub use settings::{SettingName, SettingUnit};
 pub use tokens::{Grant, TokenRecord};
 pub use upgrade::{COMMAND_VERSION, UpgradeRecord};
 pub use uploads::{OnDuplicate, Redundancy, TrackOptions, UploadEnd, UploadPhase, UploadRecord};
+pub use verdict::Placed;
 pub use videos::{ListPosition, TrashTime, VideoRecord};
 pub use watching::{Progress, ViewerId};

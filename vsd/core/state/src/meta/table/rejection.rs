@@ -75,6 +75,12 @@ reasons! {
     InvalidAccountName { limit: usize } = Invalid,
         "a name has 1 to {limit} of the characters a-z, 0-9, `.`, `_`, `-`, `@`";
     LastAdmin = Conflict, "this is the last admin";
+    LimitedOperator = Conflict, "an operator or an admin cannot be limited to folders";
+    LimitedToTop = Invalid, "a limit to the top folder would keep nothing out";
+    InvalidDisplayName { limit: usize } = Invalid,
+        "a display name has at most {limit} characters, all of which can be seen";
+    NoGroup = NotFound, "the group does not exist";
+    GroupExists { name: String } = Conflict, "there is a group `{name}`";
     NoToken = NotFound, "the token does not exist";
     TokenExists = Conflict, "there is a token with this secret";
     TokenRevoked = Unauthenticated, "the token was revoked";
@@ -375,6 +381,11 @@ impl Reason {
                 "nobody could manage accounts".to_owned(),
                 "vsctl user add NAME --role admin".to_owned(),
             ),
+            Self::LimitedOperator => (
+                "they see every video".to_owned(),
+                "choose the role editor or a lower one, or lift the limit with `--everything`"
+                    .to_owned(),
+            ),
             Self::TokenUsed => ("it is for one node".to_owned(), "vsctl node token".to_owned()),
             Self::OverQuota { used, quota } => (
                 format!(
@@ -430,6 +441,8 @@ subjects! {
     Series = "name of the series";
     PreferredLanguage = "preferred language";
     Accounts = "accounts";
+    Groups = "groups";
+    LimitFolders = "folders that an account is limited to";
     AuditEntries = "entries of the audit log";
     Label = "label";
     ExternalId = "issuer or subject";

@@ -58,6 +58,7 @@ impl Grant {
     /// The command version that a node needs to decode it.
     pub fn version(&self) -> u32 {
         match self {
+            Self::Api { scopes } if scopes.contains(&Scope::Edit) => 16,
             Self::FolderLink { .. } | Self::Invitation => 10,
             Self::Api { .. } | Self::Session | Self::Join { .. } | Self::Link { .. } => 8,
         }

@@ -72,6 +72,9 @@ pub enum OnDuplicate {
     Error,
     /// Answer with the video that is there, and leave it as it is, even in the trash.
     Leave,
+    /// As [`Self::Skip`]. If the uploader has no such video but sees one of another account, answer
+    /// with that one, and leave it as it is.
+    Show,
 }
 
 /// How far an upload has come.
@@ -161,6 +164,9 @@ pub struct UploadRecord {
     pub facts: VideoFacts,
     #[serde(default, skip_serializing_if = "UploadRepair::is_default")]
     pub repair: UploadRepair,
+    /// Whether it has ended as a duplicate that is a new video. Not set before version 16.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_added_duplicate: bool,
 }
 
 /// How an upload takes the place of an asset that cannot be read.
@@ -264,6 +270,7 @@ mod tests {
         ];
 
         UploadRecord {
+            has_added_duplicate: false,
             facts: Default::default(),
             tus_metadata: text.to_owned(),
             repair: UploadRepair { renditions: vec![text.to_owned()], ..UploadRepair::default() },

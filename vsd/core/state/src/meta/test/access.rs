@@ -32,7 +32,7 @@ pub(super) fn account(n: u8) -> AccountId {
 }
 
 fn changes(role: AccountRole, quota_bytes: u64) -> AccountChanges {
-    AccountChanges { role: Some(role), password_hash: None, quota_bytes: Some(quota_bytes) }
+    AccountChanges { role: Some(role), quota_bytes: Some(quota_bytes), ..AccountChanges::default() }
 }
 
 fn token(n: u8, grant: Grant) -> AccessCommand {
@@ -88,7 +88,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         token(5, Grant::Link { video: video_id(1), may_download: true }),
         AccessCommand::TokenUse { hash: Hash([4; 32]), key: Uuid::nil() },
         AccessCommand::TokenRevoke { hash: Hash([2; 32]) },
-        AccessCommand::ViewersSet { video: video_id(1), viewers: Some([account(3)].into()) },
+        AccessCommand::ViewersSet { video: video_id(1), viewers: Some([account(3).into()].into()) },
         AccessCommand::Audit {
             entries: vec![AuditEntry {
                 id: Uuid::nil(),

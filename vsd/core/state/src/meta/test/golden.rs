@@ -21,7 +21,7 @@ use vs_core::{
     manifest::{ChunkRef, ORIGINAL_TRACK, Track, TrackKind},
 };
 
-use super::{access, derived, events, library, live, pieces, recovery, restore, tiers};
+use super::{access, derived, events, groups, library, live, pieces, recovery, restore, tiers};
 use crate::{
     meta::{
         Command, CommandEntry, JobAction, UploadBegin,
@@ -323,6 +323,13 @@ fn unframed(mut bytes: &[u8]) -> Vec<CommandEntry> {
     entries
 }
 
+#[track_caller]
+fn assert_written_as(entries: &[CommandEntry], golden: &[u8]) {
+    let written: Vec<_> = entries.iter().flat_map(framed).collect();
+    assert_eq!(written, golden, "it is what this build writes");
+    assert_eq!(unframed(golden), entries);
+}
+
 #[test]
 fn commands_of_all_releases_still_decode() {
     let first = unframed(include_bytes!("../golden/commands-v3-one-node.bin"));
@@ -348,93 +355,21 @@ fn commands_of_all_releases_still_decode() {
     assert!(version_6.ends_with(&codec::encode(&batch)), "it is what this build writes");
     assert_eq!(unframed(version_6), [batch]);
 
-    let version_7 = include_bytes!("../golden/commands-v7.bin");
-    assert_eq!(
-        track_entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        version_7,
-        "it is what this build writes"
+    assert_written_as(&track_entries(), include_bytes!("../golden/commands-v7.bin"));
+    assert_written_as(&access::entries(), include_bytes!("../golden/commands-v8.bin"));
+    assert_written_as(&restore::entries(), include_bytes!("../golden/commands-v9.bin"));
+    assert_written_as(&derived::entries(), include_bytes!("../golden/commands-v9-derived.bin"));
+    assert_written_as(
+        &derived::reprocess_entries(),
+        include_bytes!("../golden/commands-v9-reprocessing.bin"),
     );
-    assert_eq!(unframed(version_7), track_entries());
-
-    let version_8 = include_bytes!("../golden/commands-v8.bin");
-    assert_eq!(
-        access::entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        version_8,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(version_8), access::entries());
-
-    let version_9 = include_bytes!("../golden/commands-v9.bin");
-    assert_eq!(
-        restore::entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        version_9,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(version_9), restore::entries());
-
-    let deriving = include_bytes!("../golden/commands-v9-derived.bin");
-    assert_eq!(
-        derived::entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        deriving,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(deriving), derived::entries());
-
-    let reprocessing = include_bytes!("../golden/commands-v9-reprocessing.bin");
-    assert_eq!(
-        derived::reprocess_entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        reprocessing,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(reprocessing), derived::reprocess_entries());
-
-    let browsing = include_bytes!("../golden/commands-v10.bin");
-    assert_eq!(
-        library::entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        browsing,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(browsing), library::entries());
-
-    let sinks = include_bytes!("../golden/commands-v11.bin");
-    assert_eq!(
-        events::entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        sinks,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(sinks), events::entries());
-
-    let buckets = include_bytes!("../golden/commands-v12.bin");
-    assert_eq!(
-        tiers::entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        buckets,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(buckets), tiers::entries());
-
-    let streams = include_bytes!("../golden/commands-v13.bin");
-    assert_eq!(
-        live::entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        streams,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(streams), live::entries());
-
-    let renditions = include_bytes!("../golden/commands-v14.bin");
-    assert_eq!(
-        pieces::entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        renditions,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(renditions), pieces::entries());
-
-    let recoveries = include_bytes!("../golden/commands-v15.bin");
-    assert_eq!(
-        recovery::entries().iter().flat_map(framed).collect::<Vec<_>>(),
-        recoveries,
-        "it is what this build writes"
-    );
-    assert_eq!(unframed(recoveries), recovery::entries());
+    assert_written_as(&library::entries(), include_bytes!("../golden/commands-v10.bin"));
+    assert_written_as(&events::entries(), include_bytes!("../golden/commands-v11.bin"));
+    assert_written_as(&tiers::entries(), include_bytes!("../golden/commands-v12.bin"));
+    assert_written_as(&live::entries(), include_bytes!("../golden/commands-v13.bin"));
+    assert_written_as(&pieces::entries(), include_bytes!("../golden/commands-v14.bin"));
+    assert_written_as(&recovery::entries(), include_bytes!("../golden/commands-v15.bin"));
+    assert_written_as(&groups::entries(), include_bytes!("../golden/commands-v16.bin"));
 }
 
 #[test]

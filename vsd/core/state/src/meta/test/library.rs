@@ -23,7 +23,7 @@ fn report(viewer: u8, video: u8, position_ms: u64, at_ms: u64) -> Command {
 /// Two videos in the folder `Family`, which only one account sees.
 fn limited_folder() -> [Command; 2] {
     let folder = || FolderPath::of_tag("Family");
-    let viewers = Some([account(2)].into());
+    let viewers = Some([account(2).into()].into());
     [
         LibraryCommand::VideosMove { videos: vec![video_id(1), video_id(2)], folder: folder() },
         LibraryCommand::FolderViewersSet { folder: folder(), owner: None, viewers },
@@ -34,7 +34,7 @@ fn limited_folder() -> [Command; 2] {
 fn rename_step(video: u8, is_last: bool) -> Command {
     let [from, to] = ["Family", "Home"].map(FolderPath::of_tag);
     LibraryCommand::FolderRename {
-        rename: FolderRename { from, to, owner: None },
+        rename: FolderRename { from, to, owner: None, moves_limits: false },
         videos: vec![video_id(video)],
         uploads: vec![upload_id(9)],
         is_last,
@@ -101,7 +101,7 @@ fn a_rename_that_is_half_done_opens_no_video() {
         assert_eq!(code(&meta.run(command)), None);
     }
     let is_limited = |meta: &TestMeta, folder: &FolderPath| {
-        meta.view().folder_rules().expect("readable").viewers(folder, None).is_some()
+        meta.view().folder_rules().expect("readable").covering(folder, None).next().is_some()
     };
 
     for (step, expected) in

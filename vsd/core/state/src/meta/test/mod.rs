@@ -5,6 +5,7 @@ mod access;
 mod derived;
 mod events;
 mod golden;
+mod groups;
 mod jobs;
 mod library;
 pub mod live;

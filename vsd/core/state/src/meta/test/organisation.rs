@@ -27,6 +27,7 @@ fn login(new: u8, name: &str, external_id: ExternalId, role: AccountRole) -> Com
     AccessCommand::ExternalLogin {
         account: account(new),
         name: name.to_owned(),
+        profile: None,
         external_id,
         role,
         issued_s: 5,

@@ -22,8 +22,9 @@ fn link(n: u8, made_by: Option<Hash>) -> TokenRecord {
     TokenRecord { made_by, ..TokenRecord::new(Hash([n; 32]), grant, Some(account(2)), "") }
 }
 
-fn amendment() -> UploadAmendment {
+pub(super) fn amendment() -> UploadAmendment {
     UploadAmendment {
+        on_duplicate: None,
         upload: upload_id(1),
         title: "Late".to_owned(),
         description: "Behind the file".to_owned(),
@@ -42,7 +43,7 @@ pub(super) fn restored_video() -> RestoredVideo {
         views: 3,
         viewed_ms: Some(4),
         owner: Some(account(2)),
-        viewers: Some([account(3)].into()),
+        viewers: Some([account(3).into()].into()),
         media: None,
     }
 }

@@ -1,0 +1,39 @@
+//! A seeded history of accounts, groups, folders, limits, links, moves and renames. What everybody
+//! really gets from each surface, and what the library says of that, is compared with a model.
+//!
+//! A new surface joins in `surfaces.rs`.
+
+mod history;
+mod model;
+mod surfaces;
+
+use history::World;
+
+const STEPS: usize = 36;
+const STEPS_BETWEEN_CHECKS: usize = 12;
+
+fn check_history(seed: u64) {
+    let mut world = World::start(seed);
+    for step in 1..=STEPS {
+        world.step(step);
+        surfaces::check_claims(&world);
+        if step % STEPS_BETWEEN_CHECKS == 0 {
+            surfaces::check_all(&world, step);
+        }
+    }
+}
+
+#[test]
+fn everybody_gets_what_the_model_says_from_every_surface() {
+    check_history(0);
+}
+
+#[test]
+#[ignore = "takes minutes; run by `make long`"]
+fn the_same_holds_in_many_histories() {
+    let seeds = std::env::var("VS_WHO_SEES_SEEDS").unwrap_or_else(|_| "1..20".to_owned());
+    let (first, end) = seeds.split_once("..").expect("the seeds are a range");
+    let [first, end] = [first, end].map(|seed| seed.parse::<u64>().expect("a seed is a number"));
+
+    (first..end).for_each(check_history);
+}

@@ -1,0 +1,121 @@
+//! The lines that end an upload, a move or a change of viewers: where the videos are, and who sees
+//! them.
+
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use vs_client::rpc;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    library::folder::FolderPath,
+    limit::PAGE_ITEMS_MAX,
+    text::{counted, sanitize},
+};
+use vs_wire::v1;
+
+use crate::app::App;
+
+const LINES_MAX: usize = 10;
+
+/// Prints them for these videos, of which it needs the whole ids.
+pub(crate) async fn print_for_videos(ids: &[String], app: &App) {
+    let requests = ids
+        .chunks(PAGE_ITEMS_MAX as usize)
+        .map(|page| v1::GetAudiencesRequest { videos: page.to_vec(), ..Default::default() });
+    print(requests.collect(), app).await;
+}
+
+/// Prints them for the videos in a folder and below it.
+pub(crate) async fn print_for_folder(folder: &str, app: &App) {
+    let request = v1::GetAudiencesRequest { folder: Some(folder.to_owned()), ..Default::default() };
+    print(vec![request], app).await;
+}
+
+/// The change is made by now, so a failure is only a warning.
+async fn print(requests: Vec<v1::GetAudiencesRequest>, app: &App) {
+    if app.dry_run || app.style.quiet {
+        return;
+    }
+    match fetch(requests, app).await {
+        Ok(audiences) => lines(&audiences).iter().for_each(|line| app.print_message(line)),
+        Err(failure) if is_of_earlier_release(&failure) => {}
+        Err(failure) => app.print_message(&format!("! cannot say who sees it: {}", failure.what)),
+    }
+}
+
+/// Whether a call has failed because the node does not know it. Without a rule for the call, a node
+/// with accounts refuses it.
+pub(crate) fn is_of_earlier_release(failure: &Failure) -> bool {
+    matches!(failure.code, ErrorCode::NotSupported | ErrorCode::NotFound | ErrorCode::Denied)
+}
+
+/// The sum of the answers to these requests.
+pub(crate) async fn fetch(
+    requests: Vec<v1::GetAudiencesRequest>,
+    app: &App,
+) -> Result<v1::GetAudiencesResponse, Failure> {
+    let mut all = v1::GetAudiencesResponse::default();
+    for request in requests {
+        let page = app.query(request, rpc!(library.get_audiences)).await?;
+        all.placements.extend(page.placements);
+        all.further_videos += page.further_videos;
+        all.accounts.extend(page.accounts);
+        all.has_links |= page.has_links;
+    }
+    Ok(all)
+}
+
+/// One line for each folder at the top and set of people, the one with the most videos first.
+fn lines(audiences: &v1::GetAudiencesResponse) -> Vec<String> {
+    let mut by_people: BTreeMap<_, (u64, FolderPath)> = BTreeMap::new();
+    for placement in &audiences.placements {
+        let folder = FolderPath::of_tag(&placement.folder);
+        let key = (placement.folder.split('/').next(), &placement.seen_by);
+        let (videos, around) = by_people.entry(key).or_insert((0, folder.clone()));
+        *videos += placement.videos;
+        while !around.contains(&folder) {
+            *around = around.parent();
+        }
+    }
+
+    let mut sets = Vec::from_iter(by_people);
+    sets.sort_by_key(|(_, (videos, _))| Reverse(*videos));
+    let others = sets.split_off(sets.len().min(LINES_MAX));
+    let further =
+        audiences.further_videos + others.iter().map(|(_, (videos, _))| videos).sum::<u64>();
+
+    let mut lines = Vec::new();
+    for ((_, seen_by), (videos, folder)) in sets {
+        let videos = counted(videos, "video");
+        lines.push(sanitize(&format!("  {videos} in {folder}, seen by {seen_by}")));
+    }
+    if further > 0 {
+        lines.push(format!("  for {}, see `vsctl show ID`", counted(further, "other video")));
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn folders_that_the_same_people_see_are_summed_up() {
+        let placement = |folder: &str, videos, seen_by: &str| v1::Placement {
+            folder: folder.to_owned(),
+            videos,
+            seen_by: seen_by.to_owned(),
+        };
+        let placements = vec![
+            placement("", 1, "ana and ben"),
+            placement("Films/Old", 2, "ana and ben"),
+            placement("Films/New", 3, "ana and ben"),
+        ];
+
+        let lines = lines(&v1::GetAudiencesResponse { placements, ..Default::default() });
+
+        assert_eq!(
+            lines,
+            ["  5 videos in Films, seen by ana and ben", "  1 video in /, seen by ana and ben"]
+        );
+    }
+}

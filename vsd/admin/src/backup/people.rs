@@ -1,0 +1,283 @@
+//! Accounts and groups in a backup.
+//!
+//! Invariant: an account that was limited comes back limited, whichever client has saved or
+//! restored it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use argon2::password_hash::phc::PasswordHash;
+use vs_core::{
+    error::{ErrorCode, Failure},
+    id::{AccountId, GroupId, PrincipalId},
+    library::folder::FolderPath,
+};
+use vs_wire::v1;
+use vsd_core_state::meta::{
+    AccessCommand, AccountChanges, Command, MemberChanges, NewLimit, RestoreCommand, View,
+    table::{
+        AccountRecord, AccountRole, Principals,
+        accounts::ExternalId,
+        groups::{GROUP_PREFIX, GROUPS_MAX, PROVIDER_PREFIX, provider_group_id},
+    },
+};
+
+/// Follows the role of a limited account. Earlier clients drop the fields that they do not know, but
+/// they keep the role as it is.
+const LIMITED: &str = " (limited)";
+
+/// The accounts and groups of a library, by the names that a backup has for them.
+#[derive(Debug)]
+pub(super) struct IdsByName(BTreeMap<String, PrincipalId>);
+
+impl IdsByName {
+    pub(super) fn of(view: &View<'_>) -> Result<Self, Failure> {
+        let accounts = view.accounts()?.into_iter().map(|it| (it.name, it.id.into()));
+        let groups = view.groups()?.into_iter();
+        let groups = groups.map(|it| (format!("{GROUP_PREFIX}{}", it.name), it.id.into()));
+        Ok(Self(accounts.chain(groups).collect()))
+    }
+
+    pub(super) fn principal(&self, name: &str) -> Option<PrincipalId> {
+        self.0.get(name).copied()
+    }
+
+    pub(super) fn account(&self, name: &str) -> Option<AccountId> {
+        self.principal(name).filter(|_| !name.starts_with(GROUP_PREFIX)).map(|id| AccountId(id.0))
+    }
+
+    /// Unknown names are left out.
+    pub(super) fn viewers(&self, names: &[String]) -> Principals {
+        names.iter().filter_map(|name| self.principal(name)).collect()
+    }
+
+    pub(super) fn has(&self, id: PrincipalId) -> bool {
+        self.0.values().any(|known| *known == id)
+    }
+
+    pub(super) fn retain(&mut self, is_kept: impl Fn(&String, PrincipalId) -> bool) {
+        self.0.retain(|name, id| is_kept(name, *id));
+    }
+}
+
+pub(super) fn saved_account(account: &AccountRecord) -> v1::SavedAccount {
+    let external_id = account.external_id.as_ref();
+    let mark = if account.only.is_some() { LIMITED } else { "" };
+    v1::SavedAccount {
+        name: account.name.clone(),
+        role: format!("{}{mark}", account.role),
+        password_hash: account.password_hash.clone(),
+        quota_bytes: account.quota_bytes,
+        created_at_ms: account.created_ms,
+        issuer: external_id.map(|id| id.issuer.clone()).unwrap_or_default(),
+        subject: external_id.map(|id| id.subject.clone()).unwrap_or_default(),
+        display_name: account.display_name.clone().unwrap_or_default(),
+        only: account.only.iter().flatten().map(FolderPath::to_string).collect(),
+    }
+}
+
+pub(super) fn saved_groups(
+    view: &View<'_>,
+    accounts: &[AccountRecord],
+) -> Result<Vec<v1::SavedGroup>, Failure> {
+    let mut saved = Vec::new();
+    for group in view.groups()? {
+        let members = accounts.iter().filter(|account| account.groups.contains(&group.id));
+        let members = members.map(|account| account.name.clone()).collect();
+        saved.push(v1::SavedGroup { name: group.name, members, created_at_ms: group.created_ms });
+    }
+    Ok(saved)
+}
+
+/// The commands that add the accounts and groups which this library has not had until
+/// `known_until_ms`, and the ids that all have afterwards. `answer` is told what they do.
+///
+/// If what the backup knows `may_be_lost` through a recovery, they also narrow limits and groups to
+/// what they were in the backup.
+pub(super) fn restore(
+    view: &View<'_>,
+    request: &v1::RestoreAccessRequest,
+    known_until_ms: u64,
+    may_be_lost: bool,
+    answer: &mut v1::RestoreAccessResponse,
+) -> Result<(Vec<Command>, IdsByName), Failure> {
+    let present = view.accounts()?;
+    let mut ids = IdsByName::of(view)?;
+    let mut commands = Vec::new();
+
+    for saved in &request.accounts {
+        let is_unknown = saved.created_at_ms > known_until_ms;
+        if is_unknown {
+            check_same_person(&present, saved)?;
+        }
+
+        let name = saved.name.clone();
+        if ids.account(&name).is_some() {
+            // A child may have signed on, or may have been added, before the backup was at hand.
+            let namesake =
+                present.iter().find(|it| it.name == name).filter(|_| is_unknown || may_be_lost);
+            if let Some(command) = namesake.and_then(|account| limit_command(account, saved)) {
+                commands.push(command.into());
+                answer.accounts_limited.push(name.clone());
+            }
+            answer.accounts_present.push(name);
+        } else if !is_unknown && !request.removed_accounts.contains(&name) {
+            answer.accounts_removed.push(name);
+        } else {
+            let id = AccountId::from_random(rand::random());
+            commands.push(account_command(id, saved.clone())?.into());
+            ids.0.insert(name.clone(), id.into());
+            answer.accounts_added.push(name);
+        }
+    }
+
+    // Without its groups, what names them stays closed.
+    if view.upgrade()?.has_groups() {
+        let mut groups = Vec::new();
+        if may_be_lost {
+            groups = narrow_groups(request, &present, &ids, answer);
+        }
+        let known_until_ms = if may_be_lost { 0 } else { known_until_ms };
+        groups.extend(restore_groups(&request.groups, known_until_ms, &mut ids, answer)?);
+        commands.extend(groups.into_iter().map(Command::from));
+    }
+    Ok((commands, ids))
+}
+
+/// Takes the saved accounts out of the groups that they were not in when the backup was made.
+fn narrow_groups(
+    request: &v1::RestoreAccessRequest,
+    present: &[AccountRecord],
+    ids: &IdsByName,
+    answer: &mut v1::RestoreAccessResponse,
+) -> Vec<AccessCommand> {
+    let saved_names: BTreeSet<_> = request.accounts.iter().map(|saved| &saved.name).collect();
+
+    let mut commands = Vec::new();
+    for saved in &request.groups {
+        let Some(id) = ids.principal(&format!("{GROUP_PREFIX}{}", saved.name)) else { continue };
+        let group = GroupId(id.0);
+        let has_left = |account: &&AccountRecord| {
+            account.groups.contains(&group)
+                && saved_names.contains(&account.name)
+                && !saved.members.contains(&account.name)
+        };
+
+        let removed: BTreeSet<_> = present.iter().filter(has_left).map(|it| it.id).collect();
+        if !removed.is_empty() {
+            let members = MemberChanges::Adjust { added: BTreeSet::new(), removed };
+            commands.push(AccessCommand::GroupSet { group, members });
+            answer.groups_narrowed.push(saved.name.clone());
+        }
+    }
+    commands
+}
+
+/// A group that the library has keeps its members, and gets those that are restored now.
+fn restore_groups(
+    groups: &[v1::SavedGroup],
+    known_until_ms: u64,
+    ids: &mut IdsByName,
+    answer: &mut v1::RestoreAccessResponse,
+) -> Result<Vec<AccessCommand>, Failure> {
+    if groups.len() > 2 * GROUPS_MAX {
+        let what = format!("one call restores at most {} groups", 2 * GROUPS_MAX);
+        return Err(Failure::new(ErrorCode::Invalid, what));
+    }
+
+    let mut commands = Vec::new();
+    for saved in groups {
+        let name = saved.name.clone();
+        let key = format!("{GROUP_PREFIX}{name}");
+        if let Some(id) = ids.principal(&key) {
+            let restored = saved.members.iter().filter(|it| answer.accounts_added.contains(it));
+            let added: BTreeSet<_> = restored.filter_map(|name| ids.account(name)).collect();
+            if !added.is_empty() {
+                let members = MemberChanges::Adjust { added, removed: BTreeSet::new() };
+                commands.push(AccessCommand::GroupSet { group: GroupId(id.0), members });
+            }
+        } else if saved.created_at_ms > known_until_ms {
+            let group = if name.starts_with(PROVIDER_PREFIX) {
+                provider_group_id(&name)
+            } else {
+                GroupId::from_random(rand::random())
+            };
+            let members = saved.members.iter().filter_map(|name| ids.account(name)).collect();
+            commands.push(AccessCommand::GroupAdd { group, name, members });
+            ids.0.insert(key, group.into());
+            answer.groups_added += 1;
+        }
+    }
+    Ok(commands)
+}
+
+fn limit_of(saved: &v1::SavedAccount) -> Option<BTreeSet<FolderPath>> {
+    let folders = saved.only.iter().map(|path| FolderPath::of_tag(path)).collect();
+    saved.role.ends_with(LIMITED).then_some(folders)
+}
+
+/// Limits an account to what both it and its saved namesake reach. `None` if that changes nothing,
+/// or if it cannot have a limit.
+fn limit_command(account: &AccountRecord, saved: &v1::SavedAccount) -> Option<AccessCommand> {
+    let saved = limit_of(saved).filter(|_| account.role < AccountRole::Operator)?;
+    let was_reached = |folder: &&FolderPath| saved.iter().any(|it| it.contains(folder));
+
+    let of_present = account.only.iter().flatten().filter(was_reached);
+    let common = saved.iter().filter(|folder| account.reaches(folder)).chain(of_present);
+    let common: BTreeSet<_> = common.cloned().collect();
+    if account.only.as_ref() == Some(&common) {
+        return None;
+    }
+
+    let changes =
+        AccountChanges { limit: Some(NewLimit::Only(common)), ..AccountChanges::default() };
+    Some(AccessCommand::AccountSet { account: account.id, changes, by_token: None })
+}
+
+fn external_id_of(saved: &v1::SavedAccount) -> Option<ExternalId> {
+    (!saved.issuer.is_empty())
+        .then(|| ExternalId { issuer: saved.issuer.clone(), subject: saved.subject.clone() })
+}
+
+/// Refuses a saved account that does not match the one that single sign-on has made here. A backup
+/// names the owners of videos. People choose their names at a provider, so whoever has logged in
+/// before the restore must not inherit the videos of a namesake.
+fn check_same_person(present: &[AccountRecord], saved: &v1::SavedAccount) -> Result<(), Failure> {
+    let external_id = external_id_of(saved);
+    let mut signed_on = present.iter().filter(|account| account.external_id.is_some());
+    let Some(other) =
+        signed_on.find(|it| (it.name == saved.name) != (it.external_id == external_id))
+    else {
+        return Ok(());
+    };
+
+    let what =
+        format!("the account `{}` does not match `{}` of the backup", other.name, saved.name);
+    Err(Failure::new(ErrorCode::Conflict, what)
+        .because("single sign-on has made it for another person, or under another name")
+        .hint(format!("remove it with `vsctl user rm {}`, and restore again", other.name)))
+}
+
+fn account_command(id: AccountId, saved: v1::SavedAccount) -> Result<RestoreCommand, Failure> {
+    if saved.password_hash.as_ref().is_some_and(|hash| PasswordHash::new(hash).is_err()) {
+        return Err(Failure::new(
+            ErrorCode::Invalid,
+            format!("the password of `{}` is not a hash", saved.name),
+        ));
+    }
+
+    let external_id = external_id_of(&saved);
+    let changes = AccountChanges {
+        role: Some(saved.role.strip_suffix(LIMITED).unwrap_or(&saved.role).parse()?),
+        limit: limit_of(&saved).map(NewLimit::Only),
+        display_name: Some(saved.display_name).filter(|name| !name.is_empty()),
+        password_hash: saved.password_hash,
+        quota_bytes: saved.quota_bytes,
+    };
+    Ok(RestoreCommand::Account {
+        account: id,
+        external_id,
+        name: saved.name,
+        changes,
+        created_ms: saved.created_at_ms,
+    })
+}

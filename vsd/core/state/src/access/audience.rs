@@ -1,0 +1,100 @@
+//! The answer to "who can see this?", for every account and link.
+
+use std::collections::HashMap;
+
+use vs_core::id::VideoId;
+
+use super::{caller::TokenHolder, visibility::Visibility};
+use crate::meta::{
+    TableError, View,
+    table::{AccountRecord, FolderRules, Grant, Placed, TokenRecord, verdict::Verdict},
+};
+
+/// What decides who sees videos in one state. It is read once, and can then be asked about many
+/// videos, also about ones that do not exist.
+#[derive(Debug)]
+pub struct Audiences {
+    /// By name.
+    accounts: Vec<AccountRecord>,
+    /// A plan can change them, to find out what that would do.
+    pub rules: FolderRules,
+    folder_links: Vec<Visibility>,
+    video_links: HashMap<VideoId, Vec<TokenRecord>>,
+}
+
+/// Who sees one video.
+#[derive(Debug)]
+pub struct Audience<'a> {
+    /// Every account, by name.
+    pub verdicts: Vec<(&'a AccountRecord, Verdict<'a>)>,
+    /// Whether neither the video nor a folder around it has viewers, so that an account that is
+    /// added later sees it too.
+    pub is_open: bool,
+}
+
+impl Audiences {
+    /// # Errors
+    /// When the tables cannot be read.
+    pub fn new(view: &View<'_>, now_ms: u64) -> Result<Self, TableError> {
+        let mut accounts = view.accounts()?;
+        accounts.sort_by(|a, b| a.name.cmp(&b.name));
+        let mut audiences = Self {
+            accounts,
+            rules: view.folder_rules()?,
+            folder_links: Vec::new(),
+            video_links: HashMap::new(),
+        };
+
+        for link in view.tokens()?.into_iter().filter(|token| token.is_open_link(now_ms)) {
+            match link.grant {
+                Grant::Link { video, .. } => {
+                    audiences.video_links.entry(video).or_default().push(link);
+                }
+                _ => {
+                    let reach = audiences.reach_of(&link);
+                    audiences.folder_links.extend(reach);
+                }
+            }
+        }
+        Ok(audiences)
+    }
+
+    #[must_use]
+    pub fn of(&self, video: Placed<'_>) -> Audience<'_> {
+        let covering: Vec<_> =
+            self.rules.rules.iter().filter(|it| video.is_covered_by(it)).collect();
+        let judge =
+            |account| (account, AccountRecord::verdict(account, video, covering.iter().copied()));
+        Audience {
+            verdicts: self.accounts.iter().map(judge).collect(),
+            is_open: covering.is_empty() && video.access.viewers.is_none(),
+        }
+    }
+
+    /// How many links play a video.
+    #[must_use]
+    pub fn links_to(&self, video: Placed<'_>) -> usize {
+        let own = self.video_links.get(&video.id).into_iter().flatten();
+        let own = own.filter_map(|link| self.reach_of(link)).filter(|it| it.sees_placed(video));
+        own.count() + self.folder_links.iter().filter(|link| link.sees_placed(video)).count()
+    }
+
+    /// `None` if the account of the link was removed.
+    fn reach_of(&self, link: &TokenRecord) -> Option<Visibility> {
+        let account = self.accounts.iter().find(|account| Some(account.id) == link.account)?;
+        let link = TokenHolder { token: link.clone(), account: account.clone() };
+        Some(Visibility::of_link(&link, &self.rules))
+    }
+}
+
+impl<'a> Audience<'a> {
+    /// The accounts that see the video.
+    pub fn admitted(&self) -> impl Iterator<Item = &'a AccountRecord> {
+        self.verdicts.iter().filter(|(_, verdict)| verdict.is_ok()).map(|(account, _)| *account)
+    }
+
+    /// The accounts that do not.
+    pub fn kept_out(&self) -> impl Iterator<Item = &'a AccountRecord> {
+        self.verdicts.iter().filter(|(_, verdict)| verdict.is_err()).map(|(account, _)| *account)
+    }
+}

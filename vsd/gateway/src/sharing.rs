@@ -1,0 +1,167 @@
+//! Links and the viewers of videos, as JSON.
+
+use std::time::Duration;
+
+use axum::{extract::State, http::StatusCode, response::IntoResponse};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::error::{ErrorCode, Failure};
+use vs_json::{
+    access::AudienceRow,
+    values::{Timestamp, non_empty, timestamp},
+};
+use vs_wire::{
+    TokenKind,
+    v1::{self, create_token_request::Grant},
+};
+use vsd_access::tokens;
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Reply, invalid, not_found},
+        request::{InPath, JsonBody, NoParams},
+        response::json,
+    },
+};
+
+use crate::{json::Page, state::Shared};
+
+const DEFAULT_LIFETIME_S: u32 = 7 * 86_400;
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct NewLink {
+    /// The id of a video or of a stream. Give either this or `folder`.
+    video: Option<String>,
+    folder: Option<String>,
+    /// Whether it also gives the uploaded file.
+    download: bool,
+    /// A week by default; with 0 the link does not expire.
+    #[schemars(range(max = u32::MAX))]
+    lifetime_s: Option<u32>,
+    /// Whom it is for. It is the title by default.
+    label: String,
+}
+
+/// A link to a video or to a folder.
+#[derive(Debug, Serialize, JsonSchema)]
+pub(crate) struct Link {
+    id: String,
+    /// It is given only when the link is made.
+    url: Option<String>,
+    /// valid, expired, revoked, or suspended while its account may not share its video.
+    state: String,
+    label: String,
+    video_id: Option<String>,
+    folder: Option<String>,
+    download: bool,
+    /// The account that has made it.
+    user: Option<String>,
+    created_at: Option<Timestamp>,
+    expires_at: Option<Timestamp>,
+}
+
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct VideoViewers {
+    /// Names of accounts and `group:NAME`, or null for every account. It cannot be left out.
+    #[serde(deserialize_with = "Option::deserialize")]
+    viewers: Option<Vec<String>>,
+    /// Makes the change even if some of them will not see the video.
+    #[serde(default)]
+    anyway: bool,
+}
+
+impl Link {
+    fn new(link: &v1::TokenInfo) -> Self {
+        Self {
+            id: link.id.clone(),
+            url: None,
+            state: link.state.clone(),
+            label: link.label.clone(),
+            video_id: non_empty(&link.video),
+            folder: non_empty(&link.folder),
+            download: link.scopes == ["download"],
+            user: non_empty(&link.account),
+            created_at: timestamp(link.created_at_ms),
+            expires_at: link.expires_at_ms.and_then(timestamp),
+        }
+    }
+}
+
+pub(crate) async fn list_links(State(gateway): Shared, call: Call) -> Reply {
+    let tokens = tokens::list(&gateway.node.meta, &call.caller).await?;
+    let links = tokens.iter().filter(|token| token.kind() == TokenKind::Link);
+    Ok(json(&Page::new(links.map(Link::new), "")))
+}
+
+pub(crate) async fn add_link(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    JsonBody(NewLink { video, folder, download, lifetime_s, label }): JsonBody<NewLink>,
+) -> Reply {
+    let grant = match (video, folder) {
+        (Some(video), None) => Grant::Link(v1::LinkGrant { video, download }),
+        (None, Some(folder)) => Grant::FolderLink(v1::FolderLinkGrant { folder, download }),
+        _ => {
+            return Err(invalid("a link is for one thing").hint("give `video` or `folder`").into());
+        }
+    };
+    let seconds = lifetime_s.unwrap_or(DEFAULT_LIFETIME_S);
+    let lifetime = (seconds > 0).then(|| Duration::from_secs(seconds.into()));
+
+    let (link, secret) = gateway.access.issue(&call, grant, lifetime, label).await?;
+    let url = format!("{}/s/{}", gateway.access.link_base(&call).url, secret.reveal());
+    Ok((StatusCode::CREATED, json(&Link { url: Some(url), ..Link::new(&link) })).into_response())
+}
+
+pub(crate) async fn end_link(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    InPath(id): InPath,
+) -> Reply {
+    // Sessions and API tokens have ids of the same form, and are not ended here.
+    let meta = &gateway.node.meta;
+    let request = v1::RevokeTokenRequest { id, dry_run: true, ends_links: None };
+    if tokens::revoke(meta, &call, &request).await?.kind() != TokenKind::Link {
+        return Err(not_found("such link").into());
+    }
+
+    tokens::revoke(meta, &call, &v1::RevokeTokenRequest { dry_run: false, ..request }).await?;
+    Ok(StatusCode::NO_CONTENT.into_response())
+}
+
+pub(crate) async fn set_viewers(
+    State(gateway): Shared,
+    call: Call,
+    _: NoParams,
+    InPath(name): InPath,
+    JsonBody(VideoViewers { viewers, anyway }): JsonBody<VideoViewers>,
+) -> Reply {
+    let video = gateway.library().find(&call.caller, &name).await?.id.to_string();
+    let request = v1::SetViewersRequest {
+        video: video.clone(),
+        private: viewers.is_some(),
+        viewers: viewers.unwrap_or_default(),
+        dry_run: true,
+        move_to: None,
+    };
+
+    let plan = gateway.access.set_viewers(&call, request.clone()).await?;
+    if let Some(shortfall) = plan.shortfall.filter(|_| !anyway) {
+        let hint = match shortfall.move_to {
+            Some(folder) => {
+                format!("move it to `/{folder}` with viewers of its own, or send `anyway`")
+            }
+            None => "change the viewers of its folders, or send `anyway`".to_owned(),
+        };
+        return Err(Failure::new(ErrorCode::NotConfirmed, shortfall.what).hint(hint).into());
+    }
+    gateway.access.set_viewers(&call, v1::SetViewersRequest { dry_run: false, ..request }).await?;
+
+    // An editor may have shut itself out.
+    let audience = gateway.library().audience(&call.caller, &video).ok().flatten();
+    Ok(json(&audience.as_ref().map(AudienceRow::new)))
+}

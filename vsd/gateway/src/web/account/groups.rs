@@ -1,0 +1,162 @@
+//! The list of groups on the page People, and the page of one group.
+
+use axum::{
+    extract::State,
+    response::{IntoResponse, Redirect},
+};
+use maud::{Markup, html};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use vs_core::text::counted;
+use vs_wire::v1;
+use vsd_access::{
+    accounts,
+    groups::{self, GroupAction, change_group},
+};
+use vsd_base::{
+    call::Call,
+    http::{
+        problem::{Reply, not_found},
+        request::Params,
+    },
+};
+use vsd_core_state::meta::table::groups::PROVIDER_PREFIX;
+
+use crate::{
+    state::Shared,
+    web::parts::{
+        forms::{Fields, Question},
+        frame::Frame,
+        seen_by::person,
+        urls::with_query,
+    },
+};
+
+const PAGE: &str = "/people#groups";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+enum GroupButton {
+    Add,
+    Save,
+    Remove,
+}
+
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub(crate) struct GroupForm {
+    action: GroupButton,
+    name: String,
+    #[serde(default)]
+    member: Vec<String>,
+    #[serde(default)]
+    confirmed: bool,
+}
+
+/// The query string of the page of one group.
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(crate) struct Named {
+    name: String,
+}
+
+/// Each group has a page of its own, since its form has a field for every account.
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    Params(Named { name }): Params<Named>,
+) -> Reply {
+    let all = groups::list(&gateway.node.meta, &call.caller).await?;
+    let group =
+        all.iter().find(|group| group.name == name).ok_or_else(|| not_found("such group"))?;
+    let people = accounts::list(&gateway.node.meta).await?;
+    Ok(Frame::titled(&format!("The group {name}")).narrow(&call, group_form(group, &people)))
+}
+
+pub(crate) async fn change(
+    State(gateway): Shared,
+    call: Call,
+    Fields(form): Fields<GroupForm>,
+) -> Reply {
+    let name = form.name.trim().to_owned();
+    let members = Some(v1::Viewers { names: form.member.clone() });
+    let (action, members) = match form.action {
+        GroupButton::Add => (GroupAction::Add, members),
+        GroupButton::Save => (GroupAction::Set, members),
+        GroupButton::Remove if form.confirmed => (GroupAction::Remove, None),
+        GroupButton::Remove => {
+            let question = Question {
+                title: &format!("Remove the group {name}?"),
+                consequence: if name.starts_with(PROVIDER_PREFIX) {
+                    "its members no longer see what is shared with it, until they log in again"
+                } else {
+                    "its members no longer see what is shared with it"
+                },
+                yes: "Remove",
+                back: PAGE,
+            };
+            return Ok(question.ask(&call, &GroupForm { confirmed: true, ..form }));
+        }
+    };
+
+    let request = v1::GroupRequest { name, members, ..Default::default() };
+    change_group(&gateway.node.meta, &call, action, request).await?;
+    Ok(Redirect::to(PAGE).into_response())
+}
+
+/// The groups, and the form that adds one.
+pub(super) fn section(groups: &[v1::Group], people: &[v1::Account]) -> Markup {
+    html! {
+        h2 #groups { "Groups" }
+        p.muted { "A video or a folder that is for a group is for all who are in it, now or later." }
+        @for group in groups {
+            p.panel {
+                a href=(with_query("/people/groups", &[("name", &group.name)])) dir="auto" { (group.name) }
+                span.muted { " · " (counted(group.members.len(), "member")) }
+            }
+        }
+        details.panel {
+            summary { "Add a group" }
+            form.fields method="post" action="/people/groups" aria-label="Add a group" {
+                label {
+                    "Name of the group, of the letters a to z and digits"
+                    input name="name" pattern="[a-zA-Z0-9._@\\-]+" autocapitalize="none" autocomplete="off" required;
+                }
+                (member_fields(&[], people))
+                .row { button.primary name="action" value="add" { "Add" } }
+            }
+        }
+    }
+}
+
+fn group_form(group: &v1::Group, people: &[v1::Account]) -> Markup {
+    let is_of_provider = group.name.starts_with(PROVIDER_PREFIX);
+    html! {
+        form.fields method="post" action="/people/groups" {
+            input type="hidden" name="name" value=(group.name);
+            @if is_of_provider {
+                p { "Single sign-on has reported these members: " (group.members.join(", ")) }
+            } @else {
+                (member_fields(&group.members, people))
+            }
+            .row {
+                @if !is_of_provider { button.primary name="action" value="save" { "Save" } }
+                button name="action" value="remove" { "Remove" }
+                a.button href=(PAGE) { "Cancel" }
+            }
+        }
+    }
+}
+
+fn member_fields(members: &[String], people: &[v1::Account]) -> Markup {
+    html! {
+        fieldset.audience {
+            legend { "Members" }
+            @for account in people {
+                label.row {
+                    input type="checkbox" name="member" value=(account.name)
+                        checked[members.contains(&account.name)];
+                    span { (person(&account.name, &account.display_name)) }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! The page on which an admin sees the library as another account does.
+
+use axum::extract::State;
+use maud::html;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use vs_core::text::counted;
+use vs_wire::v1::{self, Shelf};
+use vsd_base::{
+    call::Call,
+    http::{problem::Reply, request::Params},
+};
+
+use crate::{
+    state::Shared,
+    web::parts::{
+        cards::{PAGE_CARDS, more_button, video_card},
+        frame::Frame,
+        urls::with_query,
+    },
+};
+
+/// The most folders that are named above the videos.
+const FOLDERS_MAX: u32 = 100;
+
+/// The query string of the page.
+#[derive(Debug, Deserialize, JsonSchema)]
+pub(crate) struct Previewed {
+    /// The name of an account.
+    name: String,
+    /// How many cards to skip.
+    #[serde(default)]
+    from: u64,
+}
+
+pub(super) fn url(name: &str, from: u64) -> String {
+    with_query("/people/preview", &[("name", name), ("from", &from.to_string())])
+}
+
+pub(crate) async fn page(
+    State(gateway): Shared,
+    call: Call,
+    Params(Previewed { name, from }): Params<Previewed>,
+) -> Reply {
+    let library = gateway.library();
+    let account = library.looking_as(&call.caller, &name).await?;
+    let newest = v1::BrowseRequest {
+        offset: from,
+        ..v1::BrowseRequest::of(Shelf::RecentlyAdded, "", PAGE_CARDS)
+    };
+    let videos = library.browse(&account, newest).await?;
+    let folders =
+        library.browse(&account, v1::BrowseRequest::of(Shelf::Subfolders, "", FOLDERS_MAX)).await?;
+
+    let in_folders: u64 = folders.folders().map(|folder| folder.videos).sum();
+    let elsewhere = videos.total.saturating_sub(in_folders);
+
+    let title =
+        format!("What {} sees", account.holder().map_or(&*name, |it| it.account.shown_name()));
+    let content = html! {
+        .heading { h1 dir="auto" { (title) } a.button href="/people" { "Back to People" } }
+        p { (counted(videos.total, "video")) " in all, the newest first." }
+        p.row {
+            @for folder in folders.folders() {
+                span.badge dir="auto" { (folder.path) ": " (counted(folder.videos, "video")) }
+            }
+            @if elsewhere > 0 { span.badge { "Elsewhere: " (counted(elsewhere, "video")) } }
+        }
+        ul.cards { @for video in videos.videos() { (video_card(&call, video)) } }
+        (more_button(videos.next_offset(from).map(|from| url(&name, from))))
+    };
+    Ok(Frame::titled(&title).around(&call, content))
+}
