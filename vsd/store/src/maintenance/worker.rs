@@ -169,7 +169,10 @@ impl<D: Disk + 'static> MaintenanceWorker<D> {
 
     pub fn scrub_status(&self) -> ScrubStatus {
         let stats = self.dir().stats();
-        self.shared.with_state(|state| state.scrub_status(self.shared.now(), &stats))
+        let status = self.shared.with_state(|state| state.scrub_status(self.shared.now(), &stats));
+
+        // A pass may have ended since `stats` was read, and its last finds must not look repaired.
+        ScrubStatus { damaged: self.dir().stats().damaged, ..status }
     }
 
     pub(crate) fn compaction_status(&self) -> CompactionStatus {
