@@ -13,7 +13,7 @@ use vs_json::{filter::parse_time_ms, video::VideoRow};
 use vs_wire::v1;
 
 use super::{
-    access::{owner, seen_by, viewers},
+    access::{login, owner, seen_by, viewers},
     folder::asking_if_wider,
     ls, reprocess, show,
     space::reclaim_time,
@@ -272,7 +272,7 @@ async fn may_purge(video: &v1::Video, app: &App) -> bool {
     if video.owner.is_empty() {
         return true;
     }
-    let identity = app.query(v1::GetIdentityRequest {}, rpc!(access.get_identity)).await;
+    let identity = login::identity(app).await;
     let is_editors = |token: &v1::TokenInfo| token.scopes.iter().any(|scope| scope == "edit");
 
     let token = identity.ok().and_then(|identity| identity.token);

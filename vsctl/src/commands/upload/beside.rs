@@ -168,9 +168,9 @@ async fn is_wider(
 
     // Each folder is compared by itself, since an open one may lie beside a closed one.
     for below in new.iter().map(|file| file.below.as_str()).collect::<BTreeSet<_>>() {
-        let beside = known.base.join(below);
+        let known_folder = known.base.join(below);
         let at_top = audience_in([below].into_iter(), is_private, app).await?;
-        let beside = audience_in([beside.as_str()].into_iter(), is_private, app).await?;
+        let beside = audience_in([known_folder.as_str()].into_iter(), is_private, app).await?;
         if has_more(&at_top, &beside) || has_more(&at_top, &of_known) {
             return Ok(true);
         }

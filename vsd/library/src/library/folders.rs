@@ -230,7 +230,8 @@ fn plan_rename(
         }
     }
 
-    for video in catalog.videos() {
+    let is_affected = |folder| rename.from.contains(folder) || rename.to.contains(folder);
+    for video in catalog.videos().filter(|video| is_affected(&video.folder)) {
         let before = video.placed();
         let is_seen = visibility.sees_placed(before);
         let is_counted = is_seen && !before.is_trashed;
@@ -248,8 +249,7 @@ fn plan_rename(
                 continue;
             }
             // The links and limits that move there reach the videos that the new folder has already.
-            None if rename.to.contains(&video.folder) => before.folder.clone(),
-            None => continue,
+            None => before.folder.clone(),
         };
 
         let after = Placed { folder: &folder, ..before };

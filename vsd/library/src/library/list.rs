@@ -121,10 +121,11 @@ impl Library {
         let (state, age_ms) = self.meta.read_with(request.consistency()).await?;
         let mut cursor = Cursor::new(&state.view(), &request)?;
 
-        // One video more than is listed tells whether there is another page.
         // A limited account may see few of many videos, so it too is served from the catalog.
         let is_limited = caller.holder().is_some_and(|holder| holder.account.only.is_some());
         let is_narrowed = is_limited || !request.words.is_empty() || !statuses.0.is_empty();
+
+        // One video more than is listed tells whether there is another page.
         let (state, mut searched) = match cursor {
             Cursor::ByAge(after) if is_narrowed => {
                 let (state, found) =
