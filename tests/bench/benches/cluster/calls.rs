@@ -16,7 +16,7 @@ const READERS: usize = 64;
 const READS_TIMES: f64 = 2.0;
 
 /// At the most clients, as multiples of etcd's puts.
-const EDITS_TIMES: f64 = 1.2;
+const EDITS_TIMES: f64 = 0.8;
 const COMMITS_TIMES: f64 = 1.5;
 
 pub(crate) fn measure(

@@ -105,7 +105,11 @@ fn describe(step: &Step, earlier: usize) -> String {
         StepKind::Apply => format!(
             "applies entry {entries}{}{}",
             if earlier == 0 { ": a majority has it" } else { "" },
-            if detail == "Rejected" { "; refused" } else { "" }
+            match detail.as_str() {
+                "Rejected" => "; refused",
+                "Outdated" => "; the video has changed, so the edit is decided again",
+                _ => "",
+            }
         ),
         _ => format!("{detail} {peer}"),
     }

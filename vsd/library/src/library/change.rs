@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vs_core::{
     error::{ErrorCode, Failure},
+    id::VideoId,
     library::{
         folder::{FOLDER_TAG, FolderPath},
         naming::VideoFacts,
@@ -15,7 +16,7 @@ use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
         Command, LibraryCommand, View,
-        table::{Response, SettingName, VideoRecord},
+        table::{Response, Scope, SettingName, VideoRecord, edit_basis::EditBasis},
     },
 };
 
@@ -63,9 +64,16 @@ impl Edit {
         set.or_else(|| self.unset_tags.contains(FOLDER_TAG).then(FolderPath::default))
     }
 
-    fn into_command(mut self, view: &View<'_>, record: &VideoRecord) -> Result<Command, Failure> {
+    fn into_command(
+        mut self,
+        view: &View<'_>,
+        record: &VideoRecord,
+        basis: Option<EditBasis>,
+    ) -> Result<Command, Failure> {
         self.facts.check()?;
-        view.folder_rules()?.respell_tag(&mut self.set_tags);
+        if self.new_folder().is_some() {
+            view.folder_rules()?.respell_tag(&mut self.set_tags);
+        }
         if let Some(folder) = self.new_folder().filter(|_| !self.may_widen) {
             check_move(view, std::slice::from_ref(record), &folder)?;
         }
@@ -83,7 +91,7 @@ impl Edit {
         let Self { title, description, set_tags: tags_set, unset_tags: tags_unset, facts, .. } =
             self;
         // The older command also works before an upgrade is finished.
-        Ok(if facts.is_empty() {
+        Ok(if facts.is_empty() && basis.is_none() {
             Command::VideoEdit {
                 video,
                 expected_revision,
@@ -101,6 +109,7 @@ impl Edit {
                 tags_set,
                 tags_unset,
                 facts,
+                basis,
             }
             .into()
         })
@@ -111,7 +120,7 @@ impl Change {
     fn into_command(self, view: &View<'_>, record: &VideoRecord) -> Result<Command, Failure> {
         let video = record.id;
         Ok(match self {
-            Self::Edit(edit) => edit.into_command(view, record)?,
+            Self::Edit(edit) => edit.into_command(view, record, None)?,
             Self::Trash => Command::VideoTrash { video },
             Self::Restore => Command::VideoRestore { video },
             Self::Purge => Command::VideoPurge { video },
@@ -130,8 +139,16 @@ impl Library {
         change: Change,
         dry_run: bool,
     ) -> Result<v1::Video, Failure> {
-        // This asks the leader even for a whole id: a node without a quorum has to refuse before
-        // the change is in a log (AVL-1).
+        if let Change::Edit(edit) = &change
+            && !dry_run
+            && let Some(command) = self.edit_without_read(&call.caller, name, edit)
+        {
+            let response = self.meta.propose_for(call, command).await?;
+            if response != Response::Outdated {
+                return Ok(self.changed_video(&call.caller, response).await?.unwrap_or_default());
+            }
+        }
+
         let state = self.meta.read().await?;
         let is_purge = matches!(change, Change::Purge);
         if is_purge {
@@ -157,6 +174,26 @@ impl Library {
         let response = self.meta.propose_for(call, command).await?;
         let changed = self.changed_video(&call.caller, response).await?;
         Ok(changed.or(purged).unwrap_or_default())
+    }
+
+    /// The command for an edit that this node's own state allows, with the records that allow it.
+    /// `None` if the edit needs the newest state, which is also so for every refusal.
+    fn edit_without_read(&self, caller: &Caller, name: &str, edit: &Edit) -> Option<Command> {
+        // Any other video may come to have a title, and a move depends on all accounts and links.
+        let id = name.parse::<VideoId>().ok()?;
+        if edit.new_folder().is_some() || caller.is_guest() {
+            return None;
+        }
+        let state = self.meta.local();
+        let view = state.view();
+        if !view.upgrade().ok()?.has_edit_basis() {
+            return None;
+        }
+
+        let record = find_own_video(&view, caller, name).ok().filter(|record| record.id == id)?;
+        let account = caller.account().filter(|_| !caller.has(Scope::Operate));
+        let basis = view.edit_basis(record.id, account).ok()?;
+        edit.clone().into_command(&view, &record, Some(basis)).ok()
     }
 
     /// The video that a command has changed. None if it is gone.

@@ -36,6 +36,7 @@ use serde::de::DeserializeOwned;
 use tokio::sync::oneshot;
 use vs_core::{codec, id::NodeId};
 use vsd_base::steps;
+use vsd_core_state::meta::Command;
 
 use super::{
     database::{self, OpenError},
@@ -451,7 +452,10 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
                 "append"
             );
             if let openraft::EntryPayload::Normal(normal) = &entry.payload {
-                steps::record_entry("append", index, &normal.command);
+                match &normal.command {
+                    Command::Library(command) => steps::record_entry("append", index, command),
+                    command => steps::record_entry("append", index, command),
+                }
             }
             batch.put(key(index), bytes);
         }

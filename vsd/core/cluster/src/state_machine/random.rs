@@ -13,7 +13,8 @@ use vs_core::{
 use vsd_core_state::{
     access::{caller::Caller, visibility::Visibility},
     meta::{
-        Command, CommandEntry, KvStore, LayoutCache, MemKvStore, Txn, UploadBegin, View,
+        Command, CommandEntry, KvStore, LayoutCache, LibraryCommand, MemKvStore, Txn, UploadBegin,
+        View,
         apply::apply,
         table::{
             ClientId, DirSpec, LeaderTerm, NodeSpec, OnDuplicate, Redundancy, Response, Role,
@@ -273,6 +274,7 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
         Act::Trash { n } => Command::VideoTrash { video: video_id(n) },
         Act::Restore { n } => Command::VideoRestore { video: video_id(n) },
         Act::Purge { n } => Command::VideoPurge { video: video_id(n) },
+        Act::Edit { n, title, expected: None } => edit_on_basis(view, n, title),
         Act::Edit { n, title, expected } => Command::VideoEdit {
             video: video_id(n),
             expected_revision: expected,
@@ -319,6 +321,21 @@ fn commands(view: View<'_>, act: &Act) -> Vec<Command> {
         Act::Track(act) => return track_acts::commands(view, &act),
     };
     vec![one]
+}
+
+/// An edit that was decided on the records of video `seen`. It is outdated if those differ.
+fn edit_on_basis(view: View<'_>, n: u8, seen: u8) -> Command {
+    LibraryCommand::VideoEdit {
+        video: video_id(n),
+        expected_revision: None,
+        title: Some(seen.to_string()),
+        description: None,
+        tags_set: BTreeMap::new(),
+        tags_unset: BTreeSet::new(),
+        facts: Default::default(),
+        basis: Some(view.edit_basis(video_id(seen), None).expect("readable")),
+    }
+    .into()
 }
 
 /// The command by which n1 reports the directories with these keys.

@@ -95,7 +95,7 @@ impl View<'_> {
     }
 
     /// The videos with this file name. Reads all videos while the index is incomplete.
-    fn videos_with_file_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
+    pub fn videos_with_file_name(&self, name: &str) -> Read<Vec<VideoRecord>> {
         if self.upgrade()?.has_age_index() {
             return videos::named::<ByFileName>(self.tables, name, CANDIDATES_MAX + 1);
         }

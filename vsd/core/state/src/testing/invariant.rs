@@ -258,7 +258,10 @@ fn a_worker_job_runs_only_with_a_lease_or_an_encoding(
             View::new(tables).encodings_of(job.asset.unwrap_or_default()).expect("readable");
         let makes_pieces =
             encodings.iter().any(|encoding| job.renditions.contains(&encoding.key.name));
-        if makes_pieces && !leases.contains_key(id) {
+        // If another lease has made a track of its pieces, it runs until a worker looks at it.
+        let asset = &assets[&job.asset.unwrap_or_default()];
+        let was_overtaken = job.renditions.iter().any(|name| asset.track(name).is_some());
+        if (makes_pieces || was_overtaken) && !leases.contains_key(id) {
             continue;
         }
         assert_eq!(

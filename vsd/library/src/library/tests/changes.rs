@@ -39,6 +39,21 @@ async fn an_edit_of_an_older_revision_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn edits_that_outdate_each_other_are_all_applied() {
+    let library = TempLibrary::new().await;
+    let id = library.add_video("Tide").await.to_string();
+    let call = anybody();
+
+    let tag = |nth: u8| {
+        let set_tags = [(nth.to_string(), "set".to_owned())].into();
+        library.change(&call, &id, edit(Edit { set_tags, ..Edit::default() }), false)
+    };
+    futures::future::try_join_all((0..8).map(tag)).await.expect("they are applied");
+
+    assert_eq!(library.show(&call, &id).await.tags.len(), 8);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_dry_run_changes_nothing() {
     let library = TempLibrary::new().await;
     library.add_video("Tide").await;

@@ -38,7 +38,13 @@ impl ApplyContext<'_, '_> {
                 tags_set,
                 tags_unset,
                 facts,
+                basis,
             } => {
+                if let Some(basis) = basis
+                    && self.view().edit_basis(*video, basis.account)? != *basis
+                {
+                    return Ok(Response::Outdated);
+                }
                 let edit = VideoChanges { title, description, tags_set, tags_unset };
                 return self.video_edit(*video, *expected_revision, &edit, Some(facts));
             }

@@ -93,7 +93,11 @@ pub fn apply(txn: &mut Txn<'_>, index: u64, entry: &CommandEntry) -> Result<Resp
 
     // A rejection is recorded too, so that a retry gets it again even if the state has changed.
     let response = apply_once(txn, index, entry)?;
-    clients::record_response(txn, client, seq, &response)?;
+
+    // An outdated edit is decided again, and comes back with the same number.
+    if response != Response::Outdated {
+        clients::record_response(txn, client, seq, &response)?;
+    }
     Ok(response)
 }
 

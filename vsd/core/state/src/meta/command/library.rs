@@ -10,6 +10,7 @@ use vs_core::{
 
 use crate::meta::table::{
     accounts::Principals,
+    edit_basis::EditBasis,
     folders::FolderRename,
     watching::{Progress, ViewerId},
 };
@@ -26,6 +27,9 @@ pub enum LibraryCommand {
         tags_set: BTreeMap<String, String>,
         tags_unset: BTreeSet<String>,
         facts: VideoFacts,
+        /// Set if no linearizable read came before the edit.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        basis: Option<EditBasis>,
     },
     /// Moves all of these videos, or none. They are at most a page.
     VideosMove {
@@ -66,6 +70,7 @@ impl LibraryCommand {
     /// See [`Command::version`](super::Command::version).
     pub fn version(&self) -> u32 {
         match self {
+            Self::VideoEdit { basis: Some(_), .. } => 17,
             Self::FolderRename { rename, .. } if rename.moves_limits => 16,
             Self::VideoEdit { .. }
             | Self::VideosMove { .. }

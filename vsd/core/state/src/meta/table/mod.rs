@@ -13,6 +13,7 @@ mod coded;
 pub mod counters;
 pub mod directory;
 pub mod dirs;
+pub mod edit_basis;
 pub mod events;
 pub mod folders;
 pub mod groups;

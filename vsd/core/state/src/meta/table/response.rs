@@ -64,6 +64,9 @@ pub enum Response {
     Marked { index: u64 },
     /// Housekeeping handled this many records; more may be due.
     Housekept { records: u32, more: bool },
+    /// The edit was decided on records that have changed since. Nothing is changed, and the client's
+    /// session does not remember this answer.
+    Outdated,
 }
 
 impl Response {

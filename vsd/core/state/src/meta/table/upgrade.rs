@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 use vs_core::{
     id::VideoId,
     limit::{
-        EVENTS_VERSION, FIRST_HELD_VERSION, GROUPS_VERSION, LIBRARY_VERSION, LIVE_VERSION,
-        PIECES_VERSION, RECOVERY_VERSION, TIERS_VERSION, TRACKS_MAX,
+        EDIT_BASIS_VERSION, EVENTS_VERSION, FIRST_HELD_VERSION, GROUPS_VERSION, LIBRARY_VERSION,
+        LIVE_VERSION, PIECES_VERSION, RECOVERY_VERSION, TIERS_VERSION, TRACKS_MAX,
     },
 };
 
@@ -16,7 +16,7 @@ use crate::meta::{
 };
 
 /// The newest commands and rules that this build applies.
-pub const COMMAND_VERSION: u32 = 16;
+pub const COMMAND_VERSION: u32 = 17;
 /// The version of builds that announce none.
 pub const BASE_COMMAND_VERSION: u32 = 3;
 /// Most tracks of an asset before version 5.
@@ -48,6 +48,12 @@ impl UpgradeRecord {
     fn require(&self, needed: u32) -> Result<(), Rejection> {
         let too_early = Reason::VersionNotRaised { has: self.version, needed };
         if self.version >= needed { Ok(()) } else { Err(too_early.into()) }
+    }
+
+    /// Whether the state has what [`EDIT_BASIS_VERSION`] adds.
+    #[must_use]
+    pub fn has_edit_basis(&self) -> bool {
+        self.version >= EDIT_BASIS_VERSION
     }
 
     /// Whether the state has what [`GROUPS_VERSION`] adds.

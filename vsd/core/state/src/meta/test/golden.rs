@@ -21,7 +21,9 @@ use vs_core::{
     manifest::{ChunkRef, ORIGINAL_TRACK, Track, TrackKind},
 };
 
-use super::{access, derived, events, groups, library, live, pieces, recovery, restore, tiers};
+use super::{
+    access, derived, edit_basis, events, groups, library, live, pieces, recovery, restore, tiers,
+};
 use crate::{
     meta::{
         Command, CommandEntry, JobAction, UploadBegin,
@@ -370,6 +372,7 @@ fn commands_of_all_releases_still_decode() {
     assert_written_as(&pieces::entries(), include_bytes!("../golden/commands-v14.bin"));
     assert_written_as(&recovery::entries(), include_bytes!("../golden/commands-v15.bin"));
     assert_written_as(&groups::entries(), include_bytes!("../golden/commands-v16.bin"));
+    assert_written_as(&edit_basis::entries(), include_bytes!("../golden/commands-v17.bin"));
 }
 
 #[test]

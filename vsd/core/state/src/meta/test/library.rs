@@ -70,6 +70,7 @@ pub(super) fn entries() -> Vec<CommandEntry> {
         tags_set: [("a".to_owned(), "b".to_owned())].into(),
         tags_unset: ["c".to_owned()].into(),
         facts,
+        basis: None,
     };
     let languages = Languages { audio: Some("de".to_owned()), subtitles: Some("off".to_owned()) };
 

@@ -3,6 +3,7 @@
 
 mod access;
 mod derived;
+mod edit_basis;
 mod events;
 mod golden;
 mod groups;
