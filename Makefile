@@ -26,6 +26,7 @@
 #   make nightly [MINUTES=60]   simulator, model, histories, lives and fuzzers for so long each, and one summary of it
 #   make bench [JSON=FILE]      how fast chunk store, metadata, redundancy, gateway, player, streams and encoding are, beside peers measured in the same run
 #   make bench BENCH=cluster [PARTS="calls death"] [QUICK=1]      one benchmark, some of its parts, or only whether it runs
+#   make bench NO_SHA=1         the same with a build whose hashes do without the processor's SHA instructions
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
@@ -184,6 +185,11 @@ fuzz: need
 # Benchmarks run the programs that people use. Both commands name the same packages, or cargo would compile the
 # libraries twice, with different features.
 BENCHES = $(or $(BENCH),store cluster redundancy gateway player live encoding)
+# The hashes of this build use no SHA instructions, so it has a folder of its own.
+ifdef NO_SHA
+bench: export RUSTFLAGS += --cfg sha2_backend="soft"
+bench: export CARGO_TARGET_DIR := $(abspath $(or $(CARGO_TARGET_DIR),target))/no-sha
+endif
 bench: need $(if $(filter live encoding,$(BENCHES)),need-tests)
 	@$(RELEASE_CARGO) build --release $(PROGRAMS) --package vs-bench --bins $(addprefix --bench ,$(BENCHES))
 	@for bench in $(BENCHES); do \

@@ -1,10 +1,16 @@
 //! SHA-256 hashes (FIPS 180-4), which also name chunks.
 
-use std::{fmt, str::FromStr};
+use std::{cmp::Reverse, fmt, str::FromStr, sync::LazyLock};
 
 use ring::digest;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
+
+/// Lanes take about as long as hashing their longest message this many times without them.
+const LANES_COST: usize = 3;
+
+/// Whether this build was made to measure a processor without SHA instructions.
+const IGNORES_SHA_INSTRUCTIONS: bool = cfg!(sha2_backend = "soft");
 
 /// A SHA-256, shown as 64 lower-case hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -37,12 +43,82 @@ impl Hash {
     }
 }
 
+/// Whether hashing uses the processor's instructions for SHA-256.
+#[must_use]
+pub fn uses_sha_instructions() -> bool {
+    has_sha_instructions() && !IGNORES_SHA_INSTRUCTIONS
+}
+
+fn has_sha_instructions() -> bool {
+    cfg_select! {
+        target_arch = "x86_64" => { is_x86_feature_detected!("sha") }
+        target_arch = "aarch64" => { std::arch::is_aarch64_feature_detected!("sha2") }
+        _ => { false }
+    }
+}
+
+/// How many messages [`hash_each`] hashes at once. It is 1 where more would be no faster.
+#[must_use]
+pub fn lanes() -> usize {
+    // Each processor has its own code for lanes, and all replicas would share a wrong name.
+    static LANES: LazyLock<usize> =
+        LazyLock::new(|| Some(processor_lanes()).filter(|it| are_lanes_right(*it)).unwrap_or(1));
+    *LANES
+}
+
+fn processor_lanes() -> usize {
+    #[cfg(target_arch = "x86_64")]
+    if !uses_sha_instructions() && is_x86_feature_detected!("avx2") {
+        return tape_sha256::lane_width();
+    }
+    1
+}
+
+/// Whether these lanes give the same hashes as [`Hash::of`], for a sample of each way to pad.
+fn are_lanes_right(lanes: usize) -> bool {
+    let bytes = Vec::from_iter(0..=u8::MAX);
+    let messages = Vec::from_iter((0..64).map(|skipped| &bytes[skipped..]));
+    hash_in_lanes(&messages, lanes).into_iter().eq(messages.into_iter().map(Hash::of))
+}
+
+/// The hash of each message. Without SHA instructions, that is several times as fast as
+/// [`Hash::of`] for [`lanes`] messages of similar length.
+#[must_use]
+pub fn hash_each(messages: &[&[u8]]) -> Vec<Hash> {
+    hash_in_lanes(messages, lanes())
+}
+
+fn hash_in_lanes(messages: &[&[u8]], lanes: usize) -> Vec<Hash> {
+    let mut longest_first: Vec<usize> = (0..messages.len()).collect();
+    longest_first.sort_by_key(|at| Reverse(messages[*at].len()));
+
+    let mut hashes = vec![Hash([0; 32]); messages.len()];
+    for positions in longest_first.chunks(lanes) {
+        let batch: Vec<&[u8]> = positions.iter().map(|at| messages[*at]).collect();
+        for (at, hash) in positions.iter().zip(hash_batch(&batch)) {
+            hashes[*at] = hash;
+        }
+    }
+    hashes
+}
+
+/// Hashes at most one message for each lane. The first is the longest.
+fn hash_batch(batch: &[&[u8]]) -> Vec<Hash> {
+    let bytes: usize = batch.iter().map(|message| message.len()).sum();
+    if bytes <= batch[0].len() * LANES_COST {
+        return batch.iter().copied().map(Hash::of).collect();
+    }
+
+    let mut digests = vec![[0; 32]; batch.len()];
+    tape_sha256::hash_many(batch, &mut digests);
+    digests.into_iter().map(Hash).collect()
+}
+
 /// Hashes data incrementally.
 #[derive(Clone)]
 pub struct Hasher(Backend);
 
 #[derive(Clone)]
-#[cfg_attr(not(target_arch = "x86_64"), allow(dead_code))]
 enum Backend {
     Sha2(Sha256),
     /// Its vector code is twice as fast on an x86-64 without SHA instructions.
@@ -51,8 +127,8 @@ enum Backend {
 
 impl Default for Hasher {
     fn default() -> Self {
-        #[cfg(target_arch = "x86_64")]
-        if !is_x86_feature_detected!("sha") {
+        // ring cannot be told to do without instructions that the processor has.
+        if cfg!(target_arch = "x86_64") && !has_sha_instructions() {
             return Self(Backend::Ring(digest::Context::new(&digest::SHA256)));
         }
         Self(Backend::Sha2(Sha256::new()))
@@ -139,7 +215,42 @@ impl<'de> Deserialize<'de> for Hash {
 
 #[cfg(test)]
 mod tests {
+    use proptest::{collection::vec, prelude::*};
+
     use super::*;
+    use crate::limit::CHUNK_BYTES_MAX;
+
+    fn assert_lanes_agree_with_sha2(messages: &[Vec<u8>], lanes: usize) {
+        let slices: Vec<&[u8]> = messages.iter().map(Vec::as_slice).collect();
+        let expected: Vec<_> =
+            slices.iter().map(|message| Hash(Sha256::digest(message).into())).collect();
+        assert_eq!(hash_in_lanes(&slices, lanes), expected);
+    }
+
+    proptest! {
+        /// The lengths cover every place of the padding in a block.
+        #[test]
+        fn lanes_give_the_hashes_of_sha2(
+            messages in vec(vec(any::<u8>(), 0..200), 0..40),
+            lanes in 1_usize..=32,
+        ) {
+            assert_lanes_agree_with_sha2(&messages, lanes);
+        }
+    }
+
+    #[test]
+    fn lanes_give_the_hashes_of_sha2_for_whole_chunks() {
+        let equally_long: Vec<_> = (0..4).map(|nth| vec![nth; CHUNK_BYTES_MAX]).collect();
+        assert_lanes_agree_with_sha2(&equally_long, 16);
+
+        let shorter = (0..4).map(|nth| vec![nth; CHUNK_BYTES_MAX - 61 * usize::from(nth)]);
+        assert_lanes_agree_with_sha2(&Vec::from_iter(shorter), 16);
+    }
+
+    #[test]
+    fn the_lanes_of_this_processor_are_used() {
+        assert_eq!(lanes(), processor_lanes());
+    }
 
     #[test]
     fn both_backends_give_the_known_answer_in_pieces() {

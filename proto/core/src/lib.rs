@@ -9,6 +9,7 @@
 pub mod bucket;
 pub mod cipher;
 pub mod codec;
+pub mod crc;
 pub mod derived;
 pub mod error;
 pub mod event_type;

@@ -72,6 +72,8 @@ pub const RECOVERY_VERSION: u32 = 15;
 /// The command version that has groups, editors, display names and accounts that are limited to
 /// folders.
 pub const GROUPS_VERSION: u32 = 16;
+/// The command version in which `apply` checks what an edit was decided on.
+pub const EDIT_BASIS_VERSION: u32 = 17;
 /// Longest message beside a video, in characters.
 pub const MESSAGE_CHARS_MAX: usize = 500;
 

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     codec::{self, DecodeError},
+    crc::Crc,
     hash::{ChunkHash, Hash},
     id::{AssetId, Ballot, Epoch, NodeId, TierId, Version},
     layout::Scheme,
@@ -135,6 +136,9 @@ pub struct PartRecipes {
     pub offset: u64,
     /// The length of the recipe of each chunk, in order.
     pub lengths: Vec<u32>,
+    /// The CRC-32C of each chunk, as the proof has found it. Earlier releases recorded none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub crcs: Vec<Crc>,
 }
 
 impl PartRecipes {

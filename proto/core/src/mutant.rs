@@ -85,6 +85,10 @@ mutants! {
         StoredWhileSegmenting,
         /// An original is given up although what its recipes give was not compared with it.
         DerivedWithoutProof,
+        /// An original is given up because it equals the spool, although the spool is damaged.
+        SpoolChecksumIgnored,
+        /// A node stores a chunk of an upload without comparing the CRC-32C that came with it.
+        PutChecksumIgnored,
         /// A removed track is deleted although a derived original needs it.
         SourceRemoved,
         /// A job changes its state without an event.

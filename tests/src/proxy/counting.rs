@@ -13,6 +13,8 @@ use crate::wait::wait_for;
 
 /// The first bytes of every HTTP/2 connection, and so of every gRPC one.
 const HTTP2_PREFACE: &[u8] = b"PRI * HTTP/2.0";
+/// A longer piece of an answer ends in its body.
+const HTTP_HEAD_BYTES_MAX: usize = 4_096;
 
 /// A counting TCP proxy; ends when dropped.
 #[derive(Debug)]
@@ -27,6 +29,8 @@ struct Counters {
     /// Connections are cut when `answered` reaches this.
     cut_after: AtomicU64,
     is_cut: AtomicBool,
+    /// A bit is flipped in the next long piece of an answer of HTTP/1.
+    damages_next_chunk: AtomicBool,
 }
 
 impl Policy for Counters {
@@ -34,8 +38,16 @@ impl Policy for Counters {
         if self.is_cut.load(Ordering::SeqCst) { Access::Closed } else { Access::Open }
     }
 
-    fn forwards(&self, piece: &[u8], first: &[u8], is_request: bool) {
+    fn forwards(&self, piece: &mut [u8], first: &[u8], is_request: bool) {
         let bytes = piece.len() as u64;
+        if !is_request
+            && first.starts_with(b"HTTP/1.1")
+            && piece.len() > HTTP_HEAD_BYTES_MAX
+            && self.damages_next_chunk.swap(false, Ordering::SeqCst)
+        {
+            piece[piece.len() - 1] ^= 1;
+        }
+
         if !is_request {
             let answered = self.answered.fetch_add(bytes, Ordering::SeqCst) + bytes;
             if answered >= self.cut_after.load(Ordering::SeqCst) {
@@ -56,6 +68,7 @@ impl Proxy {
             answered: AtomicU64::new(0),
             cut_after: AtomicU64::new(u64::MAX),
             is_cut: AtomicBool::new(false),
+            damages_next_chunk: AtomicBool::new(false),
         }))
     }
 
@@ -84,6 +97,11 @@ impl Proxy {
     pub fn cut_after(&self, more: u64) {
         let counters = self.0.policy();
         counters.cut_after.store(counters.answered.load(Ordering::SeqCst) + more, Ordering::SeqCst);
+    }
+
+    /// Flips a bit in the next chunk that the node sends, if that is not a very short one.
+    pub fn damage_next_chunk(&self) {
+        self.0.policy().damages_next_chunk.store(true, Ordering::SeqCst);
     }
 
     #[must_use]

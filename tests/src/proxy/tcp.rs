@@ -33,9 +33,9 @@ pub(super) trait Policy: Debug + Send + Sync + 'static {
 
     /// What happens to a connection from this address.
     fn access(&self, sender: IpAddr, is_new: bool) -> Access;
-    /// Called before a piece is forwarded. `first` is the first piece of its connection, which
-    /// shows the protocol.
-    fn forwards(&self, _piece: &[u8], _first: &[u8], _is_request: bool) {}
+    /// Called before a piece is forwarded, which it may change. `first` is the first piece of its
+    /// connection, which shows the protocol.
+    fn forwards(&self, _piece: &mut [u8], _first: &[u8], _is_request: bool) {}
 }
 
 /// A listening proxy; ends when dropped.
@@ -146,7 +146,7 @@ impl<P: Policy> Shared<P> {
                 }
                 Err(_) => break,
             };
-            let piece = &buffer[..read];
+            let piece = &mut buffer[..read];
             if first.is_empty() {
                 first = piece.to_vec();
             }

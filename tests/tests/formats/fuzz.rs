@@ -19,6 +19,7 @@ use std::{
 use vs_client::s3::credentials::Credentials;
 use vs_core::{
     codec,
+    crc::Crc,
     derived::recipe::{self, CopiedRange},
     hash::Hash,
     id::{AssetId, Ballot, Epoch, NodeId, TierId, Version},
@@ -372,7 +373,11 @@ fn part(segments: u32, chunks: u32) -> Part {
 }
 
 fn derived_part() -> Part {
-    let recipes = PartRecipes { offset: 1 << 33, lengths: vec![5, 3_000, 70_000] };
+    let recipes = PartRecipes {
+        offset: 1 << 33,
+        lengths: vec![5, 3_000, 70_000],
+        crcs: vec![Crc(1), Crc(300), Crc(u32::MAX)],
+    };
     Part { track: "original".to_owned(), recipes: Some(recipes), ..part(3, 1) }
 }
 

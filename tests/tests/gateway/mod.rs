@@ -2,5 +2,6 @@
 
 mod admin;
 mod clients;
+mod head_start;
 mod http;
 mod requests;

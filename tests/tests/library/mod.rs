@@ -1,5 +1,6 @@
 //! Videos in a library of one node: uploaded, named, found, played, downloaded and removed.
 
+mod batches;
 mod errors;
 mod everyday_use;
 mod names;

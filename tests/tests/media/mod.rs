@@ -2,6 +2,7 @@
 //! made of them.
 
 mod collection;
+mod cut_clips;
 pub(crate) mod encoding;
 mod everyday;
 mod hardware;

@@ -128,6 +128,28 @@ fn an_upload_is_stored_only_with_the_commit_of_its_tracks() {
 }
 
 #[test]
+fn a_file_that_is_damaged_in_the_spool_is_neither_derived_nor_stored() {
+    let ffmpeg = HeldFfmpeg::new();
+    let node = Node::start(&[&ffmpeg.setting()]);
+    let tools = node.tools();
+    let file = numbered(Clip::Short, 1, &node.work_dir());
+
+    ffmpeg.hold();
+    let upload = start(tools.command("vsctl").arg("upload").arg(&file), None);
+    ffmpeg.await_held();
+
+    // The tracks and the recipes agree with this spool. Only its checksums tell.
+    let spooled = node.data_dir().join("spool").join(text(&tools.sessions(&[])[0]["id"]));
+    let mut bytes = read(&spooled);
+    *bytes.last_mut().expect("it is not empty") ^= 1;
+    fs::write(&spooled, bytes).expect("the spool is written");
+
+    ffmpeg.release();
+    upload.wait().says(&["the spool file differs from what was received"]);
+    assert_eq!(tools.ls(&[]), [] as [Value; 0]);
+}
+
+#[test]
 fn an_original_is_stored_if_its_tracks_keep_failing() {
     // This ffmpeg exists and never starts, so every attempt fails and is repeated.
     let folder = tempfile::tempdir().expect("a temporary folder is created");
@@ -220,6 +242,25 @@ fn a_lost_chunk_of_recipes_costs_at_most_64_mib_and_no_wrong_byte_is_delivered()
     let download = vsctl(tools, &format!("download {} {}", video.id, copy.display()));
     assert!(download.code != 0 && !copy.exists(), "{download}");
     video.assert_plays(tools, &[]);
+}
+
+#[test]
+fn a_chunk_that_is_damaged_on_its_way_reaches_neither_a_file_nor_a_pipe() {
+    let (node, proxy, tools) = Node::start_behind_proxy();
+    let file = numbered(Clip::Short, 1, &node.work_dir());
+    let id = tools.upload(&file, &[]).id;
+    let copy = node.work_dir().join("copy.mp4");
+
+    proxy.damage_next_chunk();
+    let download = vsctl(&tools, &format!("download -vvv {id} {}", copy.display()));
+    download.ok().says(&["checking each chunk, to find the wrong one"]);
+    assert_eq!(sha256(&copy), sha256(&file));
+
+    // Its node has the only replica, so the download to the pipe has to end there.
+    proxy.damage_next_chunk();
+    let line = format!("vsctl -e {} download {id} - > {}", tools.endpoint(), copy.display());
+    tools.shell(&line).says(&["corrupt copy"]);
+    assert!(read(&file).starts_with(&read(&copy)));
 }
 
 #[test]

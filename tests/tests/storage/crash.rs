@@ -97,6 +97,9 @@ fn interrupted_sessions_are_listed_resumed_by_another_user_and_cancelled() {
     assert!(tools.sessions(&[]).is_empty());
     assert_eq!(tools.ls(&[]).len(), 1);
     tools.vsctl(&["session", "cancel", "0000beef"]).fails(5, "VS-E0501");
+
+    // Its resume record still names the cancelled session.
+    assert_eq!(tools.upload(&other, &[]).report["status"], "ready");
     node.await_clean();
 }
 

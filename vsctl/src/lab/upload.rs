@@ -13,6 +13,7 @@ use crate::{
         limits::RateLimiter,
         one_file::{TransferOptions, UploadOutcome, upload_file},
         options::{OnDuplicate, Redundancy, VideoOptions, WaitUntil},
+        turn::Turn,
     },
 };
 
@@ -68,6 +69,12 @@ pub(crate) async fn upload_test_video(
         session: None,
         roots: Vec::new(),
     };
-    upload_file(&Input::File(path, Vec::new()), false, &transfer, &app.progress_reporter(), app)
-        .await
+    upload_file(
+        &Input::File(path, Vec::new()),
+        &Turn::first(false),
+        &transfer,
+        &app.progress_reporter(),
+        app,
+    )
+    .await
 }

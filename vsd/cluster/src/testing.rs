@@ -24,7 +24,7 @@ use vsd_meta::testing::{TempMeta, propose_accepted};
 use vsd_store::storage::{
     directory::{DirLimits, Directory},
     disk::RealDisk,
-    http::{self, ChunkRebuilder},
+    http::{self, AssetLookup},
     store::ChunkStore,
 };
 
@@ -114,7 +114,11 @@ fn open_store(config: &Config) -> ChunkStore {
 #[derive(Debug)]
 struct NothingDerived;
 
-impl ChunkRebuilder for NothingDerived {
+impl AssetLookup for NothingDerived {
+    fn is_uploading(&self, _: AssetId) -> bool {
+        false
+    }
+
     fn rebuild(
         &self,
         _: AssetId,

@@ -15,6 +15,7 @@ use hyper_util::{
 };
 use tokio::{task::spawn_blocking, time::timeout};
 use vs_core::{
+    crc::Crc,
     hash::{ChunkHash, Hash},
     id::{AssetId, NodeId},
     limit::CHUNK_BYTES_MAX,
@@ -48,6 +49,9 @@ pub const INDEX_HEADER: &str = "vs-index";
 pub const NODE_HEADER: &str = "vs-node";
 /// 1 if the chunk replaces far more than it takes, so that a full disk should store it too.
 pub const FREES_SPACE_HEADER: &str = "vs-frees-space";
+/// The CRC-32C of a chunk that the sender has just named, in decimal. The node checks that in place
+/// of the SHA-256.
+pub const CRC_HEADER: &str = "vs-crc32c";
 
 /// Shorter chunks are hashed at once. For longer ones the change of thread is worth it, since
 /// several that arrive together are then hashed beside each other and beside the transfers.
@@ -82,6 +86,8 @@ pub struct PutHeaders {
     pub index: u64,
     /// See [`FREES_SPACE_HEADER`].
     pub frees_space: bool,
+    /// See [`CRC_HEADER`].
+    pub crc: Option<Crc>,
 }
 
 /// How a PUT ended. Both mean that the chunk is durable there.
@@ -91,6 +97,15 @@ pub enum PutStatus {
     AlreadyDurable,
 }
 
+/// Who finds out whether a fetched or rebuilt chunk is the right one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ChunkCheck {
+    /// The client, by the SHA-256 of each chunk.
+    EachChunk,
+    /// The caller, who uses no byte until the SHA-256 of the whole track has matched.
+    WholeTrack,
+}
+
 /// Gets and puts chunks; cheap to clone, connections are shared.
 #[derive(Clone, Debug)]
 pub struct ChunkClient {
@@ -98,6 +113,7 @@ pub struct ChunkClient {
     http: HttpClient<Dialer, Body>,
     /// How long a node may keep a reader of groups waiting before another one is asked.
     pub(crate) stall_timeout: Duration,
+    pub(crate) check: ChunkCheck,
 }
 
 impl ChunkClient {
@@ -122,7 +138,12 @@ impl ChunkClient {
             .pool_idle_timeout(IDLE_TIMEOUT)
             .pool_max_idle_per_host(IDLE_CONNECTIONS_MAX)
             .build(Dialer::new(connector.clone(), tcp, CONNECT_TIMEOUT));
-        Self { connector: connector.clone(), http, stall_timeout: STALL_TIMEOUT }
+        Self {
+            connector: connector.clone(),
+            http,
+            stall_timeout: STALL_TIMEOUT,
+            check: ChunkCheck::EachChunk,
+        }
     }
 
     #[must_use]
@@ -136,8 +157,14 @@ impl ChunkClient {
         Self { stall_timeout, ..self }
     }
 
-    /// The verified bytes of a chunk. `stall` limits each wait for more bytes. `on_progress`
-    /// gets the number of bytes received so far and the time to the first one.
+    /// The same client with this check of what it reads.
+    #[must_use]
+    pub fn with_check(self, check: ChunkCheck) -> Self {
+        Self { check, ..self }
+    }
+
+    /// The [checked](ChunkCheck) bytes of a chunk. `stall` limits each wait for more bytes.
+    /// `on_progress` gets the number of bytes received so far and the time to the first one.
     ///
     /// # Errors
     /// When this node cannot deliver the chunk intact.
@@ -187,7 +214,7 @@ impl ChunkClient {
                 Err(error) => return Err(unavailable(addr, error.to_string())),
             };
 
-            if hash_of(bytes.clone()).await == hash {
+            if self.check == ChunkCheck::WholeTrack || hash_of(bytes.clone()).await == hash {
                 Ok(bytes)
             } else {
                 Err(ChunkError::Corrupt { addr: addr.to_owned(), hash })
@@ -285,10 +312,13 @@ impl ChunkClient {
         if let Some(token) = tls.and_then(|tls| tls.authorization.clone()) {
             request = request.header(hyper::header::AUTHORIZATION, token);
         }
-        if let Some(PutHeaders { node, index, frees_space }) = headers {
+        if let Some(PutHeaders { node, index, frees_space, crc }) = headers {
             request = request.header(NODE_HEADER, node.0).header(INDEX_HEADER, index);
             if frees_space {
                 request = request.header(FREES_SPACE_HEADER, 1);
+            }
+            if let Some(Crc(crc)) = crc {
+                request = request.header(CRC_HEADER, crc);
             }
         }
         let mut request =

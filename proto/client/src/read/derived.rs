@@ -1,4 +1,4 @@
-//! Rebuilds a derived original in the client, from chunks that it fetches and verifies.
+//! Rebuilds a derived original in the client, from chunks that it fetches.
 
 use std::collections::BTreeMap;
 
@@ -12,12 +12,16 @@ use vs_core::{
     read::{cache::ChunkCache, chunk_list::ChunkList},
 };
 
+use crate::connect::chunk::ChunkCheck;
+
 /// A derived original, and the stored chunks that its last chunks were made of. The next ones need
 /// most of them again.
 #[derive(Debug)]
 pub(super) struct OriginalRebuilder {
     original: DerivedOriginal,
-    cache: ChunkCache<ChunkHash>,
+    hashed: ChunkCache<ChunkHash>,
+    /// Kept apart, so that a wrong chunk in it cannot spoil the read that is to find that chunk.
+    unhashed: ChunkCache<ChunkHash>,
 }
 
 impl OriginalRebuilder {
@@ -26,16 +30,30 @@ impl OriginalRebuilder {
         lists: &BTreeMap<String, ChunkList>,
     ) -> Result<Self, Failure> {
         let original = DerivedOriginal::new(original, lists)?;
-        Ok(Self { cache: ChunkCache::new(original.ingredients.cache_bytes()), original })
+        let cache_bytes = original.ingredients.cache_bytes();
+        Ok(Self {
+            original,
+            hashed: ChunkCache::new(cache_bytes),
+            unhashed: ChunkCache::new(cache_bytes),
+        })
     }
 
-    /// The verified bytes of a chunk of the original.
+    /// The bytes of a chunk of the original. `stored` makes the same check.
     pub(super) async fn chunk(
         &self,
         chunk: ChunkRef,
         stored: &impl StoredChunks,
+        check: ChunkCheck,
     ) -> Result<Bytes, Failure> {
-        let rebuilt = self.original.rebuild(&chunk, &Cached { cache: &self.cache, stored }).await?;
+        let cache = match check {
+            ChunkCheck::EachChunk => &self.hashed,
+            ChunkCheck::WholeTrack => &self.unhashed,
+        };
+        let rebuilt = self.original.rebuild(&chunk, &Cached { cache, stored }).await?;
+        if check == ChunkCheck::WholeTrack {
+            return Ok(rebuilt.0);
+        }
+
         let verified = spawn_blocking(move || rebuilt.verify(&chunk)).await;
         verified.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?
     }

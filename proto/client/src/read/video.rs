@@ -354,7 +354,8 @@ impl VideoManifest {
 
             let rebuilder =
                 self.rebuilder.get_or_try_init(|| self.load_rebuilder(&part.track)).await?;
-            rebuilder.chunk(*chunk, &FromNodes { manifest: self, chunks }).boxed().await
+            let stored = FromNodes { manifest: self, chunks };
+            rebuilder.chunk(*chunk, &stored, chunks.check).boxed().await
         })
     }
 

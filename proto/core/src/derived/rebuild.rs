@@ -10,6 +10,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use super::recipe::{self, CopiedRange, Recipe};
 use crate::{
+    crc::Crc,
     error::{ErrorCode, Failure},
     hash::{ChunkHash, Hash},
     manifest::{ChunkRef, Part, REST_TRACK, Track},
@@ -69,6 +70,17 @@ impl Rebuilt {
             return Ok(self.0);
         }
         Err(not_rebuilt(format!("the result does not match its hash {}", chunk.hash.short())))
+    }
+
+    /// The bytes, if they match the CRC-32C that the proof has recorded for the chunk.
+    ///
+    /// # Errors
+    /// `Integrity` if they do not.
+    pub fn verify_crc(self, chunk: &ChunkRef, crc: Crc) -> Result<Bytes, Failure> {
+        if Crc::of(&self.0) == crc {
+            return Ok(self.0);
+        }
+        Err(not_rebuilt(format!("the result does not match the CRC-32C of {}", chunk.hash.short())))
     }
 }
 
@@ -158,11 +170,12 @@ pub struct DerivedOriginal {
     recipes: BTreeMap<ChunkHash, RecipePlace>,
 }
 
-/// Where the recipe of a chunk is, and how long the chunk is that it gives.
+/// Where the recipe of a chunk is, and what is known of the chunk that it gives.
 #[derive(Clone, Debug)]
 struct RecipePlace {
     in_rest: Range<u64>,
     chunk_bytes: u32,
+    crc: Option<Crc>,
 }
 
 impl DerivedOriginal {
@@ -196,6 +209,12 @@ impl DerivedOriginal {
         self.recipes.get(&hash).map(|recipe| ChunkRef { hash, bytes: recipe.chunk_bytes })
     }
 
+    /// The CRC-32C of one of its chunks, if the proof has recorded it.
+    #[must_use]
+    pub fn crc_of(&self, chunk: &ChunkRef) -> Option<Crc> {
+        self.recipes.get(&chunk.hash)?.crc
+    }
+
     /// Rebuilds one of its chunks.
     ///
     /// # Errors
@@ -216,10 +235,14 @@ fn recipes_of(part: &Part) -> Vec<(ChunkHash, RecipePlace)> {
     let Some(recipes) = &part.recipes else { return Vec::new() };
 
     let mut end = recipes.offset;
+    let mut crcs = recipes.crcs.iter().copied();
     let locate = |(chunk, length): (&ChunkRef, &u32)| {
         let start = end;
         end = start.saturating_add((*length).into());
-        (chunk.hash, RecipePlace { in_rest: start..end, chunk_bytes: chunk.bytes })
+        (
+            chunk.hash,
+            RecipePlace { in_rest: start..end, chunk_bytes: chunk.bytes, crc: crcs.next() },
+        )
     };
     part.chunks().zip(&recipes.lengths).map(locate).collect()
 }
@@ -231,4 +254,71 @@ fn slice(chunk: &[u8], range: Range<usize>) -> Result<&[u8], Failure> {
 fn not_rebuilt(why: impl Into<String>) -> Failure {
     Failure::new(ErrorCode::Integrity, "a chunk of the original cannot be rebuilt")
         .because(why.into())
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+    use crate::manifest::{ORIGINAL_TRACK, PartRecipes, Segment, SourceRef, TrackKind};
+
+    const SOURCE: &[u8] = b"abcdefgh";
+    const CHUNK: &[u8] = b"cdef";
+
+    struct InMemory(Vec<Vec<u8>>);
+
+    impl StoredChunks for InMemory {
+        async fn read(&self, listed: &ListedChunk) -> Result<Bytes, Failure> {
+            let stored = self.0.iter().find(|bytes| chunk_of(bytes) == listed.chunk);
+            Ok(stored.expect("it is stored").clone().into())
+        }
+    }
+
+    fn chunk_of(bytes: &[u8]) -> ChunkRef {
+        ChunkRef { hash: Hash::of(bytes), bytes: bytes.len().try_into().expect("it is short") }
+    }
+
+    /// An original of one chunk, whose recipe copies from this offset of the source.
+    fn original(offset: u64, crcs: Vec<Crc>) -> (DerivedOriginal, InMemory) {
+        let copy = CopiedRange { at: 0, length: CHUNK.len(), source: 0, offset };
+        let recipe = recipe::encode(CHUNK, &[copy], 1);
+        let recipes = PartRecipes { offset: 0, lengths: vec![chunk_of(&recipe).bytes], crcs };
+
+        let track = Track {
+            sources: vec![SourceRef { name: "v0".to_owned(), sha256: Hash::of(SOURCE) }],
+            ..Track::new(ORIGINAL_TRACK, TrackKind::Original, "mov")
+        };
+        let list = |name: &str, bytes, recipes| {
+            let segment = Segment { start_us: 0, duration_us: 0, chunks: vec![chunk_of(bytes)] };
+            let part = Part { segments: vec![segment], recipes, ..Part::empty(&track, 0, 0) };
+            (name.to_owned(), ChunkList::from_iter([part]))
+        };
+        let lists = [
+            list(ORIGINAL_TRACK, CHUNK, Some(recipes)),
+            list(REST_TRACK, &recipe, None),
+            list("v0", SOURCE, None),
+        ];
+
+        let original = DerivedOriginal::new(&track, &lists.into()).expect("it has all tracks");
+        (original, InMemory(vec![recipe, SOURCE.to_vec()]))
+    }
+
+    #[test]
+    fn the_recorded_checksum_catches_a_rebuild_from_the_wrong_place() {
+        let chunk = chunk_of(CHUNK);
+        for (offset, is_right) in [(2, true), (3, false)] {
+            let (original, stored) = original(offset, vec![Crc::of(CHUNK)]);
+            let rebuilt = original.rebuild(&chunk, &stored).now_or_never().expect("nothing waits");
+            let rebuilt = rebuilt.expect("the recipe is valid");
+
+            let crc = original.crc_of(&chunk).expect("it is recorded");
+            assert_eq!(rebuilt.verify_crc(&chunk, crc).is_ok(), is_right);
+        }
+    }
+
+    #[test]
+    fn an_original_of_an_earlier_release_has_no_checksums() {
+        assert_eq!(original(2, Vec::new()).0.crc_of(&chunk_of(CHUNK)), None);
+    }
 }

@@ -1,7 +1,7 @@
 //! Finds boxes in MP4 data (ISO/IEC 14496-12). Invalid data has no boxes.
 
 /// Fields of a visual sample entry before its boxes.
-const VISUAL_ENTRY_BYTES: usize = 78;
+pub const VISUAL_ENTRY_BYTES: usize = 78;
 /// The same of an audio sample entry. They end with the sample rate, in 16.16 bits.
 pub const AUDIO_ENTRY_BYTES: usize = 28;
 

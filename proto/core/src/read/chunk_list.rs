@@ -42,6 +42,11 @@ impl ChunkList {
         }
     }
 
+    /// Appends what a later list of the same track has in addition.
+    pub fn catch_up_with(&mut self, later: &Self) {
+        self.0.extend_from_slice(&later.0[self.0.len()..]);
+    }
+
     #[must_use]
     pub fn chunks(&self) -> &[ListedChunk] {
         &self.0

@@ -1,7 +1,7 @@
 //! Runs a [`GroupRead`] over any [`ChunkSource`].
 //!
 //! Invariants:
-//! - Every returned member matches its hash, whether it was fetched or rebuilt (INT-1).
+//! - A rebuilt member matches its hash, and so does a fetched one if the source checks it (INT-1).
 //! - Rebuilding does not block the thread.
 //! - A node that returned a corrupt copy is asked to check it, and nothing waits for that.
 
@@ -36,7 +36,7 @@ pub enum FetchError {
 /// The I/O that reading needs.
 pub trait ChunkSource: Send + Sync {
     /// Fetches a chunk of an asset from a node. Bytes that do not match its hash are
-    /// [`FetchError::Corrupt`].
+    /// [`FetchError::Corrupt`], unless the reader checks the hash of the whole track instead.
     fn get(
         &self,
         node: NodeId,

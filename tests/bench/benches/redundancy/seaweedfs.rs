@@ -65,13 +65,22 @@ impl SeaweedFs {
 
     /// Returns when all three copies are synced.
     pub(crate) fn upload(&self, file: &Path, name: &str) -> BenchResult<()> {
-        self.transfer("--upload-file", file, &format!("{name}?fsync=true"))
+        self.transfer("--upload-file", file, &self.url(&format!("{name}?fsync=true")))
     }
 
     /// Returns when the file is synced, as `vsctl download` does.
     pub(crate) fn download(&self, name: &str, to: &Path) -> BenchResult<()> {
-        self.transfer("--output", to, name)?;
+        self.fetch(&self.url(name), to)?;
         Ok(File::open(to)?.sync_all()?)
+    }
+
+    pub(crate) fn url(&self, name: &str) -> String {
+        format!("http://{}/{name}", self.filer)
+    }
+
+    /// Fetches a URL of either store into a file, and neither syncs nor hashes it.
+    pub(crate) fn fetch(&self, url: &str, to: &Path) -> BenchResult<()> {
+        self.transfer("--output", to, url)
     }
 
     /// The size of the files of all volume servers.
@@ -85,10 +94,10 @@ impl SeaweedFs {
         Ok(bytes as f64)
     }
 
-    fn transfer(&self, direction: &str, file: &Path, target: &str) -> BenchResult<()> {
+    fn transfer(&self, direction: &str, file: &Path, url: &str) -> BenchResult<()> {
         let mut command = Command::new(&self.curl);
         command.args(["--silent", "--show-error", "--fail", "--noproxy", "*", direction]);
-        command.arg(file).arg(format!("http://{}/{target}", self.filer));
+        command.arg(file).arg(url);
         output_of("curl", command.output()?).map(drop)
     }
 }

@@ -7,11 +7,13 @@ use std::{
     process::Command,
 };
 
+use vs_core::hash::uses_sha_instructions;
+
 use crate::{
     BenchContext,
     common::{
         BenchResult, package,
-        table::{Row, Samples, Target, run_alternating, timed},
+        table::{Row, Samples, Target, run_alternating, run_round_robin, timed},
         tools::{self, output_of},
     },
     nodes::BenchCluster,
@@ -43,7 +45,8 @@ pub(crate) fn measure(lab: &mut BenchContext<'_>) -> BenchResult<()> {
     };
 
     let ids = comparison.measure_uploads(lab)?;
-    comparison.measure_downloads(lab, &ids)
+    comparison.measure_downloads(lab, &ids)?;
+    comparison.measure_one_node(lab)
 }
 
 fn make_matroska(folder: &Path, seconds: u32) -> BenchResult<PathBuf> {
@@ -85,12 +88,16 @@ impl Comparison {
         };
         let (ours, peer) = run_alternating(lab.effort.uploads, upload, upload_to_peer)?;
 
+        let hashing = if uses_sha_instructions() { "" } else { ", no SHA instructions" };
         lab.table.row(&Row {
-            what: &format!("upload of {:.0} MB until ready, 3 copies", self.video_bytes / 1e6),
+            what: &format!(
+                "upload of {:.0} MB until ready, 3 copies{hashing}",
+                self.video_bytes / 1e6
+            ),
             unit: "MB/s",
             ours: &ours,
             peer: Some(("SeaweedFS, fsync", &peer)),
-            target: Some(Target::AtLeast(if has_sha_instructions() { 1.0 } else { 0.6 })),
+            target: Some(Target::AtLeast(by_processor(1.2, 0.7))),
         });
         lab.table.row(&Row {
             what: "  … on disks per video byte",
@@ -111,24 +118,48 @@ impl Comparison {
 
     /// Each round reads another video, so that neither store has it in a cache of its own.
     fn measure_downloads(&self, lab: &mut BenchContext<'_>, ids: &[String]) -> BenchResult<()> {
-        let copy = lab.root.join("copy.mkv");
+        let copy = &lab.root.join("copy.mkv");
         let speed_of = |download: &dyn Fn() -> BenchResult<()>| {
             let ((), mb_per_s) = self.speed(download)?;
-            fs::remove_file(&copy)?;
+            fs::remove_file(copy)?;
             Ok(mb_per_s)
         };
-        let (ours, peer) = run_alternating(
-            ids.len(),
-            |round| speed_of(&|| self.nodes.tools.download(&ids[round], &copy)),
-            |round| speed_of(&|| self.peer.download(&round.to_string(), &copy)),
-        )?;
+        let gateway = &self.nodes.addrs()[0];
+        let stream_url = |round: usize| format!("http://{gateway}/videos/{}/stream", ids[round]);
+
+        let mut download =
+            |round: usize| speed_of(&|| self.nodes.tools.download(&ids[round], copy));
+        let mut stream = |round| speed_of(&|| self.peer.fetch(&stream_url(round), copy));
+        let mut plain =
+            |round: usize| speed_of(&|| self.peer.fetch(&self.peer.url(&round.to_string()), copy));
+        let mut synced = |round: usize| speed_of(&|| self.peer.download(&round.to_string(), copy));
+        let speeds =
+            run_round_robin(ids.len(), &mut [&mut download, &mut stream, &mut plain, &mut synced])?;
+        let speeds: Vec<Samples> = speeds.into_iter().map(Samples::from_iter).collect();
+
+        let plain = ("SeaweedFS, curl", &speeds[2]);
+        for (what, ours, peer, target) in [
+            ("vsctl download", &speeds[0], plain, by_processor(0.8, 0.45)),
+            ("  … if the peer syncs too", &speeds[0], ("SeaweedFS, fsync", &speeds[3]), 0.7),
+            ("/videos/ID/stream", &speeds[1], plain, by_processor(1.0, 0.8)),
+        ] {
+            let target = Some(Target::AtLeast(target));
+            lab.table.row(&Row { what, unit: "MB/s", ours, peer: Some(peer), target });
+        }
+        Ok(())
+    }
+
+    fn measure_one_node(&self, lab: &mut BenchContext<'_>) -> BenchResult<()> {
+        let node = BenchCluster::start(lab, "upload-one", 1)?;
+        let upload = |_| Ok(self.speed(|| node.tools.upload(&self.video, "replicate:1"))?.1);
+        let speeds = (0..lab.effort.uploads).map(upload).collect::<BenchResult<Samples>>()?;
 
         lab.table.row(&Row {
-            what: "download into a synced file",
+            what: "upload until ready, one node",
             unit: "MB/s",
-            ours: &ours,
-            peer: Some(("SeaweedFS", &peer)),
-            target: Some(Target::AtLeast(0.7)),
+            ours: &speeds,
+            peer: None,
+            target: None,
         });
         Ok(())
     }
@@ -140,8 +171,7 @@ impl Comparison {
     }
 }
 
-/// Whether Linux lists the processor's instructions for SHA-256, under either of their names.
-fn has_sha_instructions() -> bool {
-    fs::read_to_string("/proc/cpuinfo")
-        .is_ok_and(|info| info.split_whitespace().any(|flag| flag == "sha_ni" || flag == "sha2"))
+/// The target for hashing with SHA instructions or without, which `NO_SHA=1` turns off.
+fn by_processor(with_sha: f64, without: f64) -> f64 {
+    if uses_sha_instructions() { with_sha } else { without }
 }

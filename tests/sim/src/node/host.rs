@@ -237,6 +237,11 @@ pub(crate) fn got(node: NodeId, answer: Option<Reply>) -> Result<Bytes, FetchErr
 impl NodeHost for Node {
     type State = Snapshot;
 
+    /// Every other node is one without SHA instructions.
+    fn hash_lanes(&self) -> usize {
+        if self.id.0.is_multiple_of(2) { 8 } else { 1 }
+    }
+
     fn node_id(&self) -> NodeId {
         self.id
     }
@@ -314,6 +319,7 @@ impl NodeHost for Node {
     ) -> Result<(), PutError> {
         let silent = |why: &str| PutError::Failed(format!("{node} {why}"));
         let Some(machine) = self.machine_of(node) else { return Err(silent("has no address")) };
+        let bytes = if terms.crc.is_some() { self.damage_by_chance(bytes) } else { bytes };
         let request = Request::Put { to: node, asset, chunk, bytes, terms };
         match self.world.call(self.end(), machine, request, within).await {
             Ok(Reply::Put(Ok(()))) => Ok(()),

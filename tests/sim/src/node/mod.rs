@@ -18,6 +18,7 @@ use std::{
     time::Duration,
 };
 
+use futures::channel::oneshot;
 use vs_core::{
     id::{NodeId, UploadId},
     sync::lock,
@@ -25,7 +26,9 @@ use vs_core::{
 use vsd_core_cluster::cluster::{
     ClusterNode, ClusterView, FullNodeReport, health::FailureDetector,
 };
-use vsd_core_media::upload::{host::ProcessingStage, lease::DeclinedUploads};
+use vsd_core_media::upload::{
+    head_start::HeadStart, host::ProcessingStage, lease::DeclinedUploads,
+};
 use vsd_core_state::{
     meta::{LayoutCache, table::LeaderTerm},
     timing::Timing,
@@ -86,6 +89,7 @@ pub struct Node {
     finishing: Mutex<BTreeSet<UploadId>>,
     /// What this node is doing with them.
     upload_stages: Mutex<BTreeMap<UploadId, ProcessingStage>>,
+    head_starts: Mutex<BTreeMap<UploadId, oneshot::Receiver<HeadStart>>>,
     left: Mutex<DeclinedUploads>,
     rng: Mutex<Stream>,
 }
@@ -122,6 +126,7 @@ impl Node {
             store: OnceLock::new(),
             finishing: Mutex::default(),
             upload_stages: Mutex::default(),
+            head_starts: Mutex::default(),
             left: Mutex::default(),
             rng: Mutex::new(rng),
         }

@@ -47,7 +47,7 @@ impl Node {
                 let index = terms.log_index;
                 let Some(store) = self.store() else { return Reply::Put(Err(Refused::Failed)) };
                 store.on_newer_index(asset, index);
-                let stored = store.put(asset, chunk, bytes, terms.frees_space).await;
+                let stored = store.put(asset, chunk, bytes, terms).await;
                 self.say(|| {
                     format!("stores {asset} {} at index {index}: {stored:?}", chunk.short())
                 });
@@ -76,7 +76,9 @@ impl Node {
             Request::Ping => Reply::Pong,
             Request::Begin(begin) => self.begin_upload(*begin).await,
             Request::Append { upload, file } => {
+                let bytes = file.len() as u64;
                 self.machine.kept().spool.insert(upload, file);
+                self.try_head_start(upload, bytes);
                 Reply::Appended(Ok(()))
             }
             Request::Finish { upload } => self.finish_upload(upload).await,

@@ -22,7 +22,10 @@ use vs_core::{
     state::ReplicaState,
     sync::lock,
 };
-use vsd_core_cluster::gc::fence::{DeleteDecision, GcFence};
+use vsd_core_cluster::{
+    cluster::PutTerms,
+    gc::fence::{DeleteDecision, GcFence},
+};
 use vsd_core_engine::{
     maintenance::MaintenanceState,
     storage::{
@@ -365,9 +368,11 @@ impl Store {
         asset: AssetId,
         chunk: ChunkHash,
         bytes: Bytes,
-        frees_space: bool,
+        PutTerms { frees_space, crc, .. }: PutTerms,
     ) -> Result<WriteOutcome, Refused> {
-        let Ok(chunk) = VerifiedChunk::verify(bytes, chunk) else { return Err(Refused::Corrupt) };
+        let Ok(chunk) = VerifiedChunk::receive(bytes, chunk, crc) else {
+            return Err(Refused::Corrupt);
+        };
         let put = Put { asset, chunk, frees_space };
         let key = put.key();
         let mut refused = Refused::Failed;

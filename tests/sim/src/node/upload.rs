@@ -3,18 +3,25 @@
 use std::{collections::VecDeque, sync::Arc, time::Duration};
 
 use bytes::{Bytes, BytesMut};
+use futures::channel::oneshot;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
     sync::lock,
 };
-use vsd_core_cluster::cluster::{MetaState, NodeHost};
+use vsd_core_cluster::{
+    cluster::{MetaState, NodeHost},
+    derive::received::{ArrivalHasher, ReceivedFile},
+};
 use vsd_core_media::upload::{
-    host::{MediaHost, ProcessError, Program, TrackHost, UploadEvent, UploadHost},
+    ffmpeg_args::Excerpt,
+    head_start::{HeadStart, make_head_start},
+    host::{MediaHost, ProcessError, Program, TrackHost, UploadEvent},
     lease::scan_uploads,
     process::{self, UploadOutcome},
     sidecar::Sidecar,
     track_plan::{MediaPlan, TrackPlan, plan_media},
+    upload_host::UploadHost,
 };
 
 use super::Node;
@@ -26,8 +33,15 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 const SPOOL_FULL_PERCENT: u64 = 85;
 /// How often ffmpeg is killed.
 const KILLED_PERMILLE: u64 = 15;
-/// How often the spool is read with a flipped bit. Only the hash of the whole file shows that.
-const MISREAD_PERMILLE: u64 = 30;
+/// How often the spool is read with a flipped bit, and how often it has one from then on. Only
+/// what was taken of the file when it arrived shows the second.
+const MISREAD_PERMILLE: u64 = 15;
+const DAMAGED_SPOOL_PERMILLE: u64 = 40;
+/// How often a bit of a chunk flips between its hashing and the node that is to store it.
+const DAMAGED_PUT_PERMILLE: u64 = 3;
+/// How often an upload gets a head start, and how often it has no checksums, as after a restart.
+const HEAD_START_PERMILLE: u64 = 500;
+const UNCHECKSUMMED_PERMILLE: u64 = 400;
 /// Length of ffmpeg's outputs.
 const OUTPUT_BYTES: (u64, u64) = (500, 8_000);
 
@@ -46,6 +60,35 @@ impl Node {
                 }
             }
         }
+    }
+
+    /// Begins to make the tracks of some files before they are handed in.
+    pub(super) fn try_head_start(self: &Arc<Self>, upload: UploadId, bytes: u64) {
+        let host =
+            SimUploadHost { node: Arc::clone(self), upload, is_stopped: Watched::new(false) };
+        if !host.has_trait("head start", HEAD_START_PERMILLE)
+            || lock(&self.head_starts).contains_key(&upload)
+        {
+            return;
+        }
+
+        let (sender, result) = oneshot::channel();
+        lock(&self.head_starts).insert(upload, result);
+        self.world.begin(self.process, async move {
+            if let Ok(made) = Box::pin(make_head_start(&host, upload, bytes)).await {
+                drop(sender.send(made));
+            }
+        });
+    }
+
+    /// The bytes of an upload's chunk as they arrive at a node.
+    pub(super) fn damage_by_chance(&self, bytes: Bytes) -> Bytes {
+        if !lock(&self.rng).permille(DAMAGED_PUT_PERMILLE) {
+            return bytes;
+        }
+        let mut damaged = bytes.to_vec();
+        damaged[0] ^= 1;
+        damaged.into()
     }
 
     /// Deletes the files of finished uploads.
@@ -84,6 +127,11 @@ impl SimUploadHost {
         let kept = self.node.machine.kept();
         let file = kept.spool.get(&self.upload).and_then(|bytes| MediaFile::of(bytes));
         file.ok_or_else(|| Failure::new(ErrorCode::Internal, "the spool holds no video"))
+    }
+
+    /// Whether this upload is among a share of all. The answer never changes.
+    fn has_trait(&self, name: &str, permille: u64) -> bool {
+        Stream::of(self.node.world.seed(), &format!("{name} of {}", self.upload)).permille(permille)
     }
 
     fn rng(&self, program: &str) -> Stream {
@@ -141,6 +189,23 @@ impl UploadHost for SimUploadHost {
         Ok(())
     }
 
+    fn received(&self) -> Option<ReceivedFile> {
+        // A restart would also have ended a head start.
+        if self.has_trait("restart", UNCHECKSUMMED_PERMILLE)
+            && !self.has_trait("head start", HEAD_START_PERMILLE)
+        {
+            return None;
+        }
+        let mut hasher = ArrivalHasher::new(self.chunk_bytes_max());
+        hasher.update(self.node.machine.kept().spool.get(&self.upload)?);
+        Some(hasher.received())
+    }
+
+    async fn take_head_start(&self) -> Option<HeadStart> {
+        let result = lock(&self.node.head_starts).remove(&self.upload)?;
+        result.await.ok()
+    }
+
     async fn read_sidecars(&self) -> Result<Vec<Sidecar>, Failure> {
         Ok(Vec::new())
     }
@@ -160,7 +225,11 @@ impl MediaHost for SimUploadHost {
         let file = file.ok_or_else(|| Failure::new(ErrorCode::Internal, "it ends before"))?;
 
         let mut read = file[at..at + bytes].to_vec();
-        if at == 0 && self.rng("spool").permille(MISREAD_PERMILLE) {
+        let is_damaged = || {
+            self.has_trait("damage", DAMAGED_SPOOL_PERMILLE)
+                || self.rng("spool").permille(MISREAD_PERMILLE)
+        };
+        if at == 0 && is_damaged() {
             read[0] ^= 1;
         }
         Ok(read.into())
@@ -196,6 +265,10 @@ impl MediaHost for SimUploadHost {
             pieces.truncate(rng.below(pieces.len()));
         }
         Ok(SimProcess { node: Arc::clone(&self.node), pieces, pause: file.cutting(), ended })
+    }
+
+    async fn start_excerpt(&self, _: Excerpt<'_>) -> Result<SimProcess, Failure> {
+        unreachable!("no simulated video hides frames")
     }
 }
 

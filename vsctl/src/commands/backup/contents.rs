@@ -41,7 +41,7 @@ use super::{
         source::{Content, OWN},
     },
 };
-use crate::{app::App, commands::download::file::file_error, output::human};
+use crate::{app::App, commands::download::sink::file_error, output::human};
 
 const FORMAT: u32 = 1;
 const HEADER_FILE: &str = "backup.json";

@@ -34,10 +34,7 @@ use super::{
 };
 use crate::{
     app::App,
-    commands::download::{
-        file::{file_error, has_content},
-        names::paths_by_title,
-    },
+    commands::download::{file::has_content, names::paths_by_title, sink::file_error},
 };
 
 const AFTER_HELP: &str = "\

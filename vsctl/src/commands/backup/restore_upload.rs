@@ -19,6 +19,7 @@ use crate::commands::upload::{
     limits::RateLimiter,
     one_file::{TransferOptions, upload_file},
     options::{OnDuplicate, Redundancy, RestoredVideo, VideoOptions, WaitUntil},
+    turn::Turn,
 };
 
 impl Restorer<'_> {
@@ -55,7 +56,8 @@ impl Restorer<'_> {
         };
         let input = Input::File(path, Vec::new());
         let reporter = self.app.progress_reporter();
-        let uploaded = upload_file(&input, true, &transfer, &reporter, self.app).await;
+        let uploaded =
+            upload_file(&input, &Turn::first(true), &transfer, &reporter, self.app).await;
         uploaded.failure.map_or(Ok(()), Err)
     }
 

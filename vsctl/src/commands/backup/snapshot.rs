@@ -13,7 +13,7 @@ use vs_wire::{failure_from_status, v1};
 use crate::{
     app::App,
     commands::{
-        download::file::file_error,
+        download::sink::file_error,
         node::find::{NodeArgs, NodeConnection},
     },
     output::human,

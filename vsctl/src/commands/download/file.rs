@@ -1,12 +1,14 @@
-//! Writes a track to a file. Each chunk and the whole track are checked against their SHA-256.
+//! Writes a track to a file or to standard output.
 //!
-//! The bytes go to `DEST.part`, which is renamed to DEST once all of it was checked and synced, so
-//! DEST is complete or missing. `--resume` checks what an interrupted download left.
+//! The bytes go to `DEST.part`, which is renamed to DEST once it has the SHA-256 of the track and is
+//! synced, so DEST is complete or missing. Chunks are hashed only to find a wrong one: after that
+//! check has failed, and in what an interrupted download left. A pipe cannot take bytes back, so
+//! there each chunk is hashed before it is written.
 
 use std::{
     fs::{self, File, OpenOptions, TryLockError},
-    io::{self, Read, Seek, Write},
-    path::{Path, PathBuf},
+    io::{self, Read},
+    path::Path,
     sync::Arc,
     time::{Duration, UNIX_EPOCH},
 };
@@ -14,8 +16,12 @@ use std::{
 use bytes::Bytes;
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use tokio_util::task::AbortOnDropHandle;
+use tracing::debug;
 use vs_client::{
-    connect::{Connector, chunk::ChunkClient},
+    connect::{
+        Connector,
+        chunk::{ChunkCheck, ChunkClient},
+    },
     read::reader::VideoReader,
 };
 use vs_core::{
@@ -24,7 +30,8 @@ use vs_core::{
     manifest::{ChunkRef, Part, Track},
 };
 
-use crate::output::{self, progress::ProgressTask};
+use super::sink::{PartFile, Sink, TrackHasher, file_error};
+use crate::output::progress::ProgressTask;
 
 /// Chunks fetched at the same time.
 const FETCHES: usize = 4;
@@ -87,7 +94,7 @@ pub(crate) struct TrackSource<'a> {
 
 /// Writes the track to standard output.
 pub(crate) async fn to_stdout(source: TrackSource<'_>) -> anyhow::Result<()> {
-    source.download(&mut Sink::Stdout, 0).await
+    source.download(&mut Sink::Stdout, 0, ChunkCheck::EachChunk).await
 }
 
 /// How [`to_file`] treats files that exist.
@@ -111,7 +118,7 @@ pub(crate) async fn to_file(
     part.as_mut_os_string().push(mode.part_suffix);
     let fail = |error: io::Error| file_error(&part, "write", &error);
 
-    let mut file = if mode.resume && !part.is_symlink() {
+    let file = if mode.resume && !part.is_symlink() {
         OpenOptions::new()
             .read(true)
             .write(true)
@@ -132,20 +139,23 @@ pub(crate) async fn to_file(
         )
         .into());
     }
-    let kept = file.metadata().map_err(fail)?.len();
 
-    file.rewind().map_err(fail)?;
-    let mut sink = Sink::File { file, path: part.clone() };
-    source.download(&mut sink, kept).await?;
-
-    if let Sink::File { file, .. } = &sink {
-        let video = &source.reader.manifest().video;
-        let modified_ms =
-            if video.file_modified_ms > 0 { video.file_modified_ms } else { video.created_at_ms };
-        // Some network shares refuse to set the time, which is no reason to fail.
-        let _ = file.set_modified(UNIX_EPOCH + Duration::from_millis(modified_ms));
-        file.sync_all().map_err(fail)?;
+    let mut file = PartFile::new(file, part.clone());
+    match source.download_to(&mut file, ChunkCheck::WholeTrack).await {
+        Err(error) if is_integrity_failure(&error) => {
+            debug!(%error, "checking each chunk, to find the wrong one");
+            source.download_to(&mut file, ChunkCheck::EachChunk).await?;
+        }
+        ended => ended?,
     }
+
+    let video = &source.reader.manifest().video;
+    let modified_ms =
+        if video.file_modified_ms > 0 { video.file_modified_ms } else { video.created_at_ms };
+    // Some network shares refuse to set the time, which is no reason to fail.
+    let _ = file.file.set_modified(UNIX_EPOCH + Duration::from_millis(modified_ms));
+
+    file.sync()?;
     put_in_place(&part, dest, mode.force)?;
     Ok(())
 }
@@ -168,59 +178,21 @@ pub(super) fn put_in_place(part: &Path, dest: &Path, force: bool) -> Result<(), 
     fs::rename(part, dest).map_err(|error| file_error(dest, "write", &error))
 }
 
-/// The failure for a local file. A full disk gets its own code and a hint.
-pub(crate) fn file_error(path: &Path, action: &str, error: &io::Error) -> Failure {
-    let what = format!("cannot {action} {}", path.display());
-    match error.kind() {
-        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {
-            Failure::new(ErrorCode::NoSpace, what)
-                .because(error)
-                .hint("free some space, then run the same command with `--resume`")
-        }
-        _ => Failure::new(ErrorCode::LocalFile, what).because(error),
-    }
-}
-
-enum Sink {
-    File { file: File, path: PathBuf },
-    Stdout,
-}
-
-impl Sink {
-    /// Appends bytes. The error of a closed pipe is passed on unchanged, because it is not
-    /// reported.
-    fn write(&mut self, bytes: &[u8]) -> anyhow::Result<()> {
-        match self {
-            Self::File { file, path } => {
-                file.write_all(bytes).map_err(|error| file_error(path, "write", &error).into())
-            }
-            Self::Stdout => output::write_bytes(bytes),
-        }
-    }
-
-    /// Reads the next bytes if the file has them and they match `hash`. Otherwise cuts off the file
-    /// there.
-    fn skip_if_present(&mut self, bytes: usize, hash: &Hash) -> Result<Option<Vec<u8>>, Failure> {
-        let Self::File { file, path } = self else { return Ok(None) };
-        let mut present = vec![0; bytes];
-        let fail = |error: io::Error| file_error(path, "read", &error);
-        let at = file.stream_position().map_err(fail)?;
-        match file.read_exact(&mut present) {
-            Ok(()) if Hash::of(&present) == *hash => return Ok(Some(present)),
-            Ok(()) => {}
-            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {}
-            Err(error) => return Err(fail(error)),
-        }
-        file.set_len(at).and_then(|()| file.seek(io::SeekFrom::Start(at))).map_err(fail)?;
-        Ok(None)
-    }
-}
-
 impl TrackSource<'_> {
+    /// Downloads the track into the file, whose bytes are checked and reused.
+    async fn download_to(&self, file: &mut PartFile, check: ChunkCheck) -> anyhow::Result<()> {
+        let kept = file.rewind()?;
+        self.download(&mut Sink::File(file), kept, check).await
+    }
+
     /// Downloads the track into the sink, whose first `kept` bytes are checked and reused.
-    async fn download(&self, sink: &mut Sink, kept: u64) -> anyhow::Result<()> {
-        let mut hasher = Hasher::default();
-        let mut done = 0_u64;
+    async fn download(
+        &self,
+        sink: &mut Sink<'_>,
+        kept: u64,
+        check: ChunkCheck,
+    ) -> anyhow::Result<()> {
+        let mut hasher = TrackHasher::start();
         self.task.start_stage("fetching", &self.track.name, 0, self.track.bytes, "bytes");
 
         // What the file has is reused up to the first mismatch. Everything after it is fetched.
@@ -231,30 +203,28 @@ impl TrackSource<'_> {
             if !skipping {
                 sink.write(init)?;
             }
-            hasher.update(init);
-            done += init.len() as u64;
+            hasher.update(init.clone().into()).await;
         }
 
-        let chunks = ChunkClient::new(self.connector);
+        let chunks = ChunkClient::new(self.connector).with_check(check);
         for no in 0..u32::try_from(self.track.parts.len()).unwrap_or(u32::MAX) {
             let part = self.reader.part(&self.track.name, no).await?;
             let mut missing: Vec<_> = part.chunks().copied().collect();
             while let Some(chunk) = missing.first().copied().filter(|_| skipping) {
                 match sink.skip_if_present(usize::try_from(chunk.bytes)?, &chunk.hash)? {
                     Some(bytes) => {
-                        hasher.update(&bytes);
-                        done += u64::from(chunk.bytes);
-                        self.task.set(done, self.track.bytes);
+                        hasher.update(bytes).await;
+                        self.task.set(hasher.bytes, self.track.bytes);
                         missing.remove(0);
                     }
                     None => skipping = false,
                 }
             }
+
             let mut fetched = fetch_in_order(self.reader, part, missing, &chunks);
             while let Some(bytes) = fetched.try_next().await? {
-                hasher.update(&bytes);
-                done += bytes.len() as u64;
-                self.task.set(done, self.track.bytes);
+                hasher.update(bytes.clone()).await;
+                self.task.set(hasher.bytes, self.track.bytes);
                 sink.write(&bytes)?;
             }
         }
@@ -263,7 +233,8 @@ impl TrackSource<'_> {
             // The file was complete. No byte has this hash, so anything after its end is cut off.
             sink.skip_if_present(1, &Hash([0; 32]))?;
         }
-        if done != self.track.bytes || hasher.finish() != self.track.sha256 {
+        let done = hasher.bytes;
+        if done != self.track.bytes || hasher.finish().await? != self.track.sha256 {
             return Err(Failure::new(
                 ErrorCode::Integrity,
                 format!("track {} is corrupt", self.track.name),
@@ -275,8 +246,12 @@ impl TrackSource<'_> {
     }
 }
 
+fn is_integrity_failure(error: &anyhow::Error) -> bool {
+    error.downcast_ref::<Failure>().is_some_and(|failure| failure.code == ErrorCode::Integrity)
+}
+
 /// Fetches several chunks at a time, and yields them in order. Each has a task of its own, so they
-/// are received and checked while the caller hashes and writes an earlier one.
+/// are received while the caller hashes and writes an earlier one.
 pub(crate) fn fetch_in_order(
     reader: &Arc<VideoReader>,
     part: Part,
@@ -312,18 +287,5 @@ mod tests {
         put_in_place(&part, &dest, true).unwrap();
         assert_eq!(fs::read_to_string(&dest).unwrap(), "new");
         assert!(!part.exists());
-    }
-
-    #[test]
-    fn resume_verifies_and_truncates_the_partial_file() {
-        let dir = tempfile::tempdir().unwrap();
-        let path = dir.path().join("a.part");
-        fs::write(&path, b"aaabbbXX").unwrap();
-        let file = OpenOptions::new().read(true).write(true).open(&path).unwrap();
-        let mut sink = Sink::File { file, path: path.clone() };
-        assert!(sink.skip_if_present(3, &Hash::of(b"aaa")).unwrap().is_some());
-        assert!(sink.skip_if_present(3, &Hash::of(b"ccc")).unwrap().is_none());
-        sink.write(b"ccc").unwrap();
-        assert_eq!(fs::read(&path).unwrap(), b"aaaccc");
     }
 }

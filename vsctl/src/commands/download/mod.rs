@@ -4,6 +4,7 @@ pub(crate) mod file;
 pub(crate) mod join;
 pub(crate) mod names;
 mod recording;
+pub(crate) mod sink;
 mod source;
 
 use std::{
@@ -40,7 +41,8 @@ use crate::{
     },
     tables::video::short_id,
 };
-use file::{WriteMode, check_free, file_error, is_already_downloaded};
+use file::{WriteMode, check_free, is_already_downloaded};
+use sink::file_error;
 
 const AFTER_HELP: &str = "\
 Examples:

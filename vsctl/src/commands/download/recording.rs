@@ -17,8 +17,9 @@ use vs_core::{
 };
 
 use super::{
-    file::{self, TrackSource, WriteMode, file_error},
+    file::{self, TrackSource, WriteMode},
     join::{LocalTrack, join_tracks},
+    sink::file_error,
 };
 use crate::{app::App, output};
 

@@ -4,6 +4,7 @@ use std::{
     collections::HashSet,
     fs::{self, File},
     io::Write,
+    iter,
     path::PathBuf,
     sync::{
         Mutex,
@@ -27,6 +28,7 @@ use super::{
     options::{Redundancy, VideoOptions},
     resume::{delete_finished, records_of_other_clusters},
     source::FileSource,
+    turn::Turn,
 };
 use crate::{
     app::{App, command_line_without, exit_for_batch},
@@ -115,29 +117,39 @@ struct BatchResult {
 }
 
 impl Batch {
-    /// Uploads the inputs, `jobs` at a time, and reports each as it ends.
+    /// Uploads the inputs, and reports each as it ends. `jobs` of them are sent at a time.
     pub(crate) async fn run(&self, inputs: Vec<InputResult>, app: &App) -> anyhow::Result<Exit> {
         self.check_same_cluster(&inputs, app)?;
 
         let reporter = app.progress_reporter();
         let total = inputs.len();
         let stop = AtomicBool::new(false);
-        let upload = async |input: InputResult| {
+        let upload = async |(input, turn): (InputResult, Turn)| {
+            turn.until_previous_is_accepted().await;
             if stop.load(Ordering::Relaxed) {
                 return None;
             }
             let outcome = match input {
-                Ok(input) => upload_file(&input, total == 1, &self.transfer, &reporter, app).await,
+                Ok(input) => upload_file(&input, &turn, &self.transfer, &reporter, app).await,
                 Err((path, failure)) => {
                     UploadOutcome { path, failure: Some(failure), ..UploadOutcome::default() }
                 }
             };
+            if outcome.failure.is_some() && turn.is_cancelled() {
+                return None;
+            }
             if outcome.failure.is_some() && !self.continue_on_error {
                 stop.store(true, Ordering::Relaxed);
+                turn.cancel_next();
             }
             Some(outcome)
         };
-        let mut outcomes = stream::iter(inputs).map(upload).buffer_unordered(self.jobs);
+        let uploads = stream::iter(inputs.into_iter().zip(self.turns(total))).map(upload);
+        let mut outcomes = match self.jobs {
+            // One file is processed, and the next one is sent.
+            1 => uploads.buffered(2).left_stream(),
+            jobs => uploads.buffer_unordered(jobs).right_stream(),
+        };
 
         let mut result = BatchResult::default();
         let again = command_line_without("--no-resume");
@@ -174,6 +186,13 @@ impl Batch {
         seen_by::print_for_videos(&ids, app).await;
 
         self.exit_code(result, total)
+    }
+
+    /// A turn for each file. With several jobs, no file waits for another.
+    fn turns(&self, files: usize) -> impl Iterator<Item = Turn> {
+        let next =
+            |turn: &Turn| Some(if self.jobs == 1 { turn.next() } else { Turn::first(false) });
+        iter::successors(Some(Turn::first(files == 1)), next)
     }
 
     /// Refuses to continue an interrupted upload in another cluster at the same address. If the

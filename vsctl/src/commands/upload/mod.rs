@@ -22,6 +22,7 @@ pub(crate) mod send;
 pub(crate) mod session;
 pub(super) mod sidecars;
 pub(crate) mod source;
+pub(crate) mod turn;
 mod watch;
 
 use std::{

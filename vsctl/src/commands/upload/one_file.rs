@@ -22,6 +22,7 @@ use super::{
     send::{Source, Uploader, session_failure},
     sidecars::read::read_sidecars,
     source::{FileSource, StreamSource},
+    turn::Turn,
 };
 use crate::{
     app::{App, command_line_without},
@@ -79,11 +80,11 @@ pub(crate) struct UploadOutcome {
     pub(crate) is_new_video: bool,
 }
 
-/// Uploads one input with its subtitles and poster. If it `is_alone` in its command, it also sets
+/// Uploads one input with its subtitles and poster. If it is alone in its command, it also sets
 /// the message that an interruption prints.
 pub(crate) async fn upload_file(
     input: &Input,
-    is_alone: bool,
+    turn: &Turn,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     app: &App,
@@ -102,7 +103,7 @@ pub(crate) async fn upload_file(
         .cloned()
         .collect();
 
-    let upload = upload_verified(input, sent, is_alone, transfer, reporter, app, &mut outcome);
+    let upload = upload_verified(input, sent, turn, transfer, reporter, app, &mut outcome);
     let result = Box::pin(upload).await;
     let session = match result {
         Ok(session) => session,
@@ -224,13 +225,13 @@ async fn ensure_stored(
 async fn upload_verified(
     input: &Input,
     sidecars: Vec<v1::Sidecar>,
-    is_alone: bool,
+    turn: &Turn,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     app: &App,
     outcome: &mut UploadOutcome,
 ) -> Result<v1::Session, Failure> {
-    let upload = upload_input(input, sidecars.clone(), is_alone, transfer, reporter, app, outcome);
+    let upload = upload_input(input, sidecars.clone(), turn, transfer, reporter, app, outcome);
     let session = Box::pin(upload).await?;
     let name = input.name();
     if !session.deduplicated || !transfer.verifies_duplicates {
@@ -250,7 +251,7 @@ async fn upload_verified(
     if let Some(record) = outcome.record.take() {
         fs::remove_file(&record).map_err(|error| not_replaced(&why).because(error))?;
     }
-    let again = upload_input(input, sidecars, is_alone, transfer, reporter, app, outcome);
+    let again = upload_input(input, sidecars, turn, transfer, reporter, app, outcome);
     let session = Box::pin(again).await?;
     if session.deduplicated { Err(not_replaced(&why)) } else { Ok(session) }
 }
@@ -260,7 +261,7 @@ async fn upload_verified(
 async fn upload_input(
     input: &Input,
     sidecars: Vec<v1::Sidecar>,
-    is_alone: bool,
+    turn: &Turn,
     transfer: &TransferOptions,
     reporter: &ProgressReporter,
     app: &App,
@@ -328,7 +329,7 @@ async fn upload_input(
         None => app.node_client().await?,
     };
 
-    if is_alone {
+    if turn.is_alone {
         let message = interrupt_message(input, transfer, resume_file.is_some(), upload);
         app.set_interrupt_message(Some(message));
     }
@@ -336,7 +337,7 @@ async fn upload_input(
     let mut uploader = Uploader {
         app,
         options: &options,
-        is_alone,
+        turn,
         may_start_over: transfer.session.is_none(),
         sending_time: record.as_ref().map_or(Duration::ZERO, |record| record.sending_time),
         host_lost_at: None,

@@ -31,6 +31,7 @@ use super::{
     options::{VideoOptions, WaitUntil},
     resume::{ResumeFile, ResumeRecord, new_upload, not_resumable_warning},
     source::{Blocks, FileSource, StreamSource},
+    turn::Turn,
 };
 use crate::{app::App, output::progress::ProgressTask};
 
@@ -71,8 +72,7 @@ pub(crate) struct Uploader<'a> {
     pub(crate) retry_budget: RetryBudget,
     /// Whether a node has answered `Begin`. Until then only `Busy` is retried.
     pub(crate) has_begun: bool,
-    /// Whether it is the only file of its command.
-    pub(crate) is_alone: bool,
+    pub(crate) turn: &'a Turn,
     /// False if the user named the session, because its options are not known for a new one.
     pub(crate) may_start_over: bool,
     /// How long it took to send the bytes that the session has.
@@ -91,7 +91,7 @@ impl Uploader<'_> {
         // The resume record is deleted unless a later command has a use for it.
         let is_over = match &result {
             // Once all bytes are sent, the cluster finishes the upload by itself.
-            Ok(session) if self.is_alone || session_failure(session).is_some() => true,
+            Ok(session) if self.turn.is_alone || session_failure(session).is_some() => true,
             Ok(session) => {
                 if let Some((_, record)) = &mut self.resume_file {
                     record.sha256 = vs_wire::hash_from_wire(&session.sha256).ok();
@@ -99,7 +99,7 @@ impl Uploader<'_> {
                 self.save_resume_record("");
                 false
             }
-            Err(failure) if failure.code == ErrorCode::LocalFile => {
+            Err(failure) if failure.code == ErrorCode::LocalFile || self.turn.is_cancelled() => {
                 self.abort().await;
                 true
             }
@@ -185,8 +185,14 @@ impl Uploader<'_> {
 
     async fn send_with_retries(&mut self) -> Result<v1::Session, Failure> {
         loop {
+            let overlaps = self.turn.is_previous_running();
             match Box::pin(self.attempt()).await {
                 Ok(session) => return Ok(session),
+                Err(failure) if self.turn.is_cancelled() => return Err(failure),
+                // The spool gets room back when the file before this one has ended.
+                Err(failure) if overlaps && failure.code == ErrorCode::NoSpace => {
+                    self.wait_for_previous_file().await?;
+                }
                 Err(failure) if !self.has_begun && failure.code != ErrorCode::Busy => {
                     return Err(failure);
                 }
@@ -215,15 +221,15 @@ impl Uploader<'_> {
 
     /// Begins or finds the session, and sends the bytes that it does not have yet.
     async fn attempt(&mut self) -> Result<v1::Session, Failure> {
-        let mut session = self.begin().await?;
-        if self.is_resumed && self.has_ended(&session).await? {
-            info!(upload = %self.upload, "the earlier session has ended, starting a new one");
-            self.is_resumed = false;
-            self.sending_time = Duration::ZERO;
-            self.upload = new_upload();
-            self.save_resume_record(&session.node_addr);
-            session = self.begin().await?;
-        }
+        let session = match self.begin().await {
+            Ok(session) if self.is_resumed && self.has_ended(&session).await? => {
+                self.begin_anew(&session.node_addr).await?
+            }
+            Err(failure) if self.is_resumed && self.was_cancelled_earlier(&failure).await => {
+                self.begin_anew("").await?
+            }
+            session => session?,
+        };
         self.has_begun = true;
         if session.state() != SessionState::Receiving {
             return Ok(session);
@@ -274,13 +280,37 @@ impl Uploader<'_> {
         }
         let blocks = self.blocks_from(from).await?;
         self.append(blocks, from).await?;
+
+        self.wait_for_previous_file().await?;
         self.finish().await
+    }
+
+    /// Waits until the file before this one has ended. It fails if the batch stops at that file.
+    async fn wait_for_previous_file(&mut self) -> Result<(), Failure> {
+        if self.turn.is_previous_running() {
+            self.task.note("waiting for the file before it");
+            self.turn.until_previous_has_ended().await;
+            self.task.note("");
+            self.retry_budget.reset();
+        }
+
+        if self.turn.is_cancelled() {
+            return Err(Failure::new(ErrorCode::Partial, "the file before this one has failed"));
+        }
+        Ok(())
     }
 
     /// Starts a session. If the server has no space, it hashes the file and tries again: the
     /// library may have its bytes.
     async fn begin(&mut self) -> Result<v1::Session, Failure> {
-        let session = self.begin_session().await;
+        let overlaps = self.turn.is_previous_running();
+        let mut session = self.begin_session().await;
+        if session.is_err() && overlaps {
+            // The file before this one takes room in the spool, and counts against limits.
+            self.wait_for_previous_file().await?;
+            session = self.begin_session().await;
+        }
+
         let has_no_space =
             session.as_ref().is_err_and(|failure| failure.code == ErrorCode::NoSpace);
         if !has_no_space || self.known_hash.is_some() {
@@ -292,6 +322,29 @@ impl Uploader<'_> {
         self.task.start_stage("hashing", self.file_name, 0, size, "bytes");
         self.known_hash = file.hash_whole(|done| self.task.set(done, size)).await?;
         self.begin_session().await
+    }
+
+    /// Starts another session in place of that of an earlier run.
+    async fn begin_anew(&mut self, node_addr: &str) -> Result<v1::Session, Failure> {
+        info!(upload = %self.upload, "the earlier session has ended, starting a new one");
+        self.is_resumed = false;
+        self.sending_time = Duration::ZERO;
+        self.upload = new_upload();
+        self.save_resume_record(node_addr);
+        self.begin().await
+    }
+
+    /// Whether `Begin` was refused because the session was cancelled or had expired before this run.
+    async fn was_cancelled_earlier(&self, refusal: &Failure) -> bool {
+        if refusal.code != ErrorCode::Conflict || self.has_begun || !self.may_start_over {
+            return false;
+        }
+
+        let request = v1::WatchRequest { upload: self.upload.to_string() };
+        let Ok(mut states) = self.call("Watch", self.client.upload().watch(request)).await else {
+            return false;
+        };
+        matches!(states.message().await, Ok(Some(it)) if it.state() == SessionState::Aborted)
     }
 
     /// Asks any node. The session tells which node has its bytes.
@@ -528,11 +581,11 @@ impl Uploader<'_> {
     ) -> Result<Option<v1::Session>, Failure> {
         let sent = "interrupted; all bytes are sent, and processing goes on: `vsctl session ls`";
         let while_sending =
-            self.is_alone.then(|| self.app.set_interrupt_message(Some(sent.to_owned())));
+            self.turn.is_alone.then(|| self.app.set_interrupt_message(Some(sent.to_owned())));
 
         let watched = self.upload;
         while self.upload == watched {
-            self.show(&session);
+            self.on_progress(&session);
             if is_reached(&session, wait) {
                 return Ok(Some(session));
             }
@@ -568,12 +621,19 @@ impl Uploader<'_> {
             let Some(state) = message.map_err(|status| failure(&status))? else { break };
             *session = state;
             self.retry_budget.reset();
-            self.show(session);
+            self.on_progress(session);
             if is_reached(session, wait) {
                 return Ok(());
             }
         }
         Err(Failure::new(ErrorCode::Unreachable, "lost the stream of upload progress"))
+    }
+
+    fn on_progress(&self, session: &v1::Session) {
+        if matches!(session.state(), SessionState::Storing | SessionState::Processing) {
+            self.turn.mark_accepted();
+        }
+        self.show(session);
     }
 
     /// Shows the progress of a session.

@@ -208,7 +208,8 @@ impl ChunkSender {
         };
         steps::record("put", || step(format!("{} bytes", bytes.len())));
 
-        let headers = PutHeaders { node, index: terms.log_index, frees_space: terms.frees_space };
+        let PutTerms { log_index: index, frees_space, crc } = terms;
+        let headers = PutHeaders { node, index, frees_space, crc };
         let put = self.client.put(&addr, headers, asset, hash, bytes, deadline).await;
         put.inspect_err(|error| steps::record("failed", || step(error.to_string())))?;
         steps::record("durable", || step(String::new()));

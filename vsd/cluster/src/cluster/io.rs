@@ -141,6 +141,11 @@ impl NodeHost for DaemonHost {
         self.meta.node()
     }
 
+    fn hash_lanes(&self) -> usize {
+        // A batch is held in memory. Sixteen lanes would cost an upload 40 MiB more.
+        vs_core::hash::lanes().min(8)
+    }
+
     fn now(&self) -> Duration {
         self.began.elapsed()
     }

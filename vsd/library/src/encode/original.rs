@@ -19,6 +19,7 @@ use vsd_cluster::DaemonHost;
 use vsd_core_media::{
     encode::reprocess::{Originals, StoredOriginal},
     upload::{
+        ffmpeg_args::Excerpt,
         host::{MediaHost, ProcessError, TrackHost, UploadEvent},
         track_plan::{MediaPlan, TrackPlan},
     },
@@ -143,6 +144,10 @@ impl MediaHost for OriginalHost {
     ) -> Result<Ffmpeg, Failure> {
         let ffmpeg = self.tools.ffmpeg.start_pass(&self.file.url, plan, tracks).await?;
         Ok(ffmpeg.busy_while_reading(self.chunks.bytes_read.clone()))
+    }
+
+    async fn start_excerpt(&self, excerpt: Excerpt<'_>) -> Result<Ffmpeg, Failure> {
+        self.tools.ffmpeg.start_excerpt(&self.file.url, excerpt).await
     }
 }
 

@@ -18,7 +18,7 @@ use vsd_base::{boxed, config::MediaConfig};
 use vsd_core_media::{
     encode::encoder::{Encoder, Priority},
     upload::{
-        ffmpeg_args::{FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
+        ffmpeg_args::{Excerpt, FIRST_OUTPUT_FD, FfmpegVersion, pass_args},
         host::{ProcessError, Program},
         track_plan::{MediaPlan, TrackPlan},
     },
@@ -65,6 +65,16 @@ impl FfmpegRunner {
     ) -> Result<Ffmpeg, Failure> {
         let args = pass_args(input, plan, tracks, self.version().await?);
         self.run(args, tracks.len(), input, Stdio::null()).await
+    }
+
+    /// Starts ffmpeg, which writes an excerpt of the file at this URL.
+    pub(crate) async fn start_excerpt(
+        &self,
+        input: &str,
+        excerpt: Excerpt<'_>,
+    ) -> Result<Ffmpeg, Failure> {
+        let args = excerpt.args(input, self.version().await?);
+        self.run(args, 1, input, Stdio::null()).await
     }
 
     /// Starts ffmpeg with `args` after the common arguments, and with `outputs` pipes to read from.

@@ -4,10 +4,11 @@ use std::{ops::Range, sync::Arc};
 
 use bytes::Bytes;
 use futures::{
-    StreamExt, TryStreamExt,
+    FutureExt, StreamExt, TryStreamExt,
     stream::{self, BoxStream},
 };
-use vs_client::read::video::VideoManifest;
+use tokio_util::task::AbortOnDropHandle;
+use vs_client::{read::video::VideoManifest, span::Span};
 use vs_core::{
     error::{ErrorCode, Failure},
     manifest::{Track, TrackKind},
@@ -24,6 +25,9 @@ use super::{
     service::Library,
     tracks::not_indexed,
 };
+
+/// Chunks of a derived original that are being rebuilt for one reader.
+const REBUILDS_AHEAD: usize = 3;
 
 pub type ByteStream = BoxStream<'static, Result<Bytes, Failure>>;
 
@@ -84,7 +88,7 @@ impl Media {
     }
 
     /// The bytes of a track behind its init segment. A chunk is read when the one before it was
-    /// taken.
+    /// taken, unless it has to be rebuilt.
     pub fn read(self: &Arc<Self>, track: &Track, range: Range<u64>) -> ByteStream {
         let media = self.clone();
         let name = track.name.clone();
@@ -96,7 +100,19 @@ impl Media {
             let media = media.clone();
             async move { Ok(media.reader.chunk(&media.video, &listed).await?.slice(slice)) }
         };
-        stream::iter(positions).then(read).boxed()
+        if !track.is_derived() {
+            return stream::iter(positions).then(read).boxed();
+        }
+
+        // Each has a task of its own, so that it is rebuilt while an earlier one is sent.
+        let span = Span::current();
+        let start = move |position| {
+            let task = AbortOnDropHandle::new(tokio::spawn(span.clone().around(read(position))));
+            task.map(|ended| {
+                ended.map_err(|panic| Failure::new(ErrorCode::Internal, panic.to_string()))?
+            })
+        };
+        stream::iter(positions).map(start).buffered(REBUILDS_AHEAD).boxed()
     }
 
     /// What stands in for the original of a stream that has ended.

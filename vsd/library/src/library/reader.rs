@@ -2,7 +2,8 @@
 //! reads through it, and so do the answers to clients that ask for a chunk that no node stores.
 //!
 //! Invariant (INT-1): every chunk is checked before it is cached or returned. One from this node's
-//! disks is checked by its CRC-32C, and one that was fetched or rebuilt by its SHA-256.
+//! disks is checked by its CRC-32C, and one that was fetched by its SHA-256. One that was rebuilt from
+//! those is checked by the CRC-32C that its proof has recorded, or else by its SHA-256.
 
 use std::{
     collections::BTreeMap,
@@ -21,6 +22,7 @@ use vs_client::{
     read::{reader::VideoReader, video::VideoManifest},
 };
 use vs_core::{
+    crc::Crc,
     derived::rebuild::{DerivedOriginal, StoredChunks},
     error::{ErrorCode, Failure},
     hash::ChunkHash,
@@ -185,25 +187,28 @@ impl NodeReader {
         original: &DerivedOriginal,
         chunk: ChunkRef,
     ) -> Result<Bytes, Failure> {
-        let rebuild = self.rebuild(video, original, chunk, &self.cache);
+        let rebuild = self.rebuild(video, original, chunk, original.crc_of(&chunk), &self.cache);
         self.cache.get_or_load(CacheKey::Derived(chunk.hash), chunk.bytes, rebuild).await
     }
 
-    /// The same from what the disks have now, for a check. The cache may hold a chunk that is lost.
+    /// The same from what the disks have now, and hashed, for a check. The cache may hold a chunk
+    /// that is lost.
     pub(super) async fn derived_chunk_from_disks(
         &self,
         video: &OpenVideo,
         original: &DerivedOriginal,
         chunk: ChunkRef,
     ) -> Result<Bytes, Failure> {
-        self.rebuild(video, original, chunk, &ChunkCache::new(0)).await
+        self.rebuild(video, original, chunk, None, &ChunkCache::new(0)).await
     }
 
+    /// Without a `crc`, the result is hashed.
     async fn rebuild(
         &self,
         video: &OpenVideo,
         original: &DerivedOriginal,
         chunk: ChunkRef,
+        crc: Option<Crc>,
         cache: &ChunkCache<CacheKey>,
     ) -> Result<Bytes, Failure> {
         let _slot = self.rebuild_slots.acquire().await;
@@ -211,6 +216,9 @@ impl NodeReader {
         let rebuilt = original.rebuild(&chunk, &stored).await?;
 
         self.rebuilt_bytes.fetch_add(chunk.bytes.into(), Relaxed);
+        if let Some(crc) = crc {
+            return rebuilt.verify_crc(&chunk, crc);
+        }
         let verified = spawn_blocking(move || rebuilt.verify(&chunk)).await;
         verified.map_err(|ended| Failure::new(ErrorCode::Internal, ended.to_string()))?
     }

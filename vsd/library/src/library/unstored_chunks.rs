@@ -17,7 +17,7 @@ use vs_core::{
 use vsd_base::boxed;
 use vsd_core_state::meta::table::AssetIdState;
 use vsd_meta::meta::StateRead;
-use vsd_store::storage::http::ChunkRebuilder;
+use vsd_store::storage::http::AssetLookup;
 
 use super::{
     reader::{NodeReader, OPEN_VIDEO_TTL, OpenVideo},
@@ -131,7 +131,12 @@ fn find_in_tier(video: &OpenVideo, hash: ChunkHash) -> Option<(&ChunkList, &List
     video.lists.values().find_map(|list| Some((list, list.chunks().iter().find(is_it)?)))
 }
 
-impl ChunkRebuilder for UnstoredChunks {
+impl AssetLookup for UnstoredChunks {
+    fn is_uploading(&self, asset: AssetId) -> bool {
+        let state = self.library.meta.local().view().asset_id_state(asset);
+        matches!(state, Ok(AssetIdState::Open | AssetIdState::Unallocated))
+    }
+
     fn rebuild(
         &self,
         asset: AssetId,

@@ -15,6 +15,7 @@ use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
     limit::APPEND_BYTES_MAX,
+    sync::lock,
 };
 use vs_wire::v1;
 use vsd_core_state::{
@@ -27,7 +28,7 @@ use vsd_core_state::{
 
 use super::{
     begin::{check_quota, check_room, invalid, upload_id},
-    sessions::{LiveSession, Uploader},
+    sessions::{HeadStartState, LiveSession, Uploader},
     spool::{SYNC_BYTES, SpoolFile, blocking},
 };
 
@@ -156,7 +157,13 @@ impl SpoolWriter {
         let mut slot = self.live.file.clone().lock_owned().await;
         // This is read under the lock, since another call may have finished the upload.
         self.uploader.receiving(self.record.id).await?;
-        self.uploader.open_spool_file(&mut slot, self.record.id).await?;
+        let synced = self.uploader.open_spool_file(&mut slot, self.record.id).await?.synced;
+
+        // The spool has lost bytes that a head start may have read.
+        if synced < *self.live.offset.borrow() {
+            *lock(&self.live.head_start) = HeadStartState::Over;
+        }
+        self.uploader.try_head_start(&self.record, &self.live);
 
         let written = self.write_all(&mut slot, queued).await;
 

@@ -1,7 +1,10 @@
 //! Ends the receiving of an upload: checks its bytes, commits that they are all there, and starts
 //! the processing.
 
-use vs_core::error::{ErrorCode, Failure};
+use vs_core::{
+    error::{ErrorCode, Failure},
+    sync::lock,
+};
 use vs_wire::v1::{self, SessionState};
 use vsd_base::{boxed, call::Call};
 use vsd_core_media::upload::sidecar::sidecar_tracks;
@@ -45,7 +48,8 @@ impl Uploader {
 
         let spooled = self.open_spool_file(&mut file, upload).await?;
         let bytes = spooled.synced;
-        let sha256 = spooled.sha256();
+        let received = spooled.received();
+        let sha256 = received.sha256();
         if bytes != request.size {
             let what = format!("{bytes} of {} bytes have arrived", request.size);
             return Err(Failure::new(ErrorCode::WrongOffset, what)
@@ -64,6 +68,7 @@ impl Uploader {
         sidecar_tracks(&sidecars, 0)?;
         let spool = self.spool().clone();
         blocking(move || spool.write_sidecars(upload, &sidecars)).await?;
+        *lock(&live.received) = Some(received);
         *file = None;
         drop(file);
 

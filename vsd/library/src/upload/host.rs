@@ -1,6 +1,8 @@
 //! What [`vsd_core_media::upload::process`] needs of this node for one upload: spool file, ffmpeg, memory
 //! and progress reports.
 
+use std::sync::atomic::Ordering::Relaxed;
+
 use bytes::Bytes;
 use tokio::sync::{OnceCell, OwnedSemaphorePermit};
 use tokio_util::sync::CancellationToken;
@@ -8,17 +10,22 @@ use vs_client::span::Span;
 use vs_core::{
     error::{ErrorCode, Failure},
     id::UploadId,
+    sync::lock,
 };
 use vsd_cluster::DaemonHost;
-use vsd_core_cluster::derive::error::NotDerived;
+use vsd_core_cluster::derive::{error::NotDerived, received::ReceivedFile};
 use vsd_core_media::upload::{
-    host::{MediaHost, ProcessError, ProcessingStage, TrackHost, UploadEvent, UploadHost},
+    ffmpeg_args::Excerpt,
+    head_start::HeadStart,
+    host::{MediaHost, ProcessError, ProcessingStage, TrackHost, UploadEvent},
     sidecar::Sidecar,
     track_plan::{MediaPlan, TrackPlan},
+    upload_host::UploadHost,
 };
 
 use super::{
-    sessions::{BUDGET_UNIT, UploadProgress, Uploader},
+    arriving::ArrivingFile,
+    sessions::{BUDGET_UNIT, HeadStartState, LiveSession, UploadProgress, Uploader},
     spool::{self, SpoolFile, blocking},
     spool_input::SpoolInput,
 };
@@ -29,26 +36,47 @@ use crate::ffmpeg::runner::Ffmpeg;
 pub(crate) struct DaemonUploadHost {
     uploader: Uploader,
     upload: UploadId,
+    live: LiveSession,
+    /// Set for a head start.
+    arriving: Option<ArrivingFile>,
     input: OnceCell<SpoolInput>,
     stop: CancellationToken,
 }
 
 impl DaemonUploadHost {
     pub(crate) fn new(uploader: Uploader, upload: UploadId, stop: CancellationToken) -> Self {
-        Self { uploader, upload, input: OnceCell::new(), stop }
+        let live = uploader.live(upload);
+        Self { uploader, upload, live, arriving: None, input: OnceCell::new(), stop }
+    }
+
+    /// The host of a head start.
+    pub(super) fn of_arriving(uploader: Uploader, file: ArrivingFile) -> Self {
+        let host = Self::new(uploader, file.upload, file.given_up.clone());
+        Self { arriving: Some(file), ..host }
     }
 
     /// What ffmpeg reads the spooled video from.
     async fn input(&self) -> Result<&str, Failure> {
-        let opened = self
-            .input
-            .get_or_try_init(|| SpoolInput::open(self.uploader.spool(), self.upload))
-            .await;
+        let open = || async {
+            match &self.arriving {
+                Some(file) => SpoolInput::of_arriving(file).await,
+                None => SpoolInput::open(self.uploader.spool(), self.upload).await,
+            }
+        };
+        let opened = self.input.get_or_try_init(open).await;
         Ok(opened.map_err(|error| spool::spool_error(&error))?.url())
     }
 
+    /// ffmpeg does not count as stalled while it waits for a slow client.
+    fn patient_with_client(&self, ffmpeg: Ffmpeg) -> Ffmpeg {
+        match &self.arriving {
+            Some(file) => ffmpeg.busy_while_reading(file.bytes_read.clone()),
+            None => ffmpeg,
+        }
+    }
+
     fn report(&self, change: impl FnOnce(&mut UploadProgress)) {
-        self.uploader.update_progress(self.upload, change);
+        self.live.progress.send_modify(change);
     }
 
     fn report_stage(&self, stage: ProcessingStage, replicas: usize, quorum: usize) {
@@ -107,6 +135,16 @@ impl UploadHost for DaemonUploadHost {
         Err(Failure::new(ErrorCode::NoSpace, "no room to finish the upload here").because(why))
     }
 
+    fn received(&self) -> Option<ReceivedFile> {
+        lock(&self.live.received).clone()
+    }
+
+    async fn take_head_start(&self) -> Option<HeadStart> {
+        let state = std::mem::replace(&mut *lock(&self.live.head_start), HeadStartState::Over);
+        let HeadStartState::Running { result, cancel: _cancel } = state else { return None };
+        result.await.ok()
+    }
+
     async fn read_sidecars(&self) -> Result<Vec<Sidecar>, Failure> {
         let spool = self.uploader.spool().clone();
         let upload = self.upload;
@@ -137,6 +175,10 @@ impl MediaHost for DaemonUploadHost {
     }
 
     async fn read_file(&self, at: u64, bytes: usize) -> Result<Bytes, Failure> {
+        if let Some(file) = &self.arriving {
+            return file.read(at, bytes).await;
+        }
+
         let spool = self.uploader.spool().clone();
         let upload = self.upload;
         blocking(move || spool.read(upload, at, bytes)).await
@@ -153,7 +195,14 @@ impl MediaHost for DaemonUploadHost {
         plan: &MediaPlan,
         tracks: &[TrackPlan],
     ) -> Result<Ffmpeg, Failure> {
-        self.uploader.inner.ffmpeg.start_pass(self.input().await?, plan, tracks).await
+        let ffmpeg =
+            self.uploader.inner.ffmpeg.start_pass(self.input().await?, plan, tracks).await?;
+        Ok(self.patient_with_client(ffmpeg))
+    }
+
+    async fn start_excerpt(&self, excerpt: Excerpt<'_>) -> Result<Ffmpeg, Failure> {
+        let ffmpeg = self.uploader.inner.ffmpeg.start_excerpt(self.input().await?, excerpt).await?;
+        Ok(self.patient_with_client(ffmpeg))
     }
 }
 
@@ -176,6 +225,9 @@ impl TrackHost for DaemonUploadHost {
             UploadEvent::StageStarted { stage, copies, quorum } => {
                 self.report_stage(stage, copies, quorum)
             }
+            UploadEvent::HeadStartUsed => {
+                self.uploader.inner.head_starts_used.fetch_add(1, Relaxed);
+            }
             UploadEvent::Listed(video) => {
                 tracing::debug!(%upload, %video, "the original is stored")
             }
@@ -185,9 +237,7 @@ impl TrackHost for DaemonUploadHost {
             UploadEvent::TracksFinished(count) => self
                 .report(|progress| progress.tracks_done = u32::try_from(count).unwrap_or(u32::MAX)),
             UploadEvent::GroupAttempted(waits) => {
-                if waits.is_some()
-                    || self.uploader.watch_progress(upload).borrow().waiting.is_some()
-                {
+                if waits.is_some() || self.live.progress.borrow().waiting.is_some() {
                     self.report(|progress| progress.waiting = waits.cloned());
                 }
             }

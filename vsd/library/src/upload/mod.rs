@@ -15,9 +15,11 @@
 //! - Every child process ends before its upload does.
 
 mod append;
+mod arriving;
 pub mod begin;
 mod finish;
 pub mod handle;
+mod head_start;
 pub(crate) mod host;
 mod service;
 pub mod sessions;

@@ -3,11 +3,17 @@
 use std::{
     collections::HashMap,
     path::PathBuf,
-    sync::{Arc, Mutex},
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
 };
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
-use tokio_util::{sync::CancellationToken, task::TaskTracker};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
+use tokio_util::{
+    sync::{CancellationToken, DropGuard},
+    task::TaskTracker,
+};
 use vs_core::{
     error::{ErrorCode, Failure},
     id::{NodeId, UploadId},
@@ -23,12 +29,14 @@ use vsd_base::{
     rpc::to_wall_ms,
 };
 use vsd_cluster::DaemonHost;
+use vsd_core_cluster::derive::received::ReceivedFile;
 use vsd_core_engine::storage::cipher::KeyRing;
 use vsd_core_media::{
     playlists::presentation::Presentation,
     upload::{
-        host::ProcessingStage, lease::DeclinedUploads, process::NO_SPACE_PREFIX,
-        segment::SEGMENT_BYTES_MAX, state::UploadState, warnings::source_warnings,
+        head_start::HeadStart, host::ProcessingStage, lease::DeclinedUploads,
+        process::NO_SPACE_PREFIX, segment::SEGMENT_BYTES_MAX, state::UploadState,
+        warnings::source_warnings,
     },
 };
 use vsd_core_state::meta::{
@@ -91,16 +99,38 @@ pub struct LiveSession {
     /// Cancels the appender when a new connection of the client takes over.
     appender: Arc<Mutex<CancellationToken>>,
     pub offset: Arc<watch::Sender<u64>>,
-    progress: Arc<watch::Sender<UploadProgress>>,
+    pub(super) progress: Arc<watch::Sender<UploadProgress>>,
+    /// Set when all bytes have arrived.
+    pub(super) received: Arc<Mutex<Option<ReceivedFile>>>,
+    pub(super) head_start: Arc<Mutex<HeadStartState>>,
+    /// Cancelled when the session is forgotten.
+    pub(super) ended: CancellationToken,
+}
+
+/// Whether tracks are made of a file while it arrives.
+#[derive(Debug, Default)]
+pub(super) enum HeadStartState {
+    #[default]
+    NotTried,
+    Running {
+        /// The sender is dropped if the head start is given up.
+        result: oneshot::Receiver<HeadStart>,
+        /// Ends the head start when it is dropped.
+        cancel: DropGuard,
+    },
+    Over,
 }
 
 impl LiveSession {
-    fn new(offset: u64) -> Self {
+    fn new(offset: u64, ended: CancellationToken) -> Self {
         Self {
             file: Arc::default(),
             appender: Arc::default(),
             offset: Arc::new(watch::Sender::new(offset)),
             progress: Arc::new(watch::Sender::new(UploadProgress::default())),
+            received: Arc::default(),
+            head_start: Arc::default(),
+            ended,
         }
     }
 
@@ -133,6 +163,8 @@ pub(super) struct Inner {
     pub(super) ffmpeg: FfmpegRunner,
     pub(super) processing_times: Mutex<Histogram>,
     upload_slots: Arc<Semaphore>,
+    /// Uploads whose tracks were made while they arrived.
+    pub(super) head_starts_used: AtomicU64,
     memory_budget: Arc<Semaphore>,
     pub(super) tasks: TaskTracker,
     pub(super) stop: CancellationToken,
@@ -143,6 +175,7 @@ impl Uploader {
         let inner = Inner {
             spool: Spool::new(options.spool.clone(), options.keys.clone()),
             upload_slots: Arc::new(Semaphore::new(options.concurrency)),
+            head_starts_used: 0.into(),
             memory_budget: Arc::new(Semaphore::new(BUDGET_UNITS)),
             live: Mutex::default(),
             running: Mutex::default(),
@@ -183,26 +216,20 @@ impl Uploader {
         self.inner.spool.remove(upload);
     }
 
-    /// Forgets the live part of a session, and cancels its appender.
+    /// Forgets the live part of a session, and cancels its appender and its head start.
     pub(super) fn drop_live(&self, upload: UploadId) {
         let removed = lock(&self.inner.live).remove(&upload);
         if let Some(live) = removed {
             live.take_over().cancel();
+            live.ended.cancel();
         }
     }
 
     /// The live part of a session. If there is none, it is made at the spool's synced offset.
     pub fn live(&self, upload: UploadId) -> LiveSession {
-        let fresh = || LiveSession::new(self.inner.spool.offset(upload));
+        let fresh =
+            || LiveSession::new(self.inner.spool.offset(upload), self.inner.stop.child_token());
         lock(&self.inner.live).entry(upload).or_insert_with(fresh).clone()
-    }
-
-    pub(crate) fn update_progress(
-        &self,
-        upload: UploadId,
-        change: impl FnOnce(&mut UploadProgress),
-    ) {
-        self.live(upload).progress.send_modify(change);
     }
 
     pub(crate) fn watch_progress(&self, upload: UploadId) -> watch::Receiver<UploadProgress> {
@@ -216,7 +243,9 @@ impl Uploader {
         record: &UploadRecord,
     ) -> Result<v1::Session, Failure> {
         let live = lock(&self.inner.live).get(&record.id).cloned();
-        let progress = live.as_ref().map(|live| live.progress.borrow().clone()).unwrap_or_default();
+        // The progress of a head start is shown once all bytes have arrived.
+        let processed = live.as_ref().filter(|_| record.phase != UploadPhase::Receiving);
+        let progress = processed.map(|live| live.progress.borrow().clone()).unwrap_or_default();
         let addr = view.node(record.node)?.map(|node| node.spec.addr).unwrap_or_default();
         let state = UploadState::of(view, record, progress.stage)?;
 
@@ -295,6 +324,12 @@ impl Uploader {
         self.inner.upload_slots.clone().acquire_owned().await.ok()
     }
 
+    /// A slot, if another one stays free. A head start lasts as long as its client likes, and must
+    /// not keep a complete file waiting for that long.
+    pub(super) fn try_spare_slot(&self) -> Option<OwnedSemaphorePermit> {
+        self.inner.upload_slots.clone().try_acquire_many_owned(2).ok()?.split(1)
+    }
+
     pub fn meta(&self) -> &Meta {
         &self.inner.meta
     }
@@ -323,6 +358,11 @@ impl Uploader {
             "From the last byte of an upload to its end.",
             Vec::new(),
             Value::Histogram(times),
+        );
+        to.total(
+            "upload_head_starts_total",
+            "Uploads whose tracks were made while the file still arrived.",
+            self.inner.head_starts_used.load(Relaxed),
         );
         to.total(
             "uploads_processing",

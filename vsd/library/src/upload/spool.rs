@@ -23,10 +23,11 @@ use nix::sys::statvfs::statvfs;
 use vs_core::{
     codec,
     error::{ErrorCode, Failure},
-    hash::{Hash, Hasher},
     id::UploadId,
+    limit::CHUNK_BYTES_MAX,
     sync::lock,
 };
+use vsd_core_cluster::derive::received::{ArrivalHasher, ReceivedFile};
 use vsd_core_engine::storage::{cipher::KeyRing, pool::BufferPool};
 use vsd_core_media::upload::sidecar::Sidecar;
 
@@ -57,7 +58,7 @@ pub struct SpoolFile {
     pub(crate) written: u64,
     /// Everything below this offset survives a power cut.
     pub(crate) synced: u64,
-    hasher: Hasher,
+    hasher: ArrivalHasher,
 }
 
 impl Spool {
@@ -200,7 +201,7 @@ impl Spool {
         let marker = open(&self.marker(upload))?;
         file.set_len(synced)?;
 
-        let mut hasher = Hasher::default();
+        let mut hasher = ArrivalHasher::new(CHUNK_BYTES_MAX);
         for_each_block(&file, cipher.as_ref(), synced, |bytes| hasher.update(bytes))?;
         File::open(&self.dir)?.sync_all()?;
         Ok(SpoolFile { file, marker, cipher, written: synced, synced, hasher })
@@ -294,9 +295,9 @@ impl SpoolFile {
         Ok(())
     }
 
-    /// SHA-256 of everything appended so far.
-    pub fn sha256(&self) -> Hash {
-        self.hasher.clone().finish()
+    /// The SHA-256 and the checksums of everything appended so far.
+    pub fn received(&self) -> ReceivedFile {
+        self.hasher.received()
     }
 }
 
@@ -368,6 +369,8 @@ fn for_each_block(
 
 #[cfg(test)]
 mod tests {
+    use vs_core::hash::Hash;
+
     use super::*;
 
     fn keys() -> KeyRing {
@@ -387,7 +390,7 @@ mod tests {
                 .and_then(|()| file.append(b"lost in a crash"))
                 .expect("written");
         }
-        assert_eq!(spool.open(upload).expect("opened").sha256(), Hash::of(&plain));
+        assert_eq!(spool.open(upload).expect("opened").received().sha256(), Hash::of(&plain));
         for (at, bytes) in
             [(0, plain.len()), (1, 1), (69_999, 2), (332_143, 300_000), (plain.len(), 0)]
         {
@@ -423,7 +426,7 @@ mod tests {
         let mut file = spool.open(upload).expect("reopened");
         assert_eq!(file.written, 6);
         file.append(b"!").expect("written");
-        assert_eq!(file.sha256(), Hash::of(b"synced!"));
+        assert_eq!(file.received().sha256(), Hash::of(b"synced!"));
         assert_eq!(spool.uploads().expect("listed"), [upload]);
         file.append(b" and more").expect("written");
         assert!(!spool.has_durable(upload, 16).expect("looked at"), "it is not synced");

@@ -5,14 +5,20 @@ use std::{io, sync::Arc};
 use futures::FutureExt;
 use vs_core::id::UploadId;
 
-use super::spool::{Spool, blocking};
+use super::{
+    arriving::ArrivingFile,
+    spool::{Spool, blocking},
+};
 use crate::ffmpeg::loopback::LoopbackFile;
 
 /// Can be read until it is dropped.
 #[derive(Debug)]
 pub(super) enum SpoolInput {
-    Plain { url: String },
-    Decrypted(LoopbackFile),
+    Plain {
+        url: String,
+    },
+    /// It is encrypted, or still arrives.
+    Served(LoopbackFile),
 }
 
 impl SpoolInput {
@@ -27,12 +33,21 @@ impl SpoolInput {
             let spool = spool.clone();
             blocking(move || spool.read(upload, at, bytes)).boxed()
         };
-        LoopbackFile::serve(length, Arc::new(read_at)).await.map(Self::Decrypted)
+        LoopbackFile::serve(length, Arc::new(read_at)).await.map(Self::Served)
+    }
+
+    pub(super) async fn of_arriving(file: &ArrivingFile) -> io::Result<Self> {
+        let served = file.clone();
+        let read_at = move |at, bytes| {
+            let served = served.clone();
+            async move { served.read(at, bytes).await }.boxed()
+        };
+        LoopbackFile::serve(file.bytes, Arc::new(read_at)).await.map(Self::Served)
     }
 
     pub(super) fn url(&self) -> &str {
         match self {
-            Self::Plain { url } | Self::Decrypted(LoopbackFile { url, .. }) => url,
+            Self::Plain { url } | Self::Served(LoopbackFile { url, .. }) => url,
         }
     }
 }

@@ -6,12 +6,12 @@
 //! | 200, 201 | already durable; new and durable | the chunk |
 //! | 206, 416 | | a range of it; no byte of it is in the range |
 //! | 304, 412 | | the caller has it; `If-Match` names another |
-//! | 400 | not a chunk's path or not a number in `VS-Index` or `VS-Node` | not a chunk's path |
+//! | 400 | not a chunk's path or not a number in a header `VS-…` | not a chunk's path |
 //! | 403 | sent by a web page | |
 //! | 404 | | not stored here |
 //! | 408, 413 | the body took too long; over 2 MiB | |
 //! | 421 | `VS-Node` names another node | |
-//! | 422 | the body does not hash to its name | |
+//! | 422 | the body does not hash to its name, or does not match `VS-CRC32C` | |
 //! | 500 | the disk failed to write | the chunk is damaged |
 //! | 503 | no more writes here; too many requests | the disk failed to read; too many requests |
 //! | 507 | the disk is full | |
@@ -19,7 +19,7 @@
 //! A GET may ask for one range of bytes (RFC 9110 §14). It also answers for a chunk that is derived or
 //! in a tier, with 503 if that cannot be had now. A HEAD says only what is stored.
 
-use std::{fmt::Debug, ops::Range, sync::Arc, time::Duration};
+use std::{fmt::Debug, ops::Range, str::FromStr, sync::Arc, time::Duration};
 
 use axum::{
     Router,
@@ -36,8 +36,9 @@ use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
     time::{Instant, timeout, timeout_at},
 };
-use vs_client::connect::chunk::{FREES_SPACE_HEADER, INDEX_HEADER, NODE_HEADER};
+use vs_client::connect::chunk::{CRC_HEADER, FREES_SPACE_HEADER, INDEX_HEADER, NODE_HEADER};
 use vs_core::{
+    crc::Crc,
     error::Failure,
     hash::ChunkHash,
     id::{AssetId, NodeId},
@@ -63,10 +64,13 @@ const BODY_DEADLINE: Duration = Duration::from_secs(60);
 /// A chunk never changes, so caches may keep it for ever: in HTTP that is a year.
 pub const CACHE_FOR_EVER: &str = "public, max-age=31536000, immutable";
 
-/// Supplies the chunks that are derived or in a tier. That needs the metadata, which
-/// this folder knows nothing of.
-pub trait ChunkRebuilder: Debug + Send + Sync {
-    /// The verified bytes of such a chunk; `None` if the asset has no such chunk.
+/// What the chunk API needs of the metadata, which this folder knows nothing of.
+pub trait AssetLookup: Debug + Send + Sync {
+    /// Whether the asset may still be that of an upload, as far as this node knows.
+    fn is_uploading(&self, asset: AssetId) -> bool;
+
+    /// The verified bytes of a chunk that is derived or in a tier; `None` if the asset has no such
+    /// chunk.
     fn rebuild(
         &self,
         asset: AssetId,
@@ -78,18 +82,18 @@ pub trait ChunkRebuilder: Debug + Send + Sync {
 struct Api {
     node: NodeId,
     store: Arc<ChunkStore>,
-    rebuilder: Arc<dyn ChunkRebuilder>,
+    assets: Arc<dyn AssetLookup>,
     put_memory: Arc<Semaphore>,
     get_memory: Arc<Semaphore>,
 }
 
 /// The routes of the chunk API. `node` is this node's id, which `VS-Node` is checked against.
-pub fn router(store: Arc<ChunkStore>, node: NodeId, rebuilder: Arc<dyn ChunkRebuilder>) -> Router {
+pub fn router(store: Arc<ChunkStore>, node: NodeId, assets: Arc<dyn AssetLookup>) -> Router {
     let put_memory = Arc::new(Semaphore::new(PUT_BYTES_MAX));
     let get_memory = Arc::new(Semaphore::new(GET_BYTES_MAX));
     Router::new()
         .route("/chunk/{asset}/{hash}", get(get_chunk).head(head_chunk).put(put_chunk))
-        .with_state(Api { node, store, rebuilder, put_memory, get_memory })
+        .with_state(Api { node, store, assets, put_memory, get_memory })
 }
 
 /// Why a request failed: the status, and a line for people.
@@ -120,17 +124,25 @@ async fn put_chunk(
         return Err(HttpError::new(StatusCode::FORBIDDEN, "a web page cannot store chunks"));
     }
     let index = parse_number(&headers, INDEX_HEADER)?;
-    let frees_space = parse_number(&headers, FREES_SPACE_HEADER)? == Some(1);
+    let frees_space = parse_number(&headers, FREES_SPACE_HEADER)? == Some(1_u64);
+    let crc = parse_number(&headers, CRC_HEADER)?.map(Crc);
     check_node(&headers, api.node)?;
 
     let _share = reserve_memory(&api.put_memory, expected_bytes(&body)?).await?;
     let bytes = read_body(body).await?;
-    let verified = tokio::task::spawn_blocking(move || VerifiedChunk::verify(bytes, hash)).await;
+
+    // Whoever sends a checksum could store any bytes under any name. So it counts only where no
+    // reader trusts that name yet, and never for bytes that would replace a copy (SEC-1).
+    let is_first_write =
+        api.assets.is_uploading(asset) && api.store.chunk_bytes(asset, hash).is_none();
+    let crc = crc.filter(|_| is_first_write);
+    let verified =
+        tokio::task::spawn_blocking(move || VerifiedChunk::receive(bytes, hash, crc)).await;
     let chunk = verified
         .map_err(|ended| HttpError::new(StatusCode::SERVICE_UNAVAILABLE, ended.to_string()))?
         .map_err(|error| match error {
             InvalidChunk::TooLong => too_long(),
-            InvalidChunk::Empty | InvalidChunk::Mismatch { .. } => {
+            InvalidChunk::Empty | InvalidChunk::Mismatch { .. } | InvalidChunk::WrongCrc => {
                 HttpError::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string())
             }
         })?;
@@ -231,7 +243,7 @@ async fn rebuild(
     hash: ChunkHash,
 ) -> Result<(Bytes, OwnedSemaphorePermit), HttpError> {
     // Clients take 500 for a damaged copy on this node, which has none.
-    let rebuilt = api.rebuilder.rebuild(asset, hash).await.map_err(|failure| {
+    let rebuilt = api.assets.rebuild(asset, hash).await.map_err(|failure| {
         tracing::debug!(%asset, %hash, %failure, "cannot supply a chunk that no node stores");
         HttpError::new(StatusCode::SERVICE_UNAVAILABLE, failure.to_string())
     })?;
@@ -293,7 +305,7 @@ fn parse_chunk_path((asset, hash): &(String, String)) -> Result<(AssetId, ChunkH
 /// A caller that counts replicas by node must not be answered by another node that has the address
 /// now.
 fn check_node(headers: &HeaderMap, own: NodeId) -> Result<(), HttpError> {
-    match parse_number(headers, NODE_HEADER)? {
+    match parse_number::<u64>(headers, NODE_HEADER)? {
         Some(other) if other != own.0 => Err(HttpError::new(
             StatusCode::MISDIRECTED_REQUEST,
             format!("this is {own}, not {}", NodeId(other)),
@@ -302,7 +314,7 @@ fn check_node(headers: &HeaderMap, own: NodeId) -> Result<(), HttpError> {
     }
 }
 
-fn parse_number(headers: &HeaderMap, name: &str) -> Result<Option<u64>, HttpError> {
+fn parse_number<T: FromStr>(headers: &HeaderMap, name: &str) -> Result<Option<T>, HttpError> {
     let Some(number) = headers.get(name) else { return Ok(None) };
     let parsed = number.to_str().ok().and_then(|text| text.parse().ok());
     parsed

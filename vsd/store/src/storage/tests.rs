@@ -43,7 +43,11 @@ fn open(path: &Path, config: EngineConfig) -> (Arc<ChunkStore>, Router) {
 #[derive(Debug)]
 struct NothingDerived;
 
-impl super::http::ChunkRebuilder for NothingDerived {
+impl super::http::AssetLookup for NothingDerived {
+    fn is_uploading(&self, asset: AssetId) -> bool {
+        asset == AssetId(7)
+    }
+
     fn rebuild(
         &self,
         _: AssetId,
@@ -115,6 +119,28 @@ async fn a_put_is_durable_and_read_back_after_a_crash() {
     assert_eq!(answer.header("cache-control"), "public, max-age=31536000, immutable");
     assert_eq!(put(&router, &uri(&bytes), bytes.clone()).await, StatusCode::OK);
     assert_eq!(store.stats()[0].1.chunks, 1);
+}
+
+#[tokio::test]
+async fn a_checksum_stands_for_the_hash_only_in_the_first_write_of_an_upload() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let (_store, router) = open(dir.path(), config());
+    let put_with_crc = async |uri: &str, summed: &[u8], sent: &'static [u8]| {
+        let crc = vs_core::crc::Crc::of(summed).0.to_string();
+        send(&router, Method::PUT, uri, &[("vs-crc32c", &crc)], sent).await.status
+    };
+    let refused = StatusCode::UNPROCESSABLE_ENTITY;
+
+    // A bit has flipped between the checksum and the hash.
+    assert_eq!(put_with_crc(&uri(b"chunj"), b"chunk", b"chunj").await, refused);
+    assert_eq!(put_with_crc(&uri(b"chunk"), b"chunk", b"chunk").await, StatusCode::CREATED);
+    assert_eq!(put_with_crc(&uri(b"unhashed"), b"other", b"other").await, StatusCode::CREATED);
+
+    assert_eq!(put_with_crc(&uri(b"chunk"), b"other", b"other").await, refused);
+    assert_eq!(get(&router, &uri(b"chunk"), &[]).await.body, &b"chunk"[..]);
+
+    let of_a_video = format!("/chunk/8/{}", Hash::of(b"chunk"));
+    assert_eq!(put_with_crc(&of_a_video, b"other", b"other").await, refused);
 }
 
 #[tokio::test]

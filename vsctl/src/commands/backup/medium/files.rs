@@ -21,7 +21,10 @@ use super::{
     scratch::{Scratch, scratch_error},
     source::Content,
 };
-use crate::commands::download::file::{TrackSource, file_error, has_content};
+use crate::commands::download::{
+    file::{TrackSource, has_content},
+    sink::file_error,
+};
 
 #[derive(Debug)]
 pub(crate) struct Medium {

@@ -16,7 +16,10 @@ use vs_core::{
 use super::source::OWN;
 use crate::{
     app::App,
-    commands::download::file::{TrackSource, WriteMode, file_error, to_file},
+    commands::download::{
+        file::{TrackSource, WriteMode, to_file},
+        sink::file_error,
+    },
 };
 
 /// Creates the folders of a backup, and keeps a second `create` out while the returned file is

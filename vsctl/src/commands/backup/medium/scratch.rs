@@ -5,7 +5,7 @@ use std::{env, fs::Permissions, io, os::unix::fs::PermissionsExt, path::PathBuf}
 use tempfile::TempDir;
 use vs_core::error::Failure;
 
-use crate::commands::download::file::file_error;
+use crate::commands::download::sink::file_error;
 
 /// A temporary folder that is made when it is first needed, and deleted when this is dropped.
 #[derive(Debug, Default)]

@@ -33,7 +33,10 @@ use super::{
     sidecars::{find::SidecarFile, nfo::find_nfo, read::read_sidecars},
     source::{FileSource, is_open_for_writing},
 };
-use crate::{app::App, commands::access::seen_by};
+use crate::{
+    app::App,
+    commands::{access::seen_by, upload::turn::Turn},
+};
 use ledger::{FileState, Ledger, Sent};
 
 const SCAN_INTERVAL_MIN: Duration = Duration::from_secs(2);
@@ -205,7 +208,9 @@ impl Watcher<'_> {
         }
 
         let reporter = self.app.progress_reporter();
-        let outcome = upload_file(input, false, &self.batch.transfer, &reporter, self.app).await;
+        let outcome =
+            upload_file(input, &Turn::first(false), &self.batch.transfer, &reporter, self.app)
+                .await;
         drop(reporter);
 
         // The video comes last in the ledger: without it, its companions are not looked at.

@@ -19,6 +19,7 @@ use bytes::Bytes;
 use vs_core::{
     bucket::Store,
     cipher::StorageKey,
+    crc::Crc,
     error::{ErrorCode, Failure},
     hash::ChunkHash,
     id::{AssetId, Epoch, JobId, NodeId, TierId},
@@ -219,13 +220,16 @@ pub struct PutTerms {
     pub log_index: u64,
     /// See [`Put::frees_space`](vsd_core_engine::storage::Put::frees_space).
     pub frees_space: bool,
+    /// What the node checks in place of the SHA-256. Only an upload's first write has one: after
+    /// any other write a source may be deleted.
+    pub crc: Option<Crc>,
 }
 
 impl PutTerms {
     /// The terms of an ordinary chunk.
     #[must_use]
     pub fn at_index(log_index: u64) -> Self {
-        Self { log_index, frees_space: false }
+        Self { log_index, frees_space: false, crc: None }
     }
 }
 
@@ -264,6 +268,11 @@ pub trait NodeHost: ChunkSource {
     /// The durations of this node's long waits.
     fn timing(&self) -> &Timing {
         &Timing::STANDARD
+    }
+
+    /// How many chunks are best [hashed together](vs_core::hash::hash_each) on this processor.
+    fn hash_lanes(&self) -> usize {
+        1
     }
 
     /// The state of the cluster as far as this node knows.

@@ -16,8 +16,9 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 use vs_core::{
+    crc::Crc,
     group::ChunkGroup,
-    hash::{Hash, Hasher},
+    hash::{Hash, Hasher, hash_each},
     id::{AssetId, Ballot},
     layout::Scheme,
     limit::{PART_CHUNKS_MAX, STRIPE_DATA},
@@ -58,23 +59,67 @@ impl GroupData {
     /// When there is no data, or a chunk is too long.
     #[must_use]
     pub fn encode(self, asset: AssetId, track: &str, scheme: Scheme) -> (ChunkGroup, Vec<Bytes>) {
-        let Self { no, data: mut members, .. } = self;
-        let data = members.len();
-        if scheme.is_erasure_coded() {
-            members.extend(stripe::encode(&members).into_iter().map(Bytes::from));
-        }
-
-        let name = |bytes: &Bytes| ChunkRef {
-            hash: Hash::of(bytes),
-            bytes: u32::try_from(bytes.len()).expect("a chunk is at most 2 MiB"),
-        };
-        let mut named: Vec<_> = members.iter().map(name).collect();
-        let group = match scheme {
-            Scheme::Replicate(copies) => ChunkGroup::replicated(named.remove(0), copies),
-            Scheme::Erasure { .. } => ChunkGroup::stripe(asset, track, no, named, data),
-        };
+        let EncodedGroup { group, members, .. } =
+            encode_groups(vec![self], asset, track, scheme).remove(0);
         (group, members)
     }
+
+    /// Its data, and then the parity that the scheme has.
+    fn members(&self, scheme: Scheme) -> Vec<Bytes> {
+        let mut members = self.data.clone();
+        if scheme.is_erasure_coded() {
+            members.extend(stripe::encode(&self.data).into_iter().map(Bytes::from));
+        }
+        members
+    }
+}
+
+/// A group whose members are computed and named.
+#[derive(Debug, Clone)]
+pub struct EncodedGroup {
+    /// As in [`GroupData`].
+    pub no: u64,
+    pub part: u32,
+    pub group: ChunkGroup,
+    pub members: Vec<Bytes>,
+    /// The CRC-32C of each member.
+    pub crcs: Vec<Crc>,
+}
+
+/// As [`GroupData::encode`] for several groups, whose members are [hashed together](hash_each).
+///
+/// # Panics
+/// When a group has no data, or a chunk is too long.
+#[must_use]
+pub fn encode_groups(
+    groups: Vec<GroupData>,
+    asset: AssetId,
+    track: &str,
+    scheme: Scheme,
+) -> Vec<EncodedGroup> {
+    let members: Vec<_> = groups.iter().map(|group| group.members(scheme)).collect();
+    let all: Vec<&[u8]> = members.iter().flatten().map(Bytes::as_ref).collect();
+
+    // The checksums come first. Bytes that change in memory at any later time then fail the check
+    // of the node that is to store them, instead of getting a name that they no longer have.
+    let crcs: Vec<_> = all.iter().copied().map(Crc::of).collect();
+    let hashes = hash_each(&all);
+
+    let mut crcs = crcs.into_iter();
+    let mut hashes = hashes.into_iter();
+    let encode = |(GroupData { no, part, data }, members): (GroupData, Vec<Bytes>)| {
+        let name = |(bytes, hash): (&Bytes, Hash)| ChunkRef {
+            hash,
+            bytes: u32::try_from(bytes.len()).expect("a chunk is at most 2 MiB"),
+        };
+        let named: Vec<_> = members.iter().zip(hashes.by_ref()).map(name).collect();
+        let group = match scheme {
+            Scheme::Replicate(copies) => ChunkGroup::replicated(named[0], copies),
+            Scheme::Erasure { .. } => ChunkGroup::stripe(asset, track, no, named, data.len()),
+        };
+        EncodedGroup { no, part, group, crcs: crcs.by_ref().take(members.len()).collect(), members }
+    };
+    groups.into_iter().zip(members).map(encode).collect()
 }
 
 /// A group whose members are stored on a quorum.
@@ -158,10 +203,21 @@ impl TrackBuilder {
         duration_us: u64,
         chunks: Vec<Bytes>,
     ) -> Vec<GroupData> {
+        chunks.iter().for_each(|chunk| self.hasher.update(chunk));
+        self.push_unhashed_segment(start_us, duration_us, chunks)
+    }
+
+    /// The same for a caller who hashes the track on another thread, and ends it with
+    /// [`Self::finish_with_hash`].
+    pub fn push_unhashed_segment(
+        &mut self,
+        start_us: u64,
+        duration_us: u64,
+        chunks: Vec<Bytes>,
+    ) -> Vec<GroupData> {
         let count = chunks.len();
         let mut filled = Vec::new();
         for chunk in chunks {
-            self.hasher.update(&chunk);
             self.open_group.push(chunk);
             if self.open_group.len() == self.group_size {
                 filled.extend(self.close_group());
@@ -229,12 +285,19 @@ impl TrackBuilder {
 
     /// The finished track and its last part, once every group is stored.
     #[must_use]
-    pub fn finish(mut self) -> (Track, Option<EncodedPart>) {
+    pub fn finish(self) -> (Track, Option<EncodedPart>) {
+        let sha256 = self.hasher.clone().finish();
+        self.finish_with_hash(sha256)
+    }
+
+    /// The same with the hash of its init segment and all its chunks.
+    #[must_use]
+    pub fn finish_with_hash(mut self, sha256: Hash) -> (Track, Option<EncodedPart>) {
         debug_assert!(
             self.groups.is_empty() && self.open_group.is_empty() && self.segments.is_empty()
         );
         let last = self.seal();
-        self.track.sha256 = self.hasher.finish();
+        self.track.sha256 = sha256;
         (self.track, last)
     }
 

@@ -23,6 +23,7 @@ use futures::{
     stream::FuturesUnordered,
 };
 use vs_core::{
+    crc::Crc,
     error::{ErrorCode, Failure},
     group::ChunkGroup,
     hash::{ChunkHash, Hash},
@@ -69,7 +70,7 @@ pub async fn with_retries<T, F: Future<Output = Result<T, Failure>>>(
 }
 
 /// Stores a group according to `layout`, the layout of its asset. Returns the misplaced members
-/// once a quorum is durable.
+/// once a quorum is durable. The nodes hash the members, unless these have [`crcs`](PutTerms::crc).
 ///
 /// # Errors
 /// When there is no quorum. Some members may still be stored.
@@ -78,6 +79,7 @@ pub async fn store_group<S: NodeHost>(
     asset: AssetId,
     group: &ChunkGroup,
     members: &[Bytes],
+    crcs: Option<&[Crc]>,
     layout: &Layout,
 ) -> Result<Vec<MisplacedReplica>, Failure> {
     let started = host.now();
@@ -93,7 +95,9 @@ pub async fn store_group<S: NodeHost>(
         let until = match write.next(elapsed(), |node| cluster.target_state(node)) {
             WriteStep::Wait { puts, until } => {
                 let put = |MemberPut { node, member }| {
-                    put_on(host, node, asset, group.members[member].hash, members[member].clone())
+                    let hash = group.members[member].hash;
+                    let crc = crcs.map(|crcs| crcs[member]);
+                    put_on(host, node, asset, hash, members[member].clone(), crc)
                 };
                 in_flight.extend(puts.into_iter().map(put));
                 until
@@ -120,15 +124,14 @@ async fn put_on<S: NodeHost>(
     asset: AssetId,
     chunk: ChunkHash,
     bytes: Bytes,
+    crc: Option<Crc>,
 ) -> (NodeId, PutOutcome) {
     let index = match index_now(host) {
         Ok(index) => index,
         Err(error) => return (node, PutOutcome::Failed(error.to_string())),
     };
-    let answer = match host
-        .put_chunk(node, asset, chunk, bytes, PutTerms::at_index(index), PUT_TIMEOUT)
-        .await
-    {
+    let terms = PutTerms { crc, ..PutTerms::at_index(index) };
+    let answer = match host.put_chunk(node, asset, chunk, bytes, terms, PUT_TIMEOUT).await {
         Ok(()) => PutOutcome::Durable,
         Err(PutError::Full(_)) => PutOutcome::Full,
         Err(PutError::Failed(why)) => PutOutcome::Failed(why),

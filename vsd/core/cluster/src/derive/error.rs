@@ -7,7 +7,7 @@ use vs_core::error::{ErrorCode, Failure};
 pub enum NotDerived {
     #[error("its tracks hold less than a quarter of it")]
     LittleGain,
-    #[error("the rebuilt file has another SHA-256")]
+    #[error("the rebuilt file differs from the uploaded one")]
     Mismatch,
     /// A later attempt may succeed.
     #[error("{0}")]

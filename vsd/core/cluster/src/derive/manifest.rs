@@ -36,7 +36,8 @@ impl DerivedTrack {
         let mut recipes_end = 0;
         for chunks in original.chunks().chunks(PART_CHUNKS_MAX) {
             let lengths = chunks.iter().map(|chunk| chunk.recipe_bytes).collect();
-            let recipes = PartRecipes { offset: recipes_end, lengths };
+            let crcs = chunks.iter().map(|chunk| chunk.crc).collect();
+            let recipes = PartRecipes { offset: recipes_end, lengths, crcs };
             recipes_end = recipes.end();
             derived.add_part(chunks, recipes);
         }

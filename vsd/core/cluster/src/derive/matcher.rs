@@ -38,6 +38,10 @@ const BOX_HEADER_BYTES: u64 = 8;
 /// A match often runs on into the zeros with which the length of the next box begins.
 const OVERRUN_BYTES_MAX: u64 = 4;
 
+/// A `free` box with which a `moof` ends if the original does not have its samples, because they
+/// were encoded anew. Such a fragment may be longer than the search reaches.
+pub const ENCODED_MARK: &[u8] = b"\0\0\0\x0ffreeencoded";
+
 /// The state of the search over all chunks of one original.
 #[derive(Debug, Default)]
 pub struct Matcher {
@@ -62,7 +66,8 @@ pub struct ChunkSearch {
 struct Source {
     window: Vec<u8>,
     window_start: u64,
-    bytes: u64,
+    /// Whether the window reaches the end of the track.
+    has_ended: bool,
     cursor: u64,
     /// The keys at the [`CURSOR_OFFSETS`].
     cursor_keys: [Option<Key>; 2],
@@ -111,21 +116,20 @@ impl ChunkSearch {
 }
 
 impl Matcher {
-    /// A matcher for sources of these lengths.
+    /// A matcher for this many sources, and an original of this length.
     #[must_use]
-    pub fn new(source_bytes: &[u64]) -> Self {
-        let source = |bytes: &u64| Source { bytes: *bytes, ..Source::default() };
-        let total_bytes = usize::try_from(source_bytes.iter().sum::<u64>()).unwrap_or(usize::MAX);
-        let slots = (source_bytes.len() * SLOTS_PER_SOURCE).min(total_bytes).min(SLOTS_MAX);
+    pub fn new(sources: usize, original_bytes: u64) -> Self {
+        let original_bytes = usize::try_from(original_bytes).unwrap_or(usize::MAX);
+        let slots = (sources * SLOTS_PER_SOURCE).min(original_bytes).min(SLOTS_MAX);
 
         Self {
-            sources: source_bytes.iter().map(source).collect(),
+            sources: (0..sources).map(|_| Source::default()).collect(),
             table: vec![Slot::default(); slots.next_power_of_two()],
             cursor_filter: vec![0; CURSOR_FILTER_SLOTS],
         }
     }
 
-    /// A source that has to be [fed](Self::feed) before the search goes on.
+    /// A source that has to be [fed](Self::feed) or [ended](Self::end) before the search goes on.
     #[must_use]
     pub fn hungry_source(&self) -> Option<usize> {
         self.sources.iter().position(Source::is_hungry)
@@ -134,13 +138,19 @@ impl Matcher {
     /// Takes the next bytes of a source.
     pub fn feed(&mut self, no: usize, bytes: &[u8]) {
         let source = &mut self.sources[no];
-        let keep_from = source.cursor.saturating_sub(REACH_BYTES).max(source.window_start);
+        let keep_from = source.cursor.saturating_sub(REACH_BYTES);
+        let keep_from = keep_from.clamp(source.window_start, source.window_end());
         let dropped = source.index_of(keep_from).unwrap_or(0);
 
         source.window.drain(..dropped);
         source.window_start += dropped as u64;
         source.window.extend_from_slice(bytes);
         self.look_ahead(no);
+    }
+
+    /// A source has no more bytes.
+    pub fn end(&mut self, no: usize) {
+        self.sources[no].has_ended = true;
     }
 
     /// Searches until the chunk is done or a source is hungry.
@@ -223,6 +233,7 @@ impl Matcher {
 
     /// Makes what is at and ahead of a source's cursor findable.
     fn look_ahead(&mut self, no: usize) {
+        self.sources[no].skip_encoded_fragments();
         self.sources[no].skip_fragment_header();
         self.update_cursor_keys(no);
 
@@ -263,7 +274,7 @@ impl Source {
     }
 
     fn is_hungry(&self) -> bool {
-        self.window_end() < self.bytes.min(self.cursor + REACH_BYTES)
+        !self.has_ended && self.window_end() < self.cursor + REACH_BYTES
     }
 
     /// Where an offset is in the window, if it is in it or at its end.
@@ -274,6 +285,20 @@ impl Source {
 
     fn key_at(&self, offset: u64) -> Option<Key> {
         key_of(&self.window[self.index_of(offset)?..])
+    }
+
+    /// Moves a cursor that is at fragments with the [`ENCODED_MARK`] behind them.
+    fn skip_encoded_fragments(&mut self) {
+        while let Some(end) = self.end_of_encoded_fragment(self.cursor) {
+            self.cursor = end;
+        }
+    }
+
+    fn end_of_encoded_fragment(&self, start: u64) -> Option<u64> {
+        let mdat = start + self.box_bytes(start, *b"moof")?;
+        let end = mdat + self.box_bytes(mdat, *b"mdat")?;
+        let moof = &self.window[self.index_of(start)?..self.index_of(mdat)?];
+        moof.ends_with(ENCODED_MARK).then_some(end)
     }
 
     /// Moves a cursor that is at the end of a fragment to the first sample of the next one.

@@ -1,7 +1,7 @@
 //! Makes the recipes of an original, chunk by chunk, and gathers them into segments of the track
 //! `rest`.
 
-use std::fmt;
+use std::{fmt, sync::Arc};
 
 use bytes::Bytes;
 use futures::{
@@ -13,15 +13,19 @@ use vs_core::{
     error::Failure,
     limit::CHUNK_BYTES_MAX,
     manifest::{REST_TRACK, Track, TrackKind},
-    read::chunk_list::ChunkList,
+    read::chunk_list::ListedChunk,
 };
 
 use super::{
     error::{NotDerived, aborted},
+    growing_list::GrowingList,
     matcher::{ChunkSearch, Matcher},
     policy::rest_bytes_max,
 };
 use crate::cluster::{io::NodeHost, read::ChunkReader};
+
+/// A file may begin with this much that no track has, such as an index or fonts.
+const HEADER_BYTES_MAX: u64 = 32 << 20;
 
 /// The most of the original that is lost with one chunk of recipes.
 const LOSS_BYTES_MAX: usize = 64 << 20;
@@ -66,19 +70,21 @@ impl<N> fmt::Debug for RecipeMaker<'_, N> {
 impl<'a, N: NodeHost> RecipeMaker<'a, N> {
     pub fn new(
         reader: &'a ChunkReader<'a, N>,
-        sources: &'a [ChunkList],
+        sources: &'a [Arc<GrowingList>],
         original_bytes: u64,
     ) -> Self {
-        let feed = |source: &'a ChunkList| {
-            let read = |at: usize| reader.read(&source.chunks()[at]).boxed();
-            stream::iter(0..source.chunks().len()).map(read).buffered(READ_AHEAD).boxed()
+        let feed = |source: &'a Arc<GrowingList>| {
+            let listed = stream::unfold(0, move |position| {
+                source.chunk(position).map(move |listed| Some((listed?, position + 1)))
+            });
+            let read = move |listed: ListedChunk| async move { reader.read(&listed).await }.boxed();
+            listed.boxed().map(read).buffered(READ_AHEAD).boxed()
         };
-        let source_bytes: Vec<_> = sources.iter().map(ChunkList::bytes).collect();
 
         Self {
             node: reader.node,
             feeds: sources.iter().map(feed).collect(),
-            matcher: Matcher::new(&source_bytes),
+            matcher: Matcher::new(sources.len(), original_bytes),
             sizes: Vec::new(),
             recipe_bytes: 0,
             recipe_bytes_max: rest_bytes_max(original_bytes),
@@ -111,6 +117,12 @@ impl<'a, N: NodeHost> RecipeMaker<'a, N> {
         self.recipe_bytes
     }
 
+    /// Whether deriving still looks worth it, judged by the part of the original that has recipes.
+    pub fn is_promising(&self) -> bool {
+        let bytes = self.sizes.iter().map(|size| u64::from(size.chunk_bytes)).sum();
+        self.recipe_bytes <= rest_bytes_max(bytes).max(HEADER_BYTES_MAX)
+    }
+
     /// The recipes that are in no segment yet, as the last one.
     pub fn flush(&mut self) -> Option<Bytes> {
         self.segment_recipes = 0;
@@ -122,8 +134,10 @@ impl<'a, N: NodeHost> RecipeMaker<'a, N> {
         let mut search = ChunkSearch::new(chunk);
         while !search.is_done() {
             while let Some(source) = self.matcher.hungry_source() {
-                let bytes = self.feeds[source].try_next().await?.ok_or_else(aborted)?;
-                self.matcher.feed(source, &bytes);
+                match self.feeds[source].try_next().await? {
+                    Some(bytes) => self.matcher.feed(source, &bytes),
+                    None => self.matcher.end(source),
+                }
             }
 
             let mut matcher = std::mem::take(&mut self.matcher);

@@ -178,14 +178,14 @@ pub(crate) fn cluster_fingerprint(host: &impl NodeHost) -> ClusterFingerprint {
 }
 
 /// The state of a node and its disks.
-type DiskReport = (NodeId, NodeState, u64, u64);
+pub type DiskReport = (NodeId, NodeState, u64, u64);
 
 fn disk_report(node: &ClusterNode) -> DiskReport {
     (node.id, node.state, node.damaged, node.dirs_generation)
 }
 
 /// Disk reports of a layout's nodes.
-pub(crate) fn disk_reports_in(host: &impl NodeHost, layout: &Layout) -> Vec<DiskReport> {
+pub fn disk_reports_in(host: &impl NodeHost, layout: &Layout) -> Vec<DiskReport> {
     host.cluster_view()
         .nodes
         .iter()

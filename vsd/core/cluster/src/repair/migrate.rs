@@ -522,7 +522,10 @@ impl<S: NodeHost> Migration<'_, S> {
         let (placed, members) = encoded.ok_or_else(encoding_failed)?;
 
         let places = self.layout.nodes_for(&placed.key, placed.width);
-        let terms = PutTerms { log_index: self.context.log_index, frees_space: self.frees_space };
+        let terms = PutTerms {
+            frees_space: self.frees_space,
+            ..PutTerms::at_index(self.context.log_index)
+        };
         let write = |(place, node): (usize, NodeId)| {
             let member = placed.member_at(place);
             self.write_member(node, placed.members[member], members[member].clone(), terms).boxed()

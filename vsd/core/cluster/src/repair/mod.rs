@@ -36,6 +36,6 @@ pub(crate) mod term_state;
 mod tiering;
 pub mod verify;
 
-pub use cluster_state::{ChunkReport, MisplacedReplicas};
+pub use cluster_state::{ChunkReport, DiskReport, MisplacedReplicas, disk_reports_in};
 pub use executor::Repairer;
 pub use status::{ActionTarget, JobProgress, OperatorAction, RepairStatus, WorkState};

@@ -5,6 +5,8 @@
 //!   after every replica of the other tracks was read and verified.
 //! - Only the recipes are written, so this works on a full disk.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 use futures::FutureExt;
 use vs_core::{
@@ -94,7 +96,8 @@ impl<'a, S: NodeHost> Migration<'a, S> {
         sources: &[ChunkList],
     ) -> Result<(Vec<RecipeSize>, Track), MigrationError> {
         let mut builder = TrackBuilder::new(empty_rest_track(), self.ballot, self.pending.scheme);
-        let mut maker = RecipeMaker::new(reader, sources, original.bytes());
+        let sources: Vec<_> = sources.iter().map(|list| Arc::new(list.clone().into())).collect();
+        let mut maker = RecipeMaker::new(reader, &sources, original.bytes());
 
         for listed in original.chunks() {
             let recipes = maker.push(reader.read(listed).await?).await?;
@@ -129,12 +132,15 @@ impl<'a, S: NodeHost> Migration<'a, S> {
         sizes: &[RecipeSize],
         original: &Track,
     ) -> Result<ProvenOriginal, MigrationError> {
-        let mut proof = Proof::new(reader, ingredients, sizes);
+        let mut proof = Proof::new(reader, ingredients.sources.len(), None);
 
-        while let Some(bytes) = proof.step().await? {
-            self.count_read(bytes).await?;
+        for step in sizes.chunks(proof.step_chunks()) {
+            proof.step(ingredients, step).await?;
+            for size in step {
+                self.count_read(size.chunk_bytes).await?;
+            }
         }
-        Ok(proof.finish(original.sha256)?)
+        Ok(proof.finish().prove(original.sha256, None)?)
     }
 
     /// One of the passes has handled this many bytes of the original.

@@ -10,6 +10,7 @@
 
 pub(crate) mod compact;
 pub(crate) mod job;
+pub(crate) mod new_chunks;
 pub(crate) mod recheck;
 pub(crate) mod scrub;
 pub(crate) mod state;

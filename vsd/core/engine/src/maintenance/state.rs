@@ -3,6 +3,7 @@
 //! Invariants:
 //! - Scrubbing and compaction take turns when both are due, each at its own rate.
 //! - Chunks that are listed as damaged are read again before anything else, at the scrub rate.
+//! - New chunks are scrubbed before those of a pass, unless that pass would end too late.
 //! - A superblock that holds an unreadable chunk stays until the chunk is repaired.
 
 use std::{
@@ -15,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     compact::{CompactionCheckpoint, CompactionConfig, CompactionReport, CompactionScheduler},
     job::{MaintenanceAction, RunState},
+    new_chunks::NewChunks,
     recheck::RecheckSchedule,
     scrub::{ScrubCheckpoint, ScrubConfig, ScrubReport, ScrubScheduler, check_cost},
 };
@@ -59,15 +61,19 @@ pub struct MaintenanceCheckpoint {
     saved_at_ms: u64,
     scrub: ScrubCheckpoint,
     compact: CompactionCheckpoint,
+    /// The sequence number up to which new chunks were scrubbed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    hashed_until: Option<u64>,
 }
 
 impl MaintenanceCheckpoint {
-    fn of(scrub: &ScrubScheduler, compact: &CompactionScheduler, wall_ms: u64) -> Self {
+    fn of(state: &MaintenanceState, wall_ms: u64) -> Self {
         Self {
             format: FORMAT,
             saved_at_ms: wall_ms,
-            scrub: scrub.checkpoint().clone(),
-            compact: compact.checkpoint().clone(),
+            scrub: state.scrub.checkpoint().clone(),
+            compact: state.compact.checkpoint().clone(),
+            hashed_until: state.new_chunks.hashed_until(),
         }
     }
 
@@ -96,6 +102,7 @@ impl MaintenanceCheckpoint {
 pub enum MaintenanceStep {
     ListSuspects,
     RecheckChunk(ChunkKey),
+    ScrubNewChunk,
     ScrubChunk,
     Compact,
     Save,
@@ -106,6 +113,7 @@ pub enum MaintenanceStep {
 pub struct MaintenanceState {
     config: MaintenanceConfig,
     pub scrub: ScrubScheduler,
+    pub(crate) new_chunks: NewChunks,
     pub(crate) scrub_pace: TokenBucket,
     pub(crate) scrub_meter: ThroughputMeter,
     pub(crate) compact: CompactionScheduler,
@@ -191,11 +199,13 @@ impl MaintenanceState {
         damaged: Vec<ChunkKey>,
         wall_ms: u64,
     ) -> Self {
+        let hashed_until = checkpoint.as_ref().and_then(|checkpoint| checkpoint.hashed_until);
         let (scrub, compact) =
             MaintenanceCheckpoint::restore(checkpoint, wall_ms, config.scrub, config.compact);
         Self {
             config,
             scrub,
+            new_chunks: NewChunks::new(hashed_until),
             scrub_pace: TokenBucket::new(config.scrub.bytes_per_s, config.burst_bytes),
             scrub_meter: ThroughputMeter::default(),
             compact,
@@ -351,7 +361,7 @@ impl MaintenanceState {
             self.scrub.begin(wall_ms);
             self.scrub_meter.restart(now);
         }
-        let scrub_wait = self.scrub_wait(now, cost);
+        let (scrub_step, scrub_wait) = self.next_scrub_step(now, cost);
 
         // Chunks that are listed as damaged come before both jobs.
         let recheck_wait = match (self.suspects.front(), self.rechecks.wait(now, listed)) {
@@ -368,13 +378,9 @@ impl MaintenanceState {
             // Both are due, so they take turns.
             (true, true) => {
                 self.compact_next = !self.compact_next;
-                Ok(if self.compact_next {
-                    MaintenanceStep::Compact
-                } else {
-                    MaintenanceStep::ScrubChunk
-                })
+                Ok(if self.compact_next { MaintenanceStep::Compact } else { scrub_step })
             }
-            (true, false) => Ok(MaintenanceStep::ScrubChunk),
+            (true, false) => Ok(scrub_step),
             (false, true) => Ok(MaintenanceStep::Compact),
             (false, false) => {
                 let save_wait = self.save_at.saturating_sub(now);
@@ -383,7 +389,19 @@ impl MaintenanceState {
         }
     }
 
-    /// How long until the scrub continues or starts.
+    /// What the scrub does next, and how long until then.
+    fn next_scrub_step(&mut self, now: Duration, cost: u64) -> (MaintenanceStep, Duration) {
+        let is_pass_late = self.scrub.bytes_per_s(cost) > self.config.scrub.bytes_per_s;
+        let is_paused = self.scrub.state() == RunState::Paused;
+        if self.new_chunks.due().is_none() || is_pass_late || is_paused {
+            return (MaintenanceStep::ScrubChunk, self.scrub_wait(now, cost));
+        }
+
+        self.scrub_pace.set_rate(now, self.config.scrub.bytes_per_s);
+        (MaintenanceStep::ScrubNewChunk, self.scrub_pace.time_to_ready(now))
+    }
+
+    /// How long until the pass continues or starts.
     fn scrub_wait(&mut self, now: Duration, cost: u64) -> Duration {
         match self.scrub.state() {
             RunState::Running => {
@@ -428,9 +446,23 @@ impl MaintenanceState {
         let is_damaged = matches!(checked, Err(ChunkReadError::Corrupt { .. }));
         self.scrub.looked_at(key, bytes, is_damaged);
 
-        let Some(bytes) = bytes.map(u64::from) else { return };
+        if let Some(bytes) = bytes {
+            self.scrub_meter.add(now, bytes.into());
+            self.count_check(now, bytes, checked);
+        }
+    }
+
+    /// Counts a check of a chunk, in a pass or outside of one.
+    pub(crate) fn count_check(
+        &mut self,
+        now: Duration,
+        bytes: u32,
+        checked: &Result<u32, ChunkReadError>,
+    ) {
+        let bytes = u64::from(bytes);
+        let is_damaged = matches!(checked, Err(ChunkReadError::Corrupt { .. }));
         self.scrub_pace.consume(now, check_cost(1, bytes));
-        self.scrub_meter.add(now, bytes);
+
         self.counts.scrubbed_chunks += 1;
         self.counts.scrubbed_bytes += bytes;
         self.counts.scrub_damaged += u64::from(is_damaged);
@@ -493,7 +525,7 @@ impl MaintenanceState {
         self.scrub.tick(now);
         self.compact.tick(now);
         self.postpone_save(now);
-        MaintenanceCheckpoint::of(&self.scrub, &self.compact, wall_ms)
+        MaintenanceCheckpoint::of(self, wall_ms)
     }
 
     pub(crate) fn postpone_save(&mut self, now: Duration) {

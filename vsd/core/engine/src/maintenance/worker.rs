@@ -10,7 +10,7 @@
 mod tests;
 
 use std::{
-    collections::{BTreeSet, VecDeque},
+    collections::{BTreeMap, BTreeSet, VecDeque},
     time::Duration,
 };
 
@@ -32,6 +32,8 @@ use crate::storage::{
 
 /// Keys read from the index at a time.
 const KEY_BATCH: usize = 256;
+/// The same for new chunks, for which the whole index is gone through.
+const NEW_KEY_BATCH: usize = 4_096;
 /// The most damaged chunks that are remembered across a restart and reported.
 const DAMAGED_MAX: usize = 1_000;
 
@@ -104,6 +106,8 @@ struct Runner<D: Disk> {
     /// The next chunks to scrub, in order. They follow `after`.
     keys: VecDeque<ChunkKey>,
     after: Option<ChunkKey>,
+    /// The next new chunks to scrub, by their sequence numbers.
+    new_keys: BTreeMap<u64, ChunkKey>,
     compaction: Option<Compaction<D>>,
     /// The unreadable chunks for which an event was sent.
     reported: BTreeSet<ChunkKey>,
@@ -111,18 +115,27 @@ struct Runner<D: Disk> {
 
 /// Maintains the directory until the host stops.
 pub async fn run_maintenance<W: MaintenanceHost>(host: &W) {
-    let mut runner =
-        Runner { keys: VecDeque::new(), after: None, compaction: None, reported: BTreeSet::new() };
+    let mut runner = Runner {
+        keys: VecDeque::new(),
+        after: None,
+        new_keys: BTreeMap::new(),
+        compaction: None,
+        reported: BTreeSet::new(),
+    };
 
     while !host.is_stopping() {
         let (stats, is_lost) = host.stats();
         let listed = if is_lost { 0 } else { stats.damaged };
+        let newest = host.reader().newest_sequence();
+        host.with_state(|state| state.new_chunks.observe(host.now(), newest));
+
         match host.with_state(|state| state.next_step(host.now(), host.wall_ms(), &stats, listed)) {
             Ok(MaintenanceStep::ListSuspects) => {
                 let listed = host.reader().damaged(None, usize::MAX);
                 host.with_state(|state| state.begin_recheck(host.now(), listed));
             }
             Ok(MaintenanceStep::RecheckChunk(key)) => recheck_chunk(host, key).await,
+            Ok(MaintenanceStep::ScrubNewChunk) => runner.scrub_new_chunk(host).await,
             Ok(MaintenanceStep::ScrubChunk) => runner.scrub_next(host).await,
             Ok(MaintenanceStep::Compact) => runner.compact_next(host).await,
             Ok(MaintenanceStep::Save) => save(host),
@@ -165,15 +178,7 @@ impl<D: Disk + 'static> Runner<D> {
         }
         let Some(key) = self.keys.pop_front() else { return end_pass(host, position) };
 
-        let bytes = host.reader().chunk_bytes(&key);
-        let checked = host.read_chunks(|reader| reader.check(&key)).await;
-        let bytes = bytes.filter(|_| !matches!(checked, Err(ChunkReadError::NotFound)));
-        if let (Err(error), Some(_)) = (&checked, bytes)
-            && self.reported.len() < DAMAGED_MAX
-            && self.reported.insert(key)
-        {
-            host.on_event(MaintenanceEvent::ChunkUnreadable(&key, error));
-        }
+        let (bytes, checked) = self.check(host, key).await;
 
         // An operator may have stopped or restarted the pass during the read.
         let is_current = host.with_state(|state| {
@@ -188,6 +193,44 @@ impl<D: Disk + 'static> Runner<D> {
         } else {
             self.keys.clear();
         }
+    }
+
+    /// Checks the oldest chunk that was not scrubbed since it was written.
+    async fn scrub_new_chunk<W: MaintenanceHost<Disk = D>>(&mut self, host: &W) {
+        let Some(due) = host.with_state(|state| state.new_chunks.due()) else { return };
+        if self.new_keys.is_empty() {
+            self.new_keys = host.reader().written_in(&due, NEW_KEY_BATCH);
+        }
+        let Some((sequence, key)) = self.new_keys.pop_first() else {
+            return host.with_state(|state| state.new_chunks.record_hashed_until(*due.end()));
+        };
+
+        let (bytes, checked) = self.check(host, key).await;
+        host.with_state(|state| {
+            state.new_chunks.record_hashed_until(sequence);
+            if let Some(bytes) = bytes {
+                state.count_check(host.now(), bytes, &checked);
+            }
+        });
+    }
+
+    /// Reads and hashes a chunk. Returns its length, unless it was deleted, and the result.
+    async fn check<W: MaintenanceHost<Disk = D>>(
+        &mut self,
+        host: &W,
+        key: ChunkKey,
+    ) -> (Option<u32>, Result<u32, ChunkReadError>) {
+        let bytes = host.reader().chunk_bytes(&key);
+        let checked = host.read_chunks(|reader| reader.check(&key)).await;
+        let bytes = bytes.filter(|_| !matches!(checked, Err(ChunkReadError::NotFound)));
+
+        if let (Err(error), Some(_)) = (&checked, bytes)
+            && self.reported.len() < DAMAGED_MAX
+            && self.reported.insert(key)
+        {
+            host.on_event(MaintenanceEvent::ChunkUnreadable(&key, error));
+        }
+        (bytes, checked)
     }
 
     /// Continues the current superblock, or selects the next one.

@@ -1,7 +1,8 @@
-//! Chunks that the engine stores. Their bytes were checked against their hash.
+//! Chunks that the engine stores. Their bytes were checked against their name.
 
 use bytes::Bytes;
 use vs_core::{
+    crc::Crc,
     hash::{ChunkHash, Hash},
     id::AssetId,
     limit::CHUNK_BYTES_MAX,
@@ -15,7 +16,7 @@ pub struct ChunkKey {
     pub asset: AssetId,
 }
 
-/// Bytes that match their hash. Only hashing creates one, so the writer thread never has to hash.
+/// Bytes that match their hash. Only a check creates one, so the writer thread never has to check.
 #[derive(Clone, Debug)]
 pub struct VerifiedChunk {
     hash: ChunkHash,
@@ -32,6 +33,8 @@ pub enum InvalidChunk {
     TooLong,
     #[error("the bytes hash to {actual}")]
     Mismatch { actual: ChunkHash },
+    #[error("the bytes do not match their CRC-32C")]
+    WrongCrc,
 }
 
 impl VerifiedChunk {
@@ -40,18 +43,38 @@ impl VerifiedChunk {
     /// # Errors
     /// When the length is invalid or the hash differs.
     pub fn verify(bytes: Bytes, name: ChunkHash) -> Result<Self, InvalidChunk> {
-        if bytes.is_empty() {
-            return Err(InvalidChunk::Empty);
-        }
-        if bytes.len() > CHUNK_BYTES_MAX {
-            return Err(InvalidChunk::TooLong);
-        }
+        check_length(&bytes)?;
 
         let actual = Hash::of(&bytes);
         if actual != name {
             return Err(InvalidChunk::Mismatch { actual });
         }
         Ok(Self { hash: name, crc: crc32c::crc32c(&bytes), bytes })
+    }
+
+    /// Compares `bytes` with the CRC-32C that their sender took before it hashed them to `name`.
+    ///
+    /// # Errors
+    /// When the length is invalid or the checksum differs.
+    pub fn verify_crc(bytes: Bytes, name: ChunkHash, crc: Crc) -> Result<Self, InvalidChunk> {
+        check_length(&bytes)?;
+
+        let actual = Crc::of(&bytes);
+        if actual != crc {
+            return Err(InvalidChunk::WrongCrc);
+        }
+        Ok(Self { hash: name, crc: actual.0, bytes })
+    }
+
+    /// Checks a chunk that was sent to this node: by its CRC-32C if one came with it.
+    ///
+    /// # Errors
+    /// Those of [`Self::verify`] and [`Self::verify_crc`].
+    pub fn receive(bytes: Bytes, name: ChunkHash, crc: Option<Crc>) -> Result<Self, InvalidChunk> {
+        match crc {
+            Some(crc) => Self::verify_crc(bytes, name, crc),
+            None => Self::verify(bytes, name),
+        }
     }
 
     #[must_use]
@@ -71,5 +94,13 @@ impl VerifiedChunk {
 
     pub fn length(&self) -> u32 {
         u32::try_from(self.bytes.len()).expect("a verified chunk is at most 2 MiB")
+    }
+}
+
+fn check_length(bytes: &[u8]) -> Result<(), InvalidChunk> {
+    match bytes.len() {
+        0 => Err(InvalidChunk::Empty),
+        1..=CHUNK_BYTES_MAX => Ok(()),
+        _ => Err(InvalidChunk::TooLong),
     }
 }

@@ -81,6 +81,7 @@ pub(crate) struct Index {
     runs: Vec<Run>,
     chunks: u64,
     payload_bytes: u64,
+    newest_sequence: u64,
 }
 
 impl Index {
@@ -93,6 +94,7 @@ impl Index {
         Self {
             chunks: entries.len() as u64,
             payload_bytes,
+            newest_sequence: entries.iter().map(|entry| entry.sequence).max().unwrap_or(0),
             memtable: BTreeMap::new(),
             runs: vec![Arc::new(entries)],
         }
@@ -120,6 +122,7 @@ impl Index {
             self.payload_bytes += u64::from(entry.location.payload_bytes());
         }
 
+        self.newest_sequence = self.newest_sequence.max(entry.sequence);
         self.memtable.insert(entry.key, entry);
         replaced
     }
@@ -199,6 +202,16 @@ impl Index {
             }
         }
         keys
+    }
+
+    pub(crate) fn newest_sequence(&self) -> u64 {
+        self.newest_sequence
+    }
+
+    /// All entries, also hidden ones. They can be gone through without the lock of the index.
+    pub(crate) fn all_entries(&self) -> Vec<Run> {
+        let unsealed = Arc::new(self.memtable.values().copied().collect());
+        self.runs.iter().cloned().chain([unsealed]).collect()
     }
 
     pub(crate) fn chunks(&self) -> u64 {

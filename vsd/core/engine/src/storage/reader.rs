@@ -1,7 +1,7 @@
 //! Read access to a chunk directory, in parallel to its single writer.
 
 use std::{
-    collections::{BTreeSet, HashSet},
+    collections::{BTreeMap, BTreeSet, HashSet},
     io,
     ops::{Bound, RangeInclusive},
     sync::{
@@ -433,6 +433,32 @@ impl<D: Disk> EngineReader<D> {
         max: usize,
     ) -> Vec<ChunkKey> {
         self.0.state().index.list(leading, after, max)
+    }
+
+    /// The sequence number of the last record that was written.
+    pub(crate) fn newest_sequence(&self) -> u64 {
+        self.0.state().index.newest_sequence()
+    }
+
+    /// The first `max` chunks that were written with these sequence numbers, by those numbers. Some
+    /// may have been deleted since. This goes through the whole index.
+    pub(crate) fn written_in(
+        &self,
+        sequences: &RangeInclusive<u64>,
+        max: usize,
+    ) -> BTreeMap<u64, ChunkKey> {
+        let runs = self.0.state().index.all_entries();
+
+        let mut first = BTreeMap::new();
+        for entry in runs.iter().flat_map(|run| run.iter()) {
+            if sequences.contains(&entry.sequence) && !entry.is_tombstone() {
+                first.insert(entry.sequence, entry.key);
+            }
+            if first.len() > max {
+                first.pop_last();
+            }
+        }
+        first
     }
 
     /// Up to `max` damaged chunks after `after`, in order. At most 100,000 are remembered.

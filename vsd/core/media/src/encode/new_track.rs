@@ -3,7 +3,7 @@
 use std::{
     pin::pin,
     sync::{
-        Arc, Mutex,
+        Arc,
         atomic::{AtomicU64, Ordering::Relaxed},
     },
     time::Duration,
@@ -26,7 +26,7 @@ use crate::{
     upload::{
         host::{TrackHost, UploadEvent},
         sidecar::{Sidecar, sidecar_tracks},
-        writer::{ChunkedSegment, TrackWriter},
+        writer::{ChunkedSegment, ReplicaCheck, TrackWriter, WriteTarget},
     },
 };
 
@@ -81,15 +81,8 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
         let asset = state.view().asset(id).map_err(Unavailable::from)?.ok_or_else(gone)?;
         let layout = state.view().layout(epoch).map_err(Unavailable::from)?.ok_or_else(gone)?;
 
-        let writer = TrackWriter {
-            host,
-            asset: id,
-            version,
-            ballot,
-            scheme,
-            layout,
-            committed: Mutex::default(),
-        };
+        let target = WriteTarget { asset: id, version, ballot, scheme, layout };
+        let writer = TrackWriter::new(host, target, ReplicaCheck::Sha256);
         Ok(Self { asset, writer, bytes_done: Arc::default(), bytes_total: 0.into() })
     }
 
@@ -107,8 +100,8 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
         writing: impl Future<Output = Result<Track, Failure>>,
     ) -> Result<(), Failure> {
         let track = Box::new(self.while_leased(writing).await?);
-        let asset = self.writer.asset;
-        let version = self.writer.version;
+        let asset = self.writer.target.asset;
+        let version = self.writer.target.version;
         self.propose(Command::TrackCommit { asset, version, track }).await
     }
 
@@ -127,8 +120,8 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
         loop {
             let bytes_total = self.bytes_total.load(Relaxed);
             let renew = Command::TrackRenew {
-                asset: self.writer.asset,
-                version: self.writer.version,
+                asset: self.writer.target.asset,
+                version: self.writer.target.version,
                 bytes_done: self.bytes_done.load(Relaxed).min(bytes_total),
                 bytes_total,
             };
@@ -143,8 +136,11 @@ impl<'a, N: NodeHost> NewTrack<'a, N> {
 
     /// Drops the pending version. With a failure, the job ends too.
     pub(crate) async fn abort(&self, failure: Option<String>) {
-        let abort =
-            Command::TrackAbort { asset: self.writer.asset, version: self.writer.version, failure };
+        let abort = Command::TrackAbort {
+            asset: self.writer.target.asset,
+            version: self.writer.target.version,
+            failure,
+        };
         // If this fails, the version is dropped when its lease expires.
         let _ = self.propose(abort).await;
     }

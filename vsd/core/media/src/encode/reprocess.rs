@@ -7,7 +7,7 @@
 //! has the same bytes, or after the original was derived or stored again with the right SHA-256.
 
 use std::sync::{
-    Arc, Mutex,
+    Arc,
     atomic::{AtomicU64, Ordering::Relaxed},
 };
 
@@ -37,9 +37,9 @@ use crate::upload::{
     convert::{Conversion, Interruption, Until},
     host::{MediaHost, UploadEvent},
     index::index_commands,
-    original::{Derivation, OriginalFile},
+    original::{Derivation, ExpectedFile, OriginalFile, ProofMethod},
     truncation::check_end,
-    writer::TrackWriter,
+    writer::{ReplicaCheck, TrackWriter},
 };
 
 /// Opens the originals of stored videos for ffmpeg.
@@ -84,16 +84,7 @@ pub(super) async fn reprocess<N: NodeHost>(
     new.bytes_total.store(original.bytes, Relaxed);
 
     let host = originals.open(&new.asset, new.bytes_done.clone()).await?;
-    let TrackWriter { asset, version, ballot, scheme, ref layout, .. } = new.writer;
-    let writer = TrackWriter {
-        host: &host,
-        asset,
-        version,
-        ballot,
-        scheme,
-        layout: layout.clone(),
-        committed: Mutex::default(),
-    };
+    let writer = TrackWriter::new(&host, new.writer.target.clone(), ReplicaCheck::Sha256);
 
     let scope = if kind == JobKind::Probe { Scope::Faulty } else { Scope::All };
     let revision = Revision { asset: &new.asset, scope };
@@ -150,10 +141,10 @@ async fn make_tracks<W: MediaHost>(
         check_all_replicas(writer, &tracks).await?;
     }
 
-    let mut commands = index_commands(writer.asset, &conversion.made);
+    let mut commands = index_commands(writer.target.asset, &conversion.made);
     commands.push(Command::TracksReplace(Box::new(TrackReplacement {
-        asset: writer.asset,
-        version: writer.version,
+        asset: writer.target.asset,
+        version: writer.target.version,
         source: revision.source(&conversion),
         renditions: revision.missing_renditions(&tracks),
         tracks,
@@ -178,7 +169,7 @@ async fn check_all_replicas<W: MediaHost>(
 
     for track in tracks.iter().filter(|track| writer.has_committed(&track.name)) {
         for no in 0..track.parts.len() {
-            let part = view.verified_part(writer.asset, writer.version, track, no);
+            let part = view.verified_part(writer.target.asset, writer.target.version, track, no);
             let part = part.map_err(Unavailable::from)?;
             let mut misplaced = part.iter().flat_map(|part| &part.misplaced);
             if misplaced.any(|replica| replica.handoff.is_none()) {
@@ -202,13 +193,19 @@ async fn replace_original<W: MediaHost>(
     old: &Track,
     conversion: &Conversion,
 ) -> Result<Replaced, Failure> {
-    let file = OriginalFile { writer, container: &old.codec, sha256: old.sha256, bytes: old.bytes };
+    let file = OriginalFile { writer, bytes: old.bytes, method: ProofMethod::Sha256 };
     let made = conversion.tracks_with(&[]);
 
     let is_on =
         is_deriving_on(&writer.host.node().local_state().view()).map_err(Unavailable::from)?;
     if is_on && expected_saving(old.bytes, &made).is_some() {
-        match file.derive(&sources_among(&made)).boxed().await {
+        let sources = sources_among(&made);
+        let expected = ExpectedFile { container: &old.codec, sha256: old.sha256, received: None };
+        let deriving = async {
+            let recipes = file.make_recipes(&sources).await?;
+            file.commit_recipes(recipes, &sources, expected).await
+        };
+        match deriving.boxed().await {
             Ok(Derivation { original, rest }) => {
                 return Ok(Replaced { original, rest: Some(rest) });
             }
@@ -217,7 +214,7 @@ async fn replace_original<W: MediaHost>(
         }
     }
 
-    let original = file.store().boxed().await?;
+    let original = file.store(&old.codec).boxed().await?;
     if original.sha256 != old.sha256 {
         return Err(Failure::new(
             ErrorCode::Integrity,

@@ -95,7 +95,10 @@ impl Revision<'_> {
             replaceable(&new.name)
                 .is_some_and(|old| new.duration_us + LENGTH_TOLERANCE_US < old.duration_us)
         };
-        let shorter = conversion.made.iter().map(|made| &made.track).find(is_shorter)?;
+        // Earlier releases have copied the frames behind the end of a cut.
+        let uncut =
+            conversion.made.iter().filter(|it| !conversion.cut_streams.contains(&it.stream));
+        let shorter = uncut.map(|made| &made.track).find(is_shorter)?;
         Some(format!("the new track {} is shorter than the old one", shorter.name))
     }
 

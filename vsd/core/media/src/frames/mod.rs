@@ -4,6 +4,7 @@
 
 pub mod flv;
 mod frame;
+pub(crate) mod init_edit;
 pub mod mp4;
 
 pub use frame::{Frame, FrameKind, Input, unsupported};

@@ -166,10 +166,15 @@ impl Track {
         let tkhd = table(b"tkhd", &[&identity[..], &IDENTITY_MATRIX, &self.size].concat());
         let edts = match self.delay {
             0 => Vec::new(),
-            delay => boxed(b"edts", &[&table(b"elst", &[0, 1, 0, delay, ONE])]),
+            delay => boxed(b"edts", &[&delay_edit(delay)]),
         };
         boxed(b"trak", &[&tkhd, &edts, &boxed(b"mdia", &[&mdhd, &hdlr, &minf])])
     }
+}
+
+/// An `elst` with one edit without an end, which takes this many ticks from all times.
+pub(super) fn delay_edit(delay: u32) -> Vec<u8> {
+    table(b"elst", &[0, 1, 0, delay, ONE])
 }
 
 /// The descriptors of ISO/IEC 14496-1 around the configuration of AAC.
@@ -215,7 +220,17 @@ pub struct TimedSample<'a> {
 
 /// A fragment of pictures, of which the first is decoded at the tick `start`.
 pub fn timed_video_fragment(timescale: u32, start: u64, samples: &[TimedSample<'_>]) -> Vec<u8> {
-    write_fragment(VIDEO_TRACK, to_us(start, timescale), start, samples)
+    marked_video_fragment(timescale, start, samples, &[])
+}
+
+/// The same with a further box at the end of its `moof`.
+pub(crate) fn marked_video_fragment(
+    timescale: u32,
+    start: u64,
+    samples: &[TimedSample<'_>],
+    mark: &[u8],
+) -> Vec<u8> {
+    write_fragment(VIDEO_TRACK, to_us(start, timescale), start, samples, mark)
 }
 
 /// It is empty without frames.
@@ -238,10 +253,18 @@ fn fragment(
         first.time_us,
         to_ticks(first.time_us, timescale),
         &Vec::from_iter(samples),
+        &[],
     )
 }
 
-fn write_fragment(track: u32, start_us: u64, start: u64, frames: &[TimedSample<'_>]) -> Vec<u8> {
+/// `last_box` is written at the end of the `moof`.
+fn write_fragment(
+    track: u32,
+    start_us: u64,
+    start: u64,
+    frames: &[TimedSample<'_>],
+    last_box: &[u8],
+) -> Vec<u8> {
     const BASE_IS_MOOF: u32 = 0x2_0000;
     const HAS_OFFSET_AND_ALL_COLUMNS: u32 = 0xf01;
     const INDEPENDENT: u32 = 0x0200_0000;
@@ -263,14 +286,15 @@ fn write_fragment(track: u32, start_us: u64, start: u64, frames: &[TimedSample<'
     let moof = |data_at: usize| {
         let head =
             words(&[VERSION_1 | HAS_OFFSET_AND_ALL_COLUMNS, word(frames.len()), word(data_at)]);
-        boxed(b"moof", &[&mfhd, &boxed(b"traf", &[&tfhd, &tfdt, &boxed(b"trun", &[&head, &rows])])])
+        let traf = boxed(b"traf", &[&tfhd, &tfdt, &boxed(b"trun", &[&head, &rows])]);
+        boxed(b"moof", &[&mfhd, &traf, last_box])
     };
 
     let samples: Vec<_> = frames.iter().map(|frame| frame.data).collect();
     [moof(moof(0).len() + HEADER_BYTES), boxed(b"mdat", &samples)].concat()
 }
 
-fn boxed(kind: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
+pub(super) fn boxed(kind: &[u8; 4], parts: &[&[u8]]) -> Vec<u8> {
     let length = 8 + parts.iter().map(|part| part.len()).sum::<usize>();
     let mut whole = Vec::with_capacity(length);
     whole.put_u32(word(length));

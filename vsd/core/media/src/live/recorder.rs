@@ -217,7 +217,7 @@ impl Recorder {
             let (group, members) = encoded.ok_or_else(encoding_failed)?;
 
             let misplaced = self
-                .persist(node, || store_group(node, id, &group, &members, &self.layout))
+                .persist(node, || store_group(node, id, &group, &members, None, &self.layout))
                 .await
                 .map_err(explain_full_disks)?;
             slice.misplaced.extend(misplaced);

@@ -3,8 +3,9 @@
 //! A track that cannot be copied is trimmed or transcoded in the next pass. If ffmpeg itself fails,
 //! the tracks of its pass are halved until the one that causes it is alone.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
+use futures::FutureExt;
 use vs_core::{
     error::Failure,
     manifest::{Track, TrackKind},
@@ -14,7 +15,8 @@ use vsd_core_state::meta::table::SourceInfo;
 
 use super::{
     cutter::TrackError,
-    host::{MediaHost, ProcessError, UploadEvent, unless_cancelled},
+    find_trim::{TrimError, find_trim},
+    host::{MediaHost, ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
     pass::{MadeTrack, PassError, run_pass},
     track_plan::{MediaPlan, TrackPlan},
     writer::TrackWriter,
@@ -53,6 +55,8 @@ pub(crate) struct Conversion {
     pub(crate) made: Vec<MadeTrack>,
     /// Streams that did not become a track, and why.
     pub(crate) lost: Vec<(TrackPlan, String)>,
+    /// Streams of which an edit list hides frames.
+    pub(crate) cut_streams: Vec<usize>,
     pub(crate) had_read_errors: bool,
     /// ffmpeg was killed, or took too long, in some pass.
     pub(crate) was_stopped: bool,
@@ -71,9 +75,25 @@ impl Conversion {
             restarts: 0,
             made: Vec::new(),
             lost: Vec::new(),
+            cut_streams: Vec::new(),
             had_read_errors: false,
             was_stopped: false,
         }
+    }
+
+    /// Tells the host that the passes begin.
+    pub(crate) fn report_start<W: MediaHost>(&self, writer: &TrackWriter<'_, W>) {
+        writer.report_stage(ProcessingStage::Segmenting {
+            duration_ms: self.media.source.duration_us / 1_000,
+            tracks: self.media.tracks.len(),
+        });
+    }
+
+    /// The tracks that the passes which are left are to make, in the order of their streams.
+    pub(crate) fn planned_tracks(&self) -> Vec<Track> {
+        let mut plans: Vec<_> = self.passes.iter().flatten().collect();
+        plans.sort_by_key(|plan| plan.stream);
+        plans.into_iter().map(|plan| plan.track.clone()).collect()
     }
 
     /// Runs the passes that are left, until each track is made or lost.
@@ -92,6 +112,13 @@ impl Conversion {
             }
             if tracks.iter().any(|plan| writer.has_committed(&plan.track.name)) {
                 return Err(Interruption::NewBallot);
+            }
+
+            if let Some(at) = tracks.iter().position(TrackPlan::needs_trim) {
+                tracks[at] = self.with_trim(host, tracks[at].clone()).boxed().await?;
+                self.passes.pop();
+                self.passes.push(tracks);
+                continue;
             }
 
             // `next` are the passes that take the place of this one.
@@ -156,6 +183,40 @@ impl Conversion {
         Ok(())
     }
 
+    /// The plan of a video with its trim, or else the one that transcodes it.
+    async fn with_trim(
+        &mut self,
+        host: &impl MediaHost,
+        plan: TrackPlan,
+    ) -> Result<TrackPlan, Interruption> {
+        let why = match find_trim(host, &plan).await {
+            Ok(trim) => {
+                if let Some(note) = trim.cut.note() {
+                    self.media.set_note(plan.stream, &note);
+                }
+                if !trim.cut.keeps_all() {
+                    self.cut_streams.push(plan.stream);
+                }
+                return Ok(TrackPlan { trim: Some(Arc::new(trim)), ..plan });
+            }
+            Err(
+                TrimError::Interrupted(failure)
+                | TrimError::Process(ProcessError::NotRunnable(failure)),
+            ) => {
+                return Err(Interruption::Failed(failure));
+            }
+            Err(TrimError::Unfit(why) | TrimError::Process(ProcessError::Failed(why))) => why,
+            Err(TrimError::Process(ProcessError::Killed(why) | ProcessError::TimedOut(why))) => {
+                self.was_stopped = true;
+                why
+            }
+        };
+
+        let transcoded = plan.transcoded();
+        self.announce_fallback(host, &transcoded, &why);
+        Ok(transcoded)
+    }
+
     /// Whether a pass that is left transcodes video.
     pub(crate) fn transcodes_video(&self) -> bool {
         self.passes.iter().flatten().any(TrackPlan::decodes_video)
@@ -217,10 +278,7 @@ impl Conversion {
             let why = error.to_string();
             let next = plan.clone().fallback(error == TrackError::HiddenStart);
             if let Some(next) = next.filter(|_| !matches!(error, TrackError::Unusable(_))) {
-                host.on_event(UploadEvent::Fallback { track, why: &why, means: next.mode });
-                if let Some(note) = next.note() {
-                    self.media.set_note(next.stream, &format!("{note}: {why}"));
-                }
+                self.announce_fallback(host, &next, &why);
                 again.push(next);
             } else {
                 host.on_event(UploadEvent::TrackSkipped { track, why: &why });
@@ -228,5 +286,12 @@ impl Conversion {
             }
         }
         again
+    }
+
+    fn announce_fallback(&mut self, host: &impl MediaHost, next: &TrackPlan, why: &str) {
+        host.on_event(UploadEvent::Fallback { track: &next.track.name, why, means: next.mode });
+        if let Some(note) = next.note() {
+            self.media.set_note(next.stream, &format!("{note}: {why}"));
+        }
     }
 }

@@ -15,6 +15,7 @@ use vs_core::{
 use super::{
     segment::{MediaSegment, SEGMENT_BYTES_MAX, Segmenter},
     track_plan::{ADTS, ConversionMode, MediaPlan, TrackPlan},
+    trim::joiner::Joiner,
 };
 
 /// A track may be longer than the uploaded file by this much, and by this factor.
@@ -54,6 +55,8 @@ pub(crate) struct Cutter<'a> {
     pub(crate) plan: &'a TrackPlan,
     /// Known before the first segment. Subtitles and posters have none.
     pub(crate) init: Bytes,
+    /// Of video that is trimmed. The splitter gets what it makes of ffmpeg's output.
+    joiner: Option<Joiner<'a>>,
     splitter: Splitter,
     segmenter: Segmenter,
     /// Subtitles or a poster, which are one segment.
@@ -80,8 +83,11 @@ impl<'a> Cutter<'a> {
         let still_us_max =
             if file_us == 0 { STILL_US_MAX } else { (file_us + STILL_MARGIN_US).min(STILL_US_MAX) };
 
+        let trim = plan.trim.as_deref().filter(|trim| !trim.cut.keeps_all());
+
         Self {
             plan,
+            joiner: trim.map(|trim| Joiner::new(trim, &plan.codec)),
             init: Bytes::new(),
             splitter: Splitter::default(),
             segmenter: Segmenter::default(),
@@ -112,7 +118,9 @@ impl<'a> Cutter<'a> {
             return Ok(segments);
         }
 
-        for piece in self.splitter.push(bytes).map_err(failed)? {
+        let joined =
+            self.joiner.as_mut().map(|joiner| joiner.push(bytes)).transpose().map_err(failed)?;
+        for piece in self.splitter.push(joined.as_deref().unwrap_or(bytes)).map_err(failed)? {
             match piece {
                 Mp4Piece::Init(init) if self.init.is_empty() => self.init = init,
                 Mp4Piece::Init(_) => return Err(failed("ffmpeg wrote a second MP4 header")),
@@ -139,12 +147,17 @@ impl<'a> Cutter<'a> {
                 fragments: Vec::new(),
             });
         }
+        self.joiner.take().map_or(Ok(()), Joiner::finish).map_err(failed)?;
         std::mem::take(&mut self.splitter).finish().map_err(failed)?;
         self.segmenter.finish().ok_or_else(|| failed("ffmpeg wrote no frames"))
     }
 
     pub(crate) fn buffered_bytes(&self) -> usize {
-        self.splitter.buffered_bytes() + self.segmenter.buffered_bytes() + self.whole.len()
+        let joining = self.joiner.as_ref().map_or(0, Joiner::buffered_bytes);
+        joining
+            + self.splitter.buffered_bytes()
+            + self.segmenter.buffered_bytes()
+            + self.whole.len()
     }
 
     /// Fails if a fragment shows that the track would not play correctly.

@@ -109,6 +109,40 @@ pub fn pass_args(
         .collect()
 }
 
+/// What has to be known of a video stream before it can be [trimmed](super::trim).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Excerpt<'a> {
+    /// A line for each frame.
+    FrameList { stream: usize },
+    /// The first visible frames as MP4, made by an encoder with these arguments.
+    Opening { stream: usize, frames: usize, encoder: &'a str },
+}
+
+impl Excerpt<'_> {
+    /// The arguments from the input on that write it to the first pipe.
+    #[must_use]
+    pub fn args(self, input: &str, version: FfmpegVersion) -> Vec<String> {
+        let (flags, output) = match self {
+            Self::FrameList { stream } => {
+                ("-fflags +genpts", format!("-map 0:{stream} -c copy -f framecrc"))
+            }
+            // The init segment of the copy says how the picture is turned.
+            Self::Opening { stream, frames, encoder } => (
+                "-noautorotate",
+                format!(
+                    "-map 0:{stream} -map_metadata -1 -map_chapters -1 -frames:v {frames} {} \
+                     -enc_time_base 1/90000 -c:v {encoder} {MUXER}",
+                    version.keep_frame_times()
+                ),
+            ),
+        };
+
+        let output = format!("{output} pipe:{FIRST_OUTPUT_FD}");
+        let args = flags.split_whitespace().chain(["-i", input]).chain(output.split_whitespace());
+        args.map(str::to_owned).collect()
+    }
+}
+
 /// The arguments that name the colours of a picture that was tone-mapped.
 pub(crate) const SDR_TAGS: &str = "-colorspace bt709 -color_primaries bt709 -color_trc bt709";
 
@@ -146,7 +180,9 @@ fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> St
     };
 
     match (plan.mode, track.kind) {
-        (ConversionMode::Copy, _) => copy.to_owned(),
+        (ConversionMode::Copy, _) | (ConversionMode::CopyTrimmed, TrackKind::Video) => {
+            copy.to_owned()
+        }
         (ConversionMode::CopyTrimmed, _) => format!("{copy} -copypriorss 0"),
         (_, TrackKind::Video) => {
             let timing = version.keep_frame_times();

@@ -1,5 +1,4 @@
-//! `UploadHost`: what upload processing needs from its node besides the cluster: spool, ffmpeg,
-//! memory and events.
+//! What making tracks needs from its node besides the cluster: the file, ffmpeg, memory and events.
 //!
 //! Implementations make no decisions, and every future may be dropped at any time.
 
@@ -15,7 +14,7 @@ use vs_core::{
 use vsd_core_cluster::{cluster::NodeHost, derive::error::NotDerived};
 
 use super::{
-    sidecar::Sidecar,
+    ffmpeg_args::Excerpt,
     track_plan::{ConversionMode, MediaPlan, TrackPlan},
 };
 
@@ -69,51 +68,15 @@ pub trait MediaHost: TrackHost {
         media: &MediaPlan,
         tracks: &[TrackPlan],
     ) -> impl Future<Output = Result<Self::MediaProcess, Failure>> + Send;
-}
 
-/// What the processing of one upload needs. Its file is in the spool.
-pub trait UploadHost: MediaHost {
-    /// Held while an upload is processed. A node processes few at a time.
-    type UploadSlot: Send;
-    /// Writes the file to the spool again.
-    type SpoolWriter: Send;
-
-    /// Waits until the node may process one more upload.
-    fn acquire_slot(&self) -> impl Future<Output = Self::UploadSlot> + Send;
-
-    /// Makes [`cancelled`](MediaHost::cancelled) complete.
-    fn cancel(&self);
-
-    /// Whether the whole file of this length is durable in the spool. Anything behind its end is
-    /// cut off.
+    /// Starts ffmpeg, which writes this of the file as its only output.
     ///
     /// # Errors
-    /// When the spool cannot be used.
-    fn is_spooled(&self, bytes: u64) -> Result<bool, Failure>;
-
-    /// Whether the spool has room for this many more bytes.
-    ///
-    /// # Errors
-    /// `NoSpace` if it has not.
-    fn check_spool_space(&self, more: u64) -> Result<(), Failure>;
-
-    /// What the client sent with the file.
-    fn read_sidecars(&self) -> impl Future<Output = Result<Vec<Sidecar>, Failure>> + Send;
-
-    /// Creates the file in the spool, and replaces an old one.
-    fn create_spool(&self) -> impl Future<Output = Result<Self::SpoolWriter, Failure>> + Send;
-
-    fn append_spool(
+    /// When it cannot be started. The file is not the reason.
+    fn start_excerpt(
         &self,
-        file: Self::SpoolWriter,
-        bytes: Bytes,
-    ) -> impl Future<Output = Result<Self::SpoolWriter, Failure>> + Send;
-
-    /// Makes the complete file durable.
-    fn sync_spool(
-        &self,
-        file: Self::SpoolWriter,
-    ) -> impl Future<Output = Result<(), Failure>> + Send;
+        excerpt: Excerpt<'_>,
+    ) -> impl Future<Output = Result<Self::MediaProcess, Failure>> + Send;
 }
 
 /// The result of `work`, unless processing stops first.
@@ -199,6 +162,8 @@ pub enum UploadEvent<'a> {
         copies: usize,
         quorum: usize,
     },
+    /// The tracks that were made while the file arrived are used.
+    HeadStartUsed,
     /// The original is stored and the library lists the video.
     Listed(VideoId),
     /// Progress of the stage: bytes, or milliseconds of the current pass.

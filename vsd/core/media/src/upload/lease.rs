@@ -23,7 +23,7 @@ use vsd_core_state::meta::{
     },
 };
 
-use super::host::{UploadEvent, UploadHost};
+use super::{host::UploadEvent, upload_host::UploadHost};
 
 /// Between two attempts to read the state.
 const RETRY_DELAY: Duration = Duration::from_secs(5);

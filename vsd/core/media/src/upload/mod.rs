@@ -9,9 +9,12 @@ pub(crate) mod convert;
 mod cutter;
 
 pub mod ffmpeg_args;
+mod find_trim;
+pub mod head_start;
 pub mod host;
 pub mod index;
 pub mod lease;
+mod naming;
 pub(crate) mod original;
 
 pub(crate) mod pass;
@@ -25,6 +28,9 @@ pub mod state;
 pub(crate) mod stored_part;
 pub mod stored_track;
 pub mod track_plan;
+pub mod trim;
 pub(crate) mod truncation;
+pub mod upload_host;
 pub mod warnings;
+mod write_dedup;
 pub mod writer;

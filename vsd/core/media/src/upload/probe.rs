@@ -47,6 +47,7 @@ pub struct Stream {
     pub(super) index: usize,
     pub(super) codec_type: String,
     pub(super) codec_name: String,
+    pub(super) profile: String,
     pub(super) width: u32,
     pub(super) height: u32,
     pub(super) pix_fmt: Option<String>,
@@ -161,6 +162,17 @@ impl Stream {
         // Matroska has only a tag, such as `01:30:00.040000000`.
         let clock = self.duration.as_deref().or(self.tags.get("DURATION")).unwrap_or_default();
         clock.splitn(3, ':').fold(0, |sum, part| sum * 60 + duration_us(Some(part)))
+    }
+
+    /// Whether a video stream of MP4 has more frames than fit into the time that it is shown for.
+    pub(super) fn may_hide_frames(&self) -> bool {
+        let (Ok(frames), Some((rate_frames, rate_seconds))) =
+            (self.nb_frames.parse::<u32>(), fraction(&self.avg_frame_rate))
+        else {
+            return false;
+        };
+        let shown_frames = self.length_us() as f64 / 1e6 * rate_frames as f64 / rate_seconds as f64;
+        shown_frames > 0.0 && f64::from(frames) > shown_frames + 0.5
     }
 
     /// Whether a video stream is a single picture, such as cover art.

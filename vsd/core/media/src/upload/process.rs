@@ -10,7 +10,7 @@
 //! - The lease is renewed until the upload is finished, also while it waits for a retry.
 //! - A stored original is kept, whatever happens to the tracks.
 
-use std::{pin::pin, sync::Mutex, time::Duration};
+use std::{pin::pin, time::Duration};
 
 use futures::{
     future::{FutureExt, pending, select, try_join_all},
@@ -28,6 +28,7 @@ use vsd_core_cluster::{
     derive::{
         error::NotDerived,
         policy::{expected_saving, is_deriving_on, sources_among},
+        received::ReceivedFile,
     },
 };
 use vsd_core_state::meta::{
@@ -40,16 +41,18 @@ use vsd_core_state::meta::{
 
 use super::{
     convert::{Conversion, Interruption, Until},
-    host::{ProcessError, ProcessingStage, UploadEvent, UploadHost, unless_cancelled},
+    head_start::HeadStart,
+    host::{ProcessError, ProcessingStage, UploadEvent, unless_cancelled},
     index::index_commands,
     lease::{UploadRole, keep_lease, upload_role},
-    original::{Derivation, OriginalFile},
+    original::{Derivation, ExpectedFile, OriginalFile, ProofMethod, StoredRecipes},
     rescue::{Rescue, rescue_tracks},
     sidecar::{Sidecar, empty_tracks},
     stored_part::StoredPart,
-    track_plan::{MediaPlan, TrackPlan},
+    track_plan::MediaPlan,
     truncation::check_end,
-    writer::{ChunkedSegment, TrackWriter},
+    upload_host::UploadHost,
+    writer::{ChunkedSegment, ReplicaCheck, TrackWriter, WriteTarget},
 };
 
 /// The delay before a retry doubles up to the maximum.
@@ -82,6 +85,8 @@ struct History {
     is_guest: bool,
     probe_kills: u32,
     failures: u32,
+    /// It is there for the first attempt that gets as far as the probe.
+    head_start: Option<HeadStart>,
     conversion: Option<Conversion>,
     /// Why the original is stored, once deriving it was tried.
     not_derived: Option<NotDerived>,
@@ -159,8 +164,12 @@ pub async fn process_upload<W: UploadHost>(host: &W, upload: UploadId) -> Upload
 
 /// Makes one attempt after another, with a growing pause between them.
 async fn retry_until_done<W: UploadHost>(host: &W, upload: UploadId) -> UploadOutcome {
+    let Ok(head_start) = unless_cancelled(host, host.take_head_start()).await else {
+        return UploadOutcome::Cancelled;
+    };
+
     let mut wait = RETRY_MIN;
-    let mut history = History::default();
+    let mut history = History { head_start, ..History::default() };
     loop {
         let Ok(turn) = unless_cancelled(host, host.acquire_slot()).await else {
             return UploadOutcome::Cancelled;
@@ -251,6 +260,7 @@ struct Attempt<'a, W> {
     is_deriving_on: bool,
     sha256: Hash,
     bytes: u64,
+    received: Option<ReceivedFile>,
 }
 
 impl<'a, W: UploadHost> Attempt<'a, W> {
@@ -274,15 +284,8 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         let layout = view
             .layout(since)?
             .ok_or_else(|| internal("the layout that this upload writes to no longer exists"))?;
-        let writer = TrackWriter {
-            host,
-            asset,
-            version,
-            ballot,
-            scheme,
-            layout,
-            committed: Mutex::default(),
-        };
+        let target = WriteTarget { asset, version, ballot, scheme, layout };
+        let writer = TrackWriter::new(host, target, ReplicaCheck::Crc);
         let upgrade = view.upgrade()?;
         Ok(Self {
             host,
@@ -292,15 +295,16 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             is_deriving_on: is_deriving_on(&view)?,
             sha256,
             bytes,
+            received: host.received(),
         })
     }
 
     fn asset(&self) -> AssetId {
-        self.writer.asset
+        self.writer.target.asset
     }
 
     fn ballot(&self) -> Ballot {
-        self.writer.ballot
+        self.writer.target.ballot
     }
 
     fn is_stored(&self) -> bool {
@@ -326,7 +330,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
     }
 
     async fn steps(&self, history: &mut History) -> Result<(), AttemptError> {
-        self.report_stage(ProcessingStage::Probing);
+        self.writer.report_stage(ProcessingStage::Probing);
         if !self.host.is_spooled(self.bytes)? {
             if !self.is_stored() {
                 return Err(AttemptError::Rejected(Failure::new(
@@ -337,7 +341,12 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             unless_cancelled(self.host, self.fetch_original()).await??;
         }
 
-        let mut plan = match self.probe(&mut history.probe_kills).await? {
+        let head_start = history.head_start.take();
+        let probed = match &head_start {
+            Some(head_start) => Ok(head_start.probed().clone()),
+            None => self.probe(&mut history.probe_kills).await?,
+        };
+        let mut plan = match probed {
             Ok(plan) => plan,
             Err(why) if self.is_stored() => return self.commit(Vec::new(), None, Some(why)).await,
             Err(why) => return Err(AttemptError::Rejected(rejected(why))),
@@ -346,15 +355,27 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         check_end(self.host, &mut plan, self.bytes).await?;
 
         let mut sidecars = unless_cancelled(self.host, self.store_sidecars(&plan)).await??;
-        self.fit_plan(&mut plan, &sidecars);
+        plan.fit(&self.upgrade, &sidecars);
 
+        let mut recipes = None;
+        if let Some(head_start) = head_start
+            && head_start.fits(self.host.node(), &plan, &self.writer.target)
+        {
+            let (conversion, its_recipes) = head_start.commit(&self.writer).await?;
+            self.host.on_event(UploadEvent::HeadStartUsed);
+            history.conversion = Some(conversion);
+            recipes = its_recipes;
+        }
         let conversion = history.conversion.get_or_insert_with(|| Conversion::new(plan.clone()));
 
         let needs_original = self.record.options.keep_original && !self.is_stored();
         let may_derive = history.not_derived.is_none() && history.failures < DERIVING_FAILURES_MAX;
         if needs_original && self.is_deriving_on && may_derive {
-            self.convert(conversion, Until::VideoIsTranscoded).await?;
-            match self.derive_original(conversion, &sidecars).await? {
+            if recipes.is_none() {
+                conversion.report_start(&self.writer);
+                recipes = self.original_file().convert_with_recipes(conversion).boxed().await?;
+            }
+            match self.derive_original(conversion, &sidecars, recipes).await? {
                 Deriving::Proven(derivation) => {
                     return self.commit_derived(conversion, &sidecars, *derivation).await;
                 }
@@ -377,23 +398,18 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             sidecars.clear();
         }
 
-        self.convert(conversion, Until::End).await?;
+        conversion.report_start(&self.writer);
+        conversion.run(&self.writer, self.bytes, Until::End).await?;
         self.commit_or_reject(conversion, &sidecars).await
     }
 
-    async fn convert(&self, conversion: &mut Conversion, until: Until) -> Result<(), AttemptError> {
-        self.report_stage(ProcessingStage::Segmenting {
-            duration_ms: conversion.media.source.duration_us / 1_000,
-            tracks: conversion.media.tracks.len(),
-        });
-        Ok(conversion.run(&self.writer, self.bytes, until).await?)
-    }
-
-    /// Derives the original from the tracks that were made. The error ends the attempt.
+    /// Derives the original from the tracks that were made, with the recipes that were made behind
+    /// them if there are any. The error ends the attempt.
     async fn derive_original(
         &self,
         conversion: &Conversion,
         sidecars: &[Track],
+        recipes: Option<StoredRecipes>,
     ) -> Result<Deriving, AttemptError> {
         let tracks = conversion.tracks_with(sidecars);
         let is_complete = !conversion.transcodes_video() && conversion.has_main_track();
@@ -401,18 +417,33 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
             return Ok(Deriving::NotWorthTrying);
         }
 
-        self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
-        let original = self.original_file(&conversion.media.source.container);
+        let original = self.original_file();
         let sources = sources_among(&tracks);
+        let expected = ExpectedFile {
+            container: &conversion.media.source.container,
+            sha256: self.sha256,
+            received: self.received.as_ref(),
+        };
+        let deriving = async {
+            let recipes = match recipes {
+                Some(recipes) => recipes,
+                None => {
+                    self.writer.report_stage(ProcessingStage::Storing { bytes: self.bytes });
+                    original.make_recipes(&sources).await?
+                }
+            };
+            original.commit_recipes(recipes, &sources, expected).await
+        };
 
-        Ok(match unless_cancelled(self.host, original.derive(&sources).boxed()).await? {
+        Ok(match unless_cancelled(self.host, deriving.boxed()).await? {
             Ok(derivation) => Deriving::Proven(Box::new(derivation)),
             Err(why) => Deriving::GivenUp(why),
         })
     }
 
-    fn original_file<'b>(&'b self, container: &'b str) -> OriginalFile<'b, W> {
-        OriginalFile { writer: &self.writer, container, sha256: self.sha256, bytes: self.bytes }
+    fn original_file(&self) -> OriginalFile<'_, W> {
+        let method = if self.received.is_some() { ProofMethod::Spool } else { ProofMethod::Sha256 };
+        OriginalFile { writer: &self.writer, bytes: self.bytes, method }
     }
 
     /// Stores the original, and lists the video with it.
@@ -424,7 +455,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         if self.writer.has_committed(ORIGINAL_TRACK) {
             return Err(AttemptError::NewBallot);
         }
-        self.report_stage(ProcessingStage::Storing { bytes: self.bytes });
+        self.writer.report_stage(ProcessingStage::Storing { bytes: self.bytes });
         let track = unless_cancelled(self.host, self.store_original(&source.container)).await??;
 
         let stored = Command::OriginalStored {
@@ -505,25 +536,6 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
         Ok(sidecars)
     }
 
-    /// Leaves out what the asset cannot have: in this cluster, and beside its original and these
-    /// sidecars.
-    fn fit_plan(&self, plan: &mut MediaPlan, sidecars: &[Track]) {
-        if !self.upgrade.has_track_details() {
-            plan.drop_details();
-        }
-
-        let room = self.upgrade.tracks_max() - 1 - sidecars.len();
-        for (at, TrackPlan { stream, track, .. }) in plan.tracks.clone().into_iter().enumerate() {
-            if sidecars.iter().any(|sidecar| sidecar.name == track.name) {
-                plan.leave_out(stream, "a file beside the video takes its place");
-            } else if track.kind == TrackKind::Poster && !self.upgrade.has_media_details() {
-                plan.leave_out(stream, "cover art, not video");
-            } else if at >= room {
-                plan.leave_out(stream, &format!("more than {room} tracks"));
-            }
-        }
-    }
-
     /// The planned tracks, or what is wrong with the file. A killed probe is repeated with the next
     /// retry.
     async fn probe(&self, kills: &mut u32) -> Result<Result<MediaPlan, String>, AttemptError> {
@@ -541,11 +553,6 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
                 ProcessError::Failed(why) | ProcessError::TimedOut(why) | ProcessError::Killed(why),
             ) => Ok(Err(why)),
         }
-    }
-
-    fn report_stage(&self, stage: ProcessingStage) {
-        let (copies, quorum) = self.writer.copies_and_quorum();
-        self.host.on_event(UploadEvent::StageStarted { stage, copies, quorum });
     }
 
     /// Restores the spool from the stored and verified chunks of the original.
@@ -579,7 +586,7 @@ impl<'a, W: UploadHost> Attempt<'a, W> {
 
     /// Stores the spooled file as the original track, and checks it against the upload's hash.
     async fn store_original(&self, container: &str) -> Result<Track, AttemptError> {
-        let track = self.original_file(container).store().await?;
+        let track = self.original_file().store(container).await?;
         if track.sha256 != self.sha256 {
             return Err(AttemptError::Rejected(Failure::new(
                 ErrorCode::Integrity,

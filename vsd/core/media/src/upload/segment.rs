@@ -85,7 +85,7 @@ struct SegmentBuffers {
 
 impl SegmentBuffers {
     /// About as many segments of a track are being stored at a time.
-    const LENT_MAX: usize = 4;
+    const LENT_MAX: usize = 8;
 
     /// An empty buffer with room for a segment like the last one.
     fn take(&mut self) -> BytesMut {

@@ -4,18 +4,21 @@
 //! become WebVTT. The first picture becomes the poster. Bitmap subtitles, other pictures and data
 //! stay in the original only.
 
+use std::sync::Arc;
+
 use vs_core::{
     manifest::{LEFT_OUT, POSTER_TRACK, Track, TrackKind},
     media::{details::TrackDetails, picture::Hdr},
 };
 use vsd_core_state::meta::{
     apply::publish::SOURCE_TEXT_CHARS_MAX,
-    table::{SourceInfo, assets::PROBE_REVISION},
+    table::{SourceInfo, UpgradeRecord, assets::PROBE_REVISION},
 };
 
 use super::{
     audio_mix::AudioMix,
     probe::{IMAGE_CODECS, Probe, Stream, duration_us, fps_milli},
+    trim::{joiner::Trim, opening::SourceCoding},
 };
 
 /// The longest accepted side of a picture, in pixels.
@@ -51,8 +54,8 @@ pub(super) const BITMAP_SUBTITLE_CODECS: &[&str] =
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ConversionMode {
     Copy,
-    /// Copied without the frames that an edit list hides. Only for audio, where every frame can be
-    /// decoded alone.
+    /// Copied without the frames that an edit list hides. Every frame of audio can be decoded
+    /// alone, and video needs a [`Trim`].
     CopyTrimmed,
     Transcode,
 }
@@ -72,6 +75,9 @@ pub struct TrackPlan {
     pub(crate) mix: AudioMix,
     /// Of a pair: the name that its right channel would have as a track of its own.
     pub(crate) absorbs: Option<String>,
+    pub(crate) coding: SourceCoding,
+    /// Of video that is trimmed. It is found right before its pass.
+    pub(crate) trim: Option<Arc<Trim>>,
 }
 
 /// What a file contains, and the tracks that are made of it.
@@ -110,9 +116,28 @@ impl MediaPlan {
         self.set_note(stream, &left_out(why));
     }
 
+    /// Leaves out what the asset cannot have: in this cluster, and beside its original and these
+    /// sidecars.
+    pub(crate) fn fit(&mut self, upgrade: &UpgradeRecord, sidecars: &[Track]) {
+        if !upgrade.has_track_details() {
+            self.drop_details();
+        }
+
+        let room = upgrade.tracks_max() - 1 - sidecars.len();
+        for (at, TrackPlan { stream, track, .. }) in self.tracks.clone().into_iter().enumerate() {
+            if sidecars.iter().any(|sidecar| sidecar.name == track.name) {
+                self.leave_out(stream, "a file beside the video takes its place");
+            } else if track.kind == TrackKind::Poster && !upgrade.has_media_details() {
+                self.leave_out(stream, "cover art, not video");
+            } else if at >= room {
+                self.leave_out(stream, &format!("more than {room} tracks"));
+            }
+        }
+    }
+
     /// Leaves out what a cluster cannot store before command version 9. The video is probed again
     /// once it can.
-    pub(crate) fn drop_details(&mut self) {
+    fn drop_details(&mut self) {
         self.source.chapters.clear();
         self.source.recorded_ms = None;
         self.source.probe_revision = None;
@@ -162,6 +187,7 @@ pub enum MediaError {
 impl TrackPlan {
     pub(crate) fn transcoded(mut self) -> Self {
         self.mode = ConversionMode::Transcode;
+        self.trim = None;
         self.track.transcoded_from = Some(self.codec.clone());
         self.track.codec = match self.track.kind {
             TrackKind::Video => "h264",
@@ -187,11 +213,18 @@ impl TrackPlan {
         match (self.mode, self.track.kind) {
             (ConversionMode::Transcode, _) | (_, TrackKind::Original) => None,
             (_, TrackKind::Subtitle) => Some(Self { mode: ConversionMode::Transcode, ..self }),
-            (ConversionMode::Copy, TrackKind::Audio) if hidden => {
+            (ConversionMode::Copy, TrackKind::Audio | TrackKind::Video) if hidden => {
                 Some(Self { mode: ConversionMode::CopyTrimmed, ..self })
             }
             _ => Some(self.transcoded()),
         }
+    }
+
+    /// Whether it is video that is trimmed, and its [`Trim`] is not known yet.
+    pub(crate) fn needs_trim(&self) -> bool {
+        self.track.kind == TrackKind::Video
+            && self.mode == ConversionMode::CopyTrimmed
+            && self.trim.is_none()
     }
 
     pub(crate) fn decodes_video(&self) -> bool {
@@ -246,12 +279,7 @@ pub fn plan_media(probe_json: &[u8]) -> Result<MediaPlan, MediaError> {
                 seen.note = Some(left_out("a further picture"))
             }
             Ok((kind, mode)) => {
-                // AVI does not say when reordered frames are shown: only a decoder knows.
-                let mode = if source.container == "avi" && stream.has_b_frames > 0 {
-                    ConversionMode::Transcode
-                } else {
-                    mode
-                };
+                let mode = stream.mode_in(&source.container, kind, mode);
                 let plan = stream.track_plan(kind, mode, count(kind));
                 seen.note = plan.note();
                 tracks.push(plan);
@@ -348,6 +376,17 @@ impl Stream {
         }
     }
 
+    /// The mode of its codec, unless the container calls for another one.
+    fn mode_in(&self, container: &str, kind: TrackKind, mode: ConversionMode) -> ConversionMode {
+        let is_copied_video = kind == TrackKind::Video && mode == ConversionMode::Copy;
+        match container.split(',').next() {
+            // AVI does not say when reordered frames are shown: only a decoder knows.
+            Some("avi") if self.has_b_frames > 0 => ConversionMode::Transcode,
+            Some("mov") if is_copied_video && self.may_hide_frames() => ConversionMode::CopyTrimmed,
+            _ => mode,
+        }
+    }
+
     /// The plan for this stream as the track with this number among those of its kind.
     fn track_plan(&self, kind: TrackKind, mode: ConversionMode, number: usize) -> TrackPlan {
         let name = match kind {
@@ -383,6 +422,11 @@ impl Stream {
             hdr,
             mix: AudioMix::of(self.channels, &self.channel_layout),
             absorbs: None,
+            coding: SourceCoding {
+                profile: self.profile.clone(),
+                reordered_frames: self.has_b_frames,
+            },
+            trim: None,
         };
         match (kind, mode) {
             (TrackKind::Subtitle, _) => {

@@ -1,19 +1,16 @@
 //! Writes a track during its conversion: chunk groups to the nodes, and complete manifest parts to
 //! the Raft log.
 //!
-//! Identical chunks of a part are written once. Parallel writes could choose different handoff
-//! nodes, and a part records only one set of replicas for a hash.
-//!
 //! Invariants:
-//! - Conversion and writing run in parallel. A write never waits for the next segment, or for
-//!   memory that these writes hold.
-//! - Few chunks of a track are in flight, and the next segment is taken when the writes of all
-//!   earlier ones have started.
+//! - Conversion, hashing and writing run in parallel. A write never waits long for the next segment,
+//!   or for memory that these writes hold.
+//! - Few chunks of a track are in flight, and the next segment is taken only while the next batch
+//!   to hash has room.
 //! - Parts are committed in order.
 
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
-    sync::{Arc, Mutex, MutexGuard},
+    sync::{Arc, Mutex},
     task::Poll,
 };
 
@@ -21,67 +18,27 @@ use bytes::Bytes;
 use futures::{Stream, StreamExt, future::poll_fn, stream::FuturesUnordered};
 use vs_core::{
     error::Failure,
-    group::ChunkGroup,
-    hash::Hash,
     id::{AssetId, Ballot, Version},
     layout::{Layout, Scheme},
     limit::STRIPE_DATA,
-    manifest::{MisplacedReplica, Track},
-    read::gather::ChunkSource,
+    manifest::{MisplacedReplica, Part, Segment, StripeParity, Track},
     sync::lock,
 };
-use vsd_core_cluster::cluster::{
-    NodeHost,
-    track_builder::{EncodedPart, GroupData, StoredGroup, TrackBuilder, split_into_chunks},
-    write::{encoding_failed, store_group, with_retries},
+use vsd_core_cluster::{
+    cluster::{
+        NodeHost,
+        track_builder::{EncodedGroup, EncodedPart, StoredGroup, TrackBuilder, split_into_chunks},
+        write::{store_group, with_retries},
+    },
+    derive::growing_list::GrowingList,
 };
 use vsd_core_state::meta::Command;
 
-use super::host::{TrackHost, UploadEvent};
-
-/// The part's number in the track, and the hash of a group's data.
-type DedupKey = (u32, Hash);
-
-/// Whether it is written. Locked during the write.
-type WrittenFlag = Arc<futures::lock::Mutex<bool>>;
-
-/// What has been written for a track's open parts.
-#[derive(Debug, Default)]
-pub struct WriteDedup(Mutex<BTreeMap<DedupKey, WrittenFlag>>);
-
-impl WriteDedup {
-    /// The result of `write`, or the default if an identical group was written for the same part.
-    /// If a concurrent write of the group fails, this one runs instead.
-    ///
-    /// # Errors
-    /// Those of `write`.
-    pub async fn write_once<T: Default, E>(
-        &self,
-        part: u32,
-        key: Hash,
-        write: impl AsyncFnOnce() -> Result<T, E>,
-    ) -> Result<T, E> {
-        let cell = self.open().entry((part, key)).or_default().clone();
-        let mut is_written = cell.lock().await;
-        if *is_written {
-            return Ok(T::default());
-        }
-        let written = write().await?;
-        *is_written = true;
-        Ok(written)
-    }
-
-    /// Parts before this one are complete.
-    pub fn forget_parts_before(&self, part: u32) {
-        self.open().retain(|(open, _), _| *open >= part);
-    }
-
-    /// Locks the map. Every change is one insertion or removal, so a panic elsewhere cannot leave
-    /// it inconsistent.
-    fn open(&self) -> MutexGuard<'_, BTreeMap<DedupKey, WrittenFlag>> {
-        lock(&self.0)
-    }
-}
+use super::{
+    host::{ProcessingStage, TrackHost, UploadEvent},
+    naming::{Batch, Namer},
+    write_dedup::WriteDedup,
+};
 
 /// Chunks of one track in flight, without parity. Two stripes, so that one is encoded while the
 /// other is written.
@@ -104,35 +61,92 @@ impl<M> ChunkedSegment<M> {
     }
 }
 
-/// The ballot and the layout that an upload is written with.
-#[derive(Debug)]
-pub(crate) struct TrackWriter<'a, W> {
-    pub(crate) host: &'a W,
+/// How a node checks a chunk before it stores it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ReplicaCheck {
+    Sha256,
+    /// Only for an upload, whose chunks replace nothing.
+    Crc,
+}
+
+/// The version of an asset that tracks are written for, and how its chunks are placed.
+#[derive(Clone, Debug)]
+pub(crate) struct WriteTarget {
     pub(crate) asset: AssetId,
     pub(crate) version: Version,
     pub(crate) ballot: Ballot,
     pub(crate) scheme: Scheme,
     /// The asset's placement epoch.
     pub(crate) layout: Layout,
-    /// Tracks with committed parts under this ballot. Those parts cannot change.
-    pub(crate) committed: Mutex<BTreeSet<String>>,
 }
 
+/// An encoded manifest part that is not in the log yet. Its chunks are stored.
+#[derive(Debug)]
+pub(crate) struct HeldPart {
+    track: String,
+    bytes: Vec<u8>,
+}
+
+/// Writes the tracks of one version.
+#[derive(Debug)]
+pub(crate) struct TrackWriter<'a, W> {
+    pub(crate) host: &'a W,
+    pub(crate) target: WriteTarget,
+    check: ReplicaCheck,
+    /// Tracks with committed parts under this ballot. Those parts cannot change.
+    committed: Mutex<BTreeSet<String>>,
+    /// Set if parts are held back instead of committed.
+    held: Option<Mutex<Vec<HeldPart>>>,
+    /// The lists that the next write of a track fills, by its name.
+    followers: Mutex<BTreeMap<String, Arc<GrowingList>>>,
+}
+
+/// The share of the memory budget that a segment holds, until its last group is stored.
+type SegmentMemory<W> = Option<Arc<<W as TrackHost>::MemoryPermit>>;
+
 /// What the loop in [`TrackWriter::write`] waits for.
-enum WriterEvent<M> {
+enum WriterEvent<W: TrackHost> {
     /// `None` at the end.
-    Segment(Option<ChunkedSegment<M>>),
-    /// The group's number, its count of data chunks, and the result.
-    Written(u64, usize, Result<StoredGroup, Failure>),
+    Segment(Option<ChunkedSegment<W::MemoryPermit>>),
+    Named(Result<Batch<EncodedGroup, SegmentMemory<W>>, Failure>),
+    /// A group, by its number.
+    Written(Result<(u64, StoredGroup), Failure>),
     Committed(Result<(), Failure>),
 }
 
-impl<W: TrackHost> TrackWriter<'_, W> {
-    /// The members of a group that have a node in the layout, and how many of them are a quorum.
-    pub(crate) fn copies_and_quorum(&self) -> (usize, usize) {
-        let copies = self.scheme.width().min(self.layout.width());
-        let quorum = if self.scheme.is_erasure_coded() { STRIPE_DATA + 1 } else { copies / 2 + 1 };
-        (copies, quorum)
+impl<'a, W: TrackHost> TrackWriter<'a, W> {
+    pub(crate) fn new(host: &'a W, target: WriteTarget, check: ReplicaCheck) -> Self {
+        let (committed, followers) = Default::default();
+        Self { host, target, check, committed, held: None, followers }
+    }
+
+    /// A writer like this one that [holds its parts back](Self::into_held_parts). That is for work
+    /// which may come to nothing, since a committed part cannot be taken back.
+    pub(crate) fn holding(&self) -> Self {
+        Self {
+            held: Some(Mutex::default()),
+            ..Self::new(self.host, self.target.clone(), self.check)
+        }
+    }
+
+    /// The parts that it has held back, in order.
+    pub(crate) fn into_held_parts(self) -> Vec<HeldPart> {
+        self.held.map(|held| std::mem::take(&mut *lock(&held))).unwrap_or_default()
+    }
+
+    /// The chunks that the next write of this track stores, as it stores them.
+    pub(crate) fn follow(&self, track: &str) -> Arc<GrowingList> {
+        let list = Arc::<GrowingList>::default();
+        lock(&self.followers).insert(track.to_owned(), Arc::clone(&list));
+        list
+    }
+
+    /// Reports a stage, with the members of a group that have a node and how many are a quorum.
+    pub(crate) fn report_stage(&self, stage: ProcessingStage) {
+        let WriteTarget { scheme, layout, .. } = &self.target;
+        let copies = scheme.width().min(layout.width());
+        let quorum = if scheme.is_erasure_coded() { STRIPE_DATA + 1 } else { copies / 2 + 1 };
+        self.host.on_event(UploadEvent::StageStarted { stage, copies, quorum });
     }
 
     /// Splits a segment into its chunks.
@@ -151,12 +165,17 @@ impl<W: TrackHost> TrackWriter<'_, W> {
         mut segments: impl Stream<Item = ChunkedSegment<W::MemoryPermit>> + Send + Unpin,
         stored: impl Fn(u64, u64) + Send + Sync,
     ) -> Result<Track, Failure> {
-        let name: Arc<str> = track.name.as_str().into();
-        let mut builder = TrackBuilder::new(track, self.ballot, self.scheme);
+        let WriteTarget { asset, ballot, scheme, .. } = self.target;
+        let name = track.name.clone();
+        let follower = lock(&self.followers).remove(&name);
+        let empty_part = Part::empty(&track, 0, 0);
         let once = WriteDedup::default();
 
-        // Groups go from `waiting` to `writing`, and complete parts from `sealed` to `committing`.
-        let mut waiting: VecDeque<(GroupData, Option<Arc<W::MemoryPermit>>)> = VecDeque::new();
+        // Groups go from `namer` through `waiting` to `writing`, and complete parts from `sealed`
+        // to `committing`.
+        let mut namer = Namer::new(self.host.node(), asset, &track, scheme);
+        let mut builder = TrackBuilder::new(track, ballot, scheme);
+        let mut waiting: VecDeque<(EncodedGroup, SegmentMemory<W>)> = VecDeque::new();
         let mut sealed: VecDeque<EncodedPart> = VecDeque::new();
         let mut writing = FuturesUnordered::new();
         let mut committing = FuturesUnordered::new();
@@ -168,51 +187,60 @@ impl<W: TrackHost> TrackWriter<'_, W> {
             while in_flight < IN_FLIGHT_MAX
                 && let Some((group, memory)) = waiting.pop_front()
             {
-                in_flight += group.data.len();
-                writing.push(self.write_group(Arc::clone(&name), group, memory, &once));
+                in_flight += group.group.data_count;
+                writing.push(self.write_group(group, memory, &once));
             }
             // Parts are committed one at a time, which keeps them in order.
             if committing.is_empty() {
                 committing.extend(sealed.pop_front().map(|part| self.commit(&name, part.bytes)));
             }
-            if is_made && waiting.is_empty() && writing.is_empty() && committing.is_empty() {
+            let is_idle = namer.is_empty() && writing.is_empty() && committing.is_empty();
+            if is_made && is_idle {
                 break;
             }
 
-            let takes_more = !is_made && waiting.is_empty();
-            // If several are ready, a commit comes first, then a write, then the next segment.
+            // If several are ready, the one that is furthest along comes first.
             let next = poll_fn(|context| {
                 if let Poll::Ready(Some(ended)) = committing.poll_next_unpin(context) {
-                    return Poll::Ready(WriterEvent::Committed(ended));
+                    return Poll::Ready(WriterEvent::<W>::Committed(ended));
                 }
-                if let Poll::Ready(Some((no, chunks, written))) = writing.poll_next_unpin(context) {
-                    return Poll::Ready(WriterEvent::Written(no, chunks, written));
+                if let Poll::Ready(Some(written)) = writing.poll_next_unpin(context) {
+                    return Poll::Ready(WriterEvent::Written(written));
                 }
-                if takes_more {
-                    segments.poll_next_unpin(context).map(WriterEvent::Segment)
-                } else {
-                    Poll::Pending
+                if waiting.len() < IN_FLIGHT_MAX
+                    && let Poll::Ready(named) = namer.poll_named(context, is_made)
+                {
+                    return Poll::Ready(WriterEvent::Named(named));
                 }
+                if is_made || namer.is_full() {
+                    return Poll::Pending;
+                }
+                segments.poll_next_unpin(context).map(WriterEvent::Segment)
             });
 
             match next.await {
-                WriterEvent::Segment(Some(ChunkedSegment {
-                    start_us,
-                    duration_us,
-                    chunks,
-                    memory,
-                })) => {
+                WriterEvent::Segment(Some(segment)) => {
+                    let ChunkedSegment { start_us, duration_us, chunks, memory } = segment;
                     let memory = memory.map(Arc::new);
-                    let groups = builder.push_segment(start_us, duration_us, chunks);
-                    waiting.extend(groups.into_iter().map(|group| (group, memory.clone())));
+                    for group in builder.push_unhashed_segment(start_us, duration_us, chunks) {
+                        namer.push(group, memory.clone());
+                    }
                 }
                 WriterEvent::Segment(None) => {
                     is_made = true;
-                    waiting.extend(builder.flush().map(|group| (group, None)));
+                    if let Some(group) = builder.flush() {
+                        namer.push(group, None);
+                    }
                 }
-                WriterEvent::Written(no, chunks, written) => {
-                    in_flight -= chunks;
-                    sealed.extend(builder.group_stored(no, written?));
+                WriterEvent::Named(named) => waiting.extend(named?),
+                WriterEvent::Written(written) => {
+                    let (no, group) = written?;
+                    in_flight -= group.data.len();
+                    if let Some(follower) = &follower {
+                        follower.add_group(no, part_of_one_group(&empty_part, no, &group));
+                    }
+
+                    sealed.extend(builder.group_stored(no, group));
                     let (until_us, bytes) = builder.stored_so_far();
                     stored(until_us, bytes);
                 }
@@ -225,7 +253,10 @@ impl<W: TrackHost> TrackWriter<'_, W> {
         }
 
         drop((writing, committing));
-        let (track, last) = builder.finish();
+        let (track, last) = builder.finish_with_hash(namer.finish());
+        if let Some(follower) = follower {
+            follower.complete(track.sha256);
+        }
         if let Some(part) = last {
             self.commit(&name, part.bytes).await?;
         }
@@ -236,43 +267,26 @@ impl<W: TrackHost> TrackWriter<'_, W> {
     /// stored or missing.
     async fn write_group(
         &self,
-        track: Arc<str>,
-        gathered: GroupData,
-        memory: Option<Arc<W::MemoryPermit>>,
+        encoded: EncodedGroup,
+        memory: SegmentMemory<W>,
         once: &WriteDedup,
-    ) -> (u64, usize, Result<StoredGroup, Failure>) {
-        let no = gathered.no;
-        let part = gathered.part;
-        let chunks = gathered.data.len();
-        let node = self.host.node();
-        let asset = self.asset;
-        let scheme = self.scheme;
-
-        let Some((mut group, members)) =
-            node.run_blocking(move || gathered.encode(asset, &track, scheme)).await
-        else {
-            return (no, chunks, Err(encoding_failed()));
-        };
-
-        let stored =
-            once.write_once(part, group.key, async || self.store(&group, &members).await).await;
+    ) -> Result<(u64, StoredGroup), Failure> {
+        let store = async || self.store(&encoded).await;
+        let misplaced = once.write_once(encoded.part, encoded.group.key, store).await?;
         drop(memory);
 
-        let written = stored.map(|misplaced| {
-            let parity = group.members.split_off(group.data_count);
-            StoredGroup { data: group.members, parity, misplaced }
-        });
-        (no, chunks, written)
+        let (data, parity) = encoded.group.members.split_at(encoded.group.data_count);
+        Ok((encoded.no, StoredGroup { data: data.to_vec(), parity: parity.to_vec(), misplaced }))
     }
 
-    async fn store(
-        &self,
-        group: &ChunkGroup,
-        members: &[Bytes],
-    ) -> Result<Vec<MisplacedReplica>, Failure> {
+    async fn store(&self, encoded: &EncodedGroup) -> Result<Vec<MisplacedReplica>, Failure> {
+        let EncodedGroup { group, members, crcs, .. } = encoded;
+        let WriteTarget { asset, layout, .. } = &self.target;
+        let crcs = (self.check == ReplicaCheck::Crc).then_some(crcs.as_slice());
+
         let node = self.host.node();
         with_retries(node, || async {
-            let ended = store_group(node, self.asset, group, members, &self.layout).await;
+            let ended = store_group(node, *asset, group, members, crcs, layout).await;
             self.host.on_event(UploadEvent::GroupAttempted(ended.as_ref().err()));
             ended
         })
@@ -284,15 +298,24 @@ impl<W: TrackHost> TrackWriter<'_, W> {
         lock(&self.committed).contains(track)
     }
 
-    /// Writes an encoded manifest part to the log.
+    /// Commits the parts that another writer has held back.
+    pub(crate) async fn commit_held(&self, parts: Vec<HeldPart>) -> Result<(), Failure> {
+        for HeldPart { track, bytes } in parts {
+            self.commit(&track, bytes).await?;
+        }
+        Ok(())
+    }
+
+    /// Writes an encoded manifest part to the log, unless parts are held back.
     pub(crate) async fn commit(&self, track: &str, part: Vec<u8>) -> Result<(), Failure> {
         lock(&self.committed).insert(track.to_owned());
-        let put = Command::PartPut {
-            asset: self.asset,
-            version: self.version,
-            ballot: self.ballot,
-            part,
-        };
+        if let Some(held) = &self.held {
+            lock(held).push(HeldPart { track: track.to_owned(), bytes: part });
+            return Ok(());
+        }
+
+        let WriteTarget { asset, version, ballot, .. } = self.target;
+        let put = Command::PartPut { asset, version, ballot, part };
         let node = self.host.node();
         with_retries(node, || async {
             node.propose(put.clone()).await?.into_result()?;
@@ -302,48 +325,13 @@ impl<W: TrackHost> TrackWriter<'_, W> {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use std::{cell, future::poll_fn, task::Poll};
-
-    use futures::{executor::block_on, future::join_all};
-
-    use super::*;
-
-    /// Lets other tasks run.
-    async fn give_way() {
-        let mut has = false;
-        let later = poll_fn(|context| {
-            context.waker().wake_by_ref();
-            if std::mem::replace(&mut has, true) { Poll::Ready(()) } else { Poll::Pending }
-        });
-        later.await;
-    }
-
-    #[test]
-    fn identical_chunks_are_written_once_per_part() {
-        let (once, writes) = (WriteDedup::default(), cell::Cell::new(0_u32));
-        let write = |part, name: &'static [u8]| {
-            once.write_once(part, Hash::of(name), async || {
-                writes.set(writes.get() + 1);
-                let nth = writes.get();
-                give_way().await;
-                if nth == 1 { Err("no quorum") } else { Ok(vec![nth]) }
-            })
-        };
-        let zeros = block_on(join_all((0..9).map(|_| write(0, b"zeros"))));
-        assert_eq!(zeros.iter().filter(|written| written.is_err()).count(), 1, "{zeros:?}");
-        let results: Vec<_> = zeros.into_iter().flatten().flatten().collect();
-        assert_eq!((results, writes.get()), (vec![2], 2), "one failed, one did it");
-
-        assert_eq!(block_on(write(0, b"zeros")), Ok(vec![]));
-        assert_eq!(block_on(write(0, b"other")), Ok(vec![3]));
-        assert_eq!(block_on(write(1, b"zeros")), Ok(vec![4]), "each part says all of its own");
-        once.forget_parts_before(1);
-        assert_eq!(
-            (block_on(write(1, b"zeros")), once.open().len()),
-            (Ok(vec![]), 1),
-            "nothing is kept of what is complete"
-        );
+/// A part from which a reader finds the chunks of this group, before their real part is complete.
+fn part_of_one_group(empty: &Part, no: u64, group: &StoredGroup) -> Part {
+    let parity = StripeParity { stripe: no, chunks: group.parity.clone() };
+    Part {
+        segments: vec![Segment { start_us: 0, duration_us: 0, chunks: group.data.clone() }],
+        parity: if group.parity.is_empty() { Vec::new() } else { vec![parity] },
+        misplaced: group.misplaced.clone(),
+        ..empty.clone()
     }
 }

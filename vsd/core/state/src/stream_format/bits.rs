@@ -1,16 +1,17 @@
 //! Reads the headers of codecs bit by bit. Every read is `None` past the end.
 
-pub(crate) struct Bits<'a> {
+#[derive(Debug)]
+pub struct Bits<'a> {
     bytes: &'a [u8],
     position: usize,
 }
 
 impl<'a> Bits<'a> {
-    pub(crate) fn new(bytes: &'a [u8]) -> Self {
+    pub fn new(bytes: &'a [u8]) -> Self {
         Self { bytes, position: 0 }
     }
 
-    pub(crate) fn flag(&mut self) -> Option<bool> {
+    pub fn flag(&mut self) -> Option<bool> {
         let byte = self.bytes.get(self.position / 8)?;
         let is_set = byte & (0x80 >> (self.position % 8)) != 0;
         self.position += 1;
@@ -18,7 +19,7 @@ impl<'a> Bits<'a> {
     }
 
     /// A number of at most 32 bits.
-    pub(crate) fn number(&mut self, bits: u32) -> Option<u32> {
+    pub fn number(&mut self, bits: u32) -> Option<u32> {
         (0..bits).try_fold(0, |number, _| Some(number << 1 | u32::from(self.flag()?)))
     }
 
@@ -27,7 +28,7 @@ impl<'a> Bits<'a> {
     }
 
     /// An unsigned Exp-Golomb code. A signed one has the same length.
-    pub(crate) fn golomb(&mut self) -> Option<u32> {
+    pub fn golomb(&mut self) -> Option<u32> {
         for zeros in 0..u32::BITS {
             if self.flag()? {
                 return Some((1 << zeros) - 1 + self.number(zeros)?);

@@ -3,7 +3,7 @@
 //! Nothing here decodes a picture or a sample. It reads headers, all of which are untrusted.
 
 pub(crate) mod audio;
-pub(crate) mod bits;
+pub mod bits;
 pub mod nal;
 mod picture_size;
 pub(crate) mod video;

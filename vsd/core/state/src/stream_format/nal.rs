@@ -14,7 +14,7 @@ pub fn h264_type(unit: &[u8]) -> u8 {
     unit.first().map_or(0, |header| header & 0x1f)
 }
 
-pub(crate) fn hevc_type(unit: &[u8]) -> u8 {
+pub fn hevc_type(unit: &[u8]) -> u8 {
     unit.first().map_or(0, |header| header >> 1 & 0x3f)
 }
 
@@ -32,7 +32,7 @@ pub fn is_disposable_hevc(frame: &[u8], layers: u8) -> bool {
 }
 
 /// The units of a frame, up to the first one that is cut off.
-pub(crate) fn split_at_lengths(mut frame: &[u8]) -> impl Iterator<Item = &[u8]> {
+pub fn split_at_lengths(mut frame: &[u8]) -> impl Iterator<Item = &[u8]> {
     std::iter::from_fn(move || {
         let length = u32_at(frame.split_off(..4)?, 0)?;
         frame.split_off(..length as usize)

@@ -33,16 +33,24 @@ fn interleaved(tracks: &[Samples]) -> Vec<u8> {
 /// give the original.
 fn found_permille(original: &[u8], tracks: &[Samples], chunk_bytes: usize) -> usize {
     let sources: Vec<_> = tracks.iter().map(fragmented).collect();
+    found_bytes(original, &sources, chunk_bytes) * 1_000
+        / tracks.iter().flatten().map(Vec::len).sum::<usize>()
+}
+
+fn found_bytes(original: &[u8], sources: &[Vec<u8>], chunk_bytes: usize) -> usize {
     let source_bytes: Vec<_> = sources.iter().map(|source| source.len() as u64).collect();
     let mut feeds: Vec<_> = sources.iter().map(|source| source.chunks(chunk_bytes)).collect();
-    let mut matcher = Matcher::new(&source_bytes);
+    let mut matcher = Matcher::new(sources.len(), original.len() as u64);
     let mut found = 0;
 
     for chunk in original.chunks(chunk_bytes) {
         let mut search = ChunkSearch::new(Bytes::copy_from_slice(chunk));
         while !search.is_done() {
             match matcher.hungry_source() {
-                Some(no) => matcher.feed(no, feeds[no].next().expect("a hungry source has more")),
+                Some(no) => match feeds[no].next() {
+                    Some(bytes) => matcher.feed(no, bytes),
+                    None => matcher.end(no),
+                },
                 None => matcher.search(&mut search),
             }
         }
@@ -59,7 +67,23 @@ fn found_permille(original: &[u8], tracks: &[Samples], chunk_bytes: usize) -> us
         }
         assert!(decoded.frame == chunk, "a recipe gives other bytes");
     }
-    found * 1_000 / tracks.iter().flatten().map(Vec::len).sum::<usize>()
+    found
+}
+
+#[test]
+fn fragments_that_were_encoded_anew_are_skipped_however_long_they_are() {
+    let mut random = SplitMix64::new(4);
+    let mut encoded = |bytes: usize| {
+        let length = |content: usize| u32::try_from(8 + content).expect("it fits").to_be_bytes();
+        let moof = [&length(ENCODED_MARK.len())[..], b"moof", ENCODED_MARK].concat();
+        [&moof[..], &length(bytes), b"mdat", &noise(&mut random, bytes)].concat()
+    };
+    let opening = [encoded(900_000), encoded(50), encoded(300_000)].concat();
+    let copied = samples(&mut random, 100, 9_000);
+    let source = [opening, fragmented(&copied)].concat();
+
+    let found = found_bytes(&interleaved(std::slice::from_ref(&copied)), &[source], 100_000);
+    assert!(found >= copied.concat().len(), "{found}");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Maintenance of a simulated directory whose operator acts during the search for garbage.
+//! Maintenance of a simulated directory.
 
 use std::sync::{
     Mutex,
@@ -8,6 +8,7 @@ use std::sync::{
 use bytes::Bytes;
 use futures::executor::block_on;
 use vs_core::{
+    crc::Crc,
     hash::Hash,
     id::{AssetId, DirId},
 };
@@ -17,6 +18,7 @@ use crate::{
     maintenance::{
         compact::CompactionConfig,
         job::{MaintenanceAction, RunState},
+        new_chunks::NEW_CHUNK_DELAY,
         scrub::ScrubConfig,
         state::{BURST_BYTES, COMPACTION_BATCH_BYTES, MaintenanceConfig},
     },
@@ -24,16 +26,24 @@ use crate::{
     testing::disk::SimDisk,
 };
 
-/// How long maintenance runs.
+/// How long maintenance runs unless a test says otherwise.
 const ENOUGH_MS: u64 = 600_000;
 const CHUNK_BYTES: usize = 3_000;
 const CHUNKS: usize = 900;
+const CONFIG: MaintenanceConfig = MaintenanceConfig {
+    scrub: ScrubConfig { interval_ms: 14 * 86_400_000, bytes_per_s: 1 << 30 },
+    compact: CompactionConfig { garbage_percent: 25 },
+    compact_bytes_per_s: 1 << 30,
+    burst_bytes: BURST_BYTES,
+    batch_bytes: COMPACTION_BATCH_BYTES,
+};
 
 struct TestDirectory {
     engine: Mutex<Engine<SimDisk>>,
     reader: EngineReader<SimDisk>,
     state: Mutex<MaintenanceState>,
     now_ms: AtomicU64,
+    stops_at_ms: AtomicU64,
     /// Given during the first search for garbage.
     action: Mutex<Option<(MaintenanceAction, Option<u8>)>>,
 }
@@ -62,14 +72,7 @@ impl TestDirectory {
             assert!(engine.write_batch(&ops).iter().all(Result::is_ok));
         }
 
-        let config = MaintenanceConfig {
-            scrub: ScrubConfig { interval_ms: 14 * 86_400_000, bytes_per_s: 1 << 30 },
-            compact: CompactionConfig { garbage_percent: 25 },
-            compact_bytes_per_s: 1 << 30,
-            burst_bytes: BURST_BYTES,
-            batch_bytes: COMPACTION_BATCH_BYTES,
-        };
-        let mut state = MaintenanceState::restore(config, None, Vec::new(), 0);
+        let mut state = MaintenanceState::restore(CONFIG, None, Vec::new(), 0);
         state.apply_compaction_action(MaintenanceAction::Start, None, Duration::ZERO, 0);
 
         Self {
@@ -77,8 +80,22 @@ impl TestDirectory {
             engine: Mutex::new(engine),
             state: Mutex::new(state),
             now_ms: AtomicU64::new(0),
+            stops_at_ms: AtomicU64::new(ENOUGH_MS),
             action: Mutex::new(Some(action)),
         }
+    }
+
+    fn run_for(&self, time: Duration) {
+        let ms = u64::try_from(time.as_millis()).expect("short");
+        self.stops_at_ms.store(self.now_ms.load(Relaxed) + ms, Relaxed);
+        block_on(run_maintenance(self));
+    }
+
+    fn restart(&self) {
+        self.with_state(|state| {
+            let checkpoint = state.checkpoint(self.now(), 0);
+            *state = MaintenanceState::restore(CONFIG, Some(checkpoint), Vec::new(), 0);
+        });
     }
 
     fn retired(&self) -> u64 {
@@ -148,7 +165,7 @@ impl MaintenanceHost for TestDirectory {
     }
 
     fn is_stopping(&self) -> bool {
-        self.now_ms.load(Relaxed) > ENOUGH_MS
+        self.now_ms.load(Relaxed) > self.stops_at_ms.load(Relaxed)
     }
 
     fn on_event(&self, _: MaintenanceEvent<'_>) {}
@@ -164,4 +181,25 @@ fn action_during_a_superblock_scan_takes_effect() {
     block_on(run_maintenance(&host));
     let status = host.with_state(|state| state.compact_status(host.now()));
     assert_eq!((host.retired(), status.state, status.superblock), (0, RunState::Stopped, None));
+}
+
+#[test]
+fn a_new_chunk_with_a_wrong_name_is_found_before_the_next_pass_also_after_a_restart() {
+    let host = TestDirectory::with_garbage(CHUNKS, (MaintenanceAction::Stop, None));
+    host.run_for(NEW_CHUNK_DELAY);
+    assert_eq!(host.with_state(|state| state.counts().scrub_passes), 1);
+
+    let bytes = Bytes::from_static(b"a sender has hashed these bytes wrongly");
+    let misnamed = VerifiedChunk::verify_crc(bytes.clone(), Hash::of(b"other"), Crc::of(&bytes));
+    let put = Put::new(AssetId(2), misnamed.expect("its checksum is right"));
+    block_on(host.write(put.clone().into())).expect("it is stored");
+    host.restart();
+
+    host.run_for(NEW_CHUNK_DELAY / 2);
+    assert_eq!(host.reader.damaged(None, 9), [], "its upload may still be running");
+
+    host.run_for(NEW_CHUNK_DELAY * 2);
+    assert_eq!(host.reader.damaged(None, 9), [put.key()]);
+    let counts = host.with_state(|state| state.counts());
+    assert_eq!((counts.scrubbed_chunks, counts.scrub_passes), (1, 0));
 }

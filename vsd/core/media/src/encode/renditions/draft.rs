@@ -122,7 +122,7 @@ impl<N: NodeHost> DraftWriter<'_, N> {
             let (group, members) =
                 coded.ok_or_else(|| Failure::new(ErrorCode::Busy, "the node stops"))?;
 
-            let store = || store_group(self.node, asset, &group, &members, layout);
+            let store = || store_group(self.node, asset, &group, &members, None, layout);
             written.misplaced.extend(with_retries(self.node, store).await?);
 
             let (data, parity) = group.members.split_at(group.data_count);

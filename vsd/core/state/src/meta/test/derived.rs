@@ -34,7 +34,7 @@ const NEW_CONTENT: u8 = 2;
 /// The two parts of an original, whose recipes are together as long as one test chunk.
 fn derived_parts() -> [Part; 2] {
     [(0, 0, 4), (1, 4, 6)].map(|(no, offset, length)| Part {
-        recipes: Some(PartRecipes { offset, lengths: vec![length] }),
+        recipes: Some(PartRecipes { offset, lengths: vec![length], crcs: Vec::new() }),
         misplaced: Vec::new(),
         ..part(ORIGINAL_TRACK, no, CONTENT)
     })

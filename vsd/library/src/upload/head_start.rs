@@ -1,0 +1,83 @@
+//! Decides which uploads get a [head start](vsd_core_media::upload::head_start), and runs it.
+
+use std::sync::Arc;
+
+use tokio::sync::oneshot;
+use vs_client::span::Span;
+use vs_core::{error::Failure, sync::lock};
+use vsd_core_media::upload::head_start::make_head_start;
+use vsd_core_state::meta::{View, table::UploadRecord};
+
+use super::{
+    arriving::ArrivingFile,
+    host::DaemonUploadHost,
+    sessions::{HeadStartState, LiveSession, Uploader},
+    spool::SYNC_BYTES,
+};
+
+/// A shorter file has arrived before much of it is synced.
+const FILE_BYTES_MIN: u64 = 2 * SYNC_BYTES;
+
+impl Uploader {
+    /// Begins to make the tracks of an upload that receives bytes, unless that was tried before, or
+    /// is unlikely to be of use, or this node cannot spare the room or a slot.
+    pub(super) fn try_head_start(&self, record: &UploadRecord, live: &LiveSession) {
+        let Some(bytes) = record.size.filter(|bytes| *bytes >= FILE_BYTES_MIN) else { return };
+        let is_known = is_likely_duplicate(&self.meta().local().view(), record).unwrap_or(true);
+
+        let mut state = lock(&live.head_start);
+        if is_known || self.is_stopping() || !matches!(*state, HeadStartState::NotTried) {
+            return;
+        }
+        if !self.has_room_for_head_start(bytes) {
+            return;
+        }
+        let Some(slot) = self.try_spare_slot() else { return };
+
+        let (sender, result) = oneshot::channel();
+        let given_up = live.ended.child_token();
+        *state = HeadStartState::Running { result, cancel: given_up.clone().drop_guard() };
+
+        let upload = record.id;
+        let file = ArrivingFile {
+            spool: self.spool().clone(),
+            upload,
+            bytes,
+            synced: live.offset.subscribe(),
+            bytes_read: Arc::default(),
+            given_up: given_up.clone(),
+        };
+        let host = DaemonUploadHost::of_arriving(self.clone(), file);
+
+        let work = Box::pin(async move {
+            let made = make_head_start(&host, upload, bytes).await;
+            match made {
+                // The upload may have ended meanwhile.
+                Ok(made) if !given_up.is_cancelled() => drop(sender.send(made)),
+                Ok(_) => {}
+                Err(failure) => tracing::debug!(%upload, %failure, "no head start"),
+            }
+            given_up.cancel();
+            drop(slot);
+        });
+        self.inner.tasks.spawn(Span::child("head start").around(work));
+    }
+
+    /// Chunks on the spool's disk must not fill it so far that the rest of the file is refused.
+    fn has_room_for_head_start(&self, file_bytes: u64) -> bool {
+        let options = self.options();
+        let is_full =
+            self.spool().is_full(options.spool_full_percent, file_bytes.saturating_mul(2));
+        options.chunks_full_percent.is_none() || matches!(is_full, Ok(false))
+    }
+}
+
+/// Whether the library has a file of this name and length. Its tracks would be stored for nothing.
+fn is_likely_duplicate(view: &View<'_>, record: &UploadRecord) -> Result<bool, Failure> {
+    for video in view.videos_with_file_name(&record.file_name)? {
+        if view.asset(video.asset)?.is_some_and(|asset| Some(asset.bytes) == record.size) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
