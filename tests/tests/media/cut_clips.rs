@@ -78,6 +78,7 @@ fn only_the_frames_up_to_the_next_keyframe_are_encoded() {
         ("baseline", format!("{H264} -profile:v baseline")),
         ("hevc-open-gop", format!("{HEVC}:open-gop=1")),
         ("vp9", "libvpx-vp9 -deadline realtime".to_owned()),
+        ("av1", "libaom-av1 -usage realtime -cpu-used 8".to_owned()),
     ] {
         let clip = cut_clip(&node.work_dir(), name, &encoder, 90);
         let id = tools.upload(&clip, &[]).id;
@@ -127,6 +128,19 @@ fn a_clip_whose_next_keyframe_needs_hidden_frames_is_transcoded() {
     let id = tools.upload(&cut_clip(&node.work_dir(), "open-gop", &encoder, 0), &[]).id;
 
     assert_eq!(tools.show(&id)["tracks"][1]["transcoded_from"], "h264");
+    let frames = shown_frames(&tools.download_track(&id, "v0"));
+    assert_eq!(frames, Vec::from_iter(FIRST_FRAME..FRAMES));
+}
+
+#[test]
+fn a_clip_of_av1_without_a_later_keyframe_is_transcoded_without_its_hidden_frames() {
+    let node = Node::start(&["node.roles=metadata,storage,uploader"]);
+    let tools = node.tools();
+    let encoder = "libaom-av1 -usage realtime -cpu-used 8 -g 500 -keyint_min 500";
+
+    let id = tools.upload(&cut_clip(&node.work_dir(), "one-gop", encoder, 0), &[]).id;
+
+    assert_eq!(tools.show(&id)["tracks"][1]["transcoded_from"], "av1");
     let frames = shown_frames(&tools.download_track(&id, "v0"));
     assert_eq!(frames, Vec::from_iter(FIRST_FRAME..FRAMES));
 }

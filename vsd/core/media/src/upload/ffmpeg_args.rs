@@ -8,6 +8,7 @@ use vs_core::{
 use super::{
     audio_mix::AudioMix,
     track_plan::{ADTS, ConversionMode, DISCONTINUOUS, MediaPlan, TrackPlan},
+    trim::opening::AV1_CUT_FILTER,
 };
 
 /// The file descriptor of the first track. The others follow.
@@ -189,9 +190,10 @@ fn codec_args(media: &MediaPlan, plan: &TrackPlan, version: FfmpegVersion) -> St
             let deinterlace = deinterlace_filter(track.width, track.height);
             let colours =
                 plan.hdr.map_or(String::new(), |hdr| format!(",{} {SDR_TAGS}", sdr_filter(hdr)));
-            format!(
-                "{VIDEO_ENCODER} {timing} -vf {deinterlace},pad=ceil(iw/2)*2:ceil(ih/2)*2{colours}"
-            )
+            let cut =
+                if plan.codec == "av1" { format!("{AV1_CUT_FILTER},") } else { String::new() };
+            let pad = "pad=ceil(iw/2)*2:ceil(ih/2)*2";
+            format!("{VIDEO_ENCODER} {timing} -vf {cut}{deinterlace},{pad}{colours}")
         }
         (_, TrackKind::Audio) => {
             let rate = if track.sample_rate > 96_000 { "-ar 48000" } else { "" };

@@ -5,6 +5,9 @@ use vs_core::media::mp4::{Header, Mp4Piece, Sample, Splitter};
 
 use super::parameter_sets::OPENING_ID;
 
+/// ffmpeg's decoders of AV1 also give the frames that an edit list hides. Their times are negative.
+pub(crate) const AV1_CUT_FILTER: &str = "trim=start=0";
+
 /// What the encoder of an opening has to know of the source.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SourceCoding {
@@ -36,7 +39,9 @@ pub(crate) fn encoder_args(codec: &str, source: &SourceCoding) -> Option<String>
                    -x265-params bframes=0:open-gop=0:info=0:pools=2:log-level=error"
             .to_owned(),
         "vp9" => "libvpx-vp9 -deadline realtime -cpu-used 8 -crf 18 -b:v 0 -threads 2".to_owned(),
-        "av1" => "libaom-av1 -usage realtime -cpu-used 8 -crf 18 -b:v 0 -threads 2".to_owned(),
+        "av1" => format!(
+            "libaom-av1 -usage realtime -cpu-used 8 -crf 18 -b:v 0 -threads 2 -vf {AV1_CUT_FILTER}"
+        ),
         _ => return None,
     })
 }
