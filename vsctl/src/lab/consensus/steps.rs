@@ -59,6 +59,8 @@ pub(super) fn rows(mut steps: Steps) -> Vec<StepRow> {
         step.entries.retain(|index| edits.contains(index));
         let part = match step.kind() {
             StepKind::Kill | StepKind::Vote => "election",
+            // An entry may hold other commands beside an edit.
+            StepKind::Append if step.detail != EDIT_COMMAND => continue,
             _ if Some(&step.chunk) == chunk.as_ref() => "chunk",
             _ if node == "client" || !step.entries.is_empty() => "raft",
             _ => continue,

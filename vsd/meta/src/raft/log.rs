@@ -404,6 +404,17 @@ impl RaftLogReader<TypeConfig> for RaftLog {
     }
 }
 
+/// Records a step for `vsctl lab consensus`, for each command that the entry holds.
+fn record_append(index: u64, command: &Command) {
+    match command {
+        Command::Batch { entries } => {
+            entries.iter().for_each(|entry| record_append(index, &entry.command))
+        }
+        Command::Library(command) => steps::record_entry("append", index, command),
+        command => steps::record_entry("append", index, command),
+    }
+}
+
 impl RaftLogStorage<TypeConfig> for RaftLog {
     type LogReader = Self;
 
@@ -452,10 +463,7 @@ impl RaftLogStorage<TypeConfig> for RaftLog {
                 "append"
             );
             if let openraft::EntryPayload::Normal(normal) = &entry.payload {
-                match &normal.command {
-                    Command::Library(command) => steps::record_entry("append", index, command),
-                    command => steps::record_entry("append", index, command),
-                }
+                record_append(index, &normal.command);
             }
             batch.put(key(index), bytes);
         }
